@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "config/nearest_name.hpp"
+#include "base/nearest_name.hpp"
 #include "config/units.hpp"
 
 namespace weir::config {
@@ -73,24 +73,6 @@ std::optional<std::string> check_list(std::string_view valid, std::string_view v
         if (auto reason = check_word(valid, each)) return reason;
     }
     return std::nullopt;
-}
-
-// Levenshtein's distance.
-std::size_t distance(std::string_view a, std::string_view b) {
-    std::vector<std::size_t> row(b.size() + 1);
-    for (std::size_t j = 0; j <= b.size(); ++j)
-        row[j] = j;
-    for (std::size_t i = 1; i <= a.size(); ++i) {
-        std::size_t diagonal = row[0];
-        row[0] = i;
-        for (std::size_t j = 1; j <= b.size(); ++j) {
-            const auto above = row[j];
-            const auto replace = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
-            row[j] = std::min({above + 1, row[j - 1] + 1, replace});
-            diagonal = above;
-        }
-    }
-    return row[b.size()];
 }
 
 }  // namespace
@@ -180,28 +162,11 @@ std::string canonical_value(const option& of, std::string_view value) {
     return out;
 }
 
-std::string_view nearest_of(std::span<const std::string_view> names, std::string_view name) {
-    // Short names are near to everything.
-    const auto near = std::clamp<std::size_t>(name.size() / 2, 1, 3);
-    std::string_view nearest;
-    std::size_t least = near + 1;
-    for (const auto& each : names) {
-        // A length that differs by more is farther away than that: no need to compare.
-        const auto [shorter, longer] = std::minmax({each.size(), name.size()});
-        if (longer - shorter > near) continue;
-        const auto away = distance(each, name);
-        if (away >= least) continue;
-        least = away;
-        nearest = each;
-    }
-    return nearest;
-}
-
 std::string_view nearest_name(std::span<const option> table, std::string_view name) {
     std::vector<std::string_view> names;
     for (const auto& each : table)
         names.push_back(each.name);
-    return nearest_of(names, name);
+    return base::nearest_of(names, name);
 }
 
 std::int64_t to_integer(std::string_view value) {

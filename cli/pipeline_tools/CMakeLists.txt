@@ -3,7 +3,7 @@ pkg_check_modules(re2 REQUIRED IMPORTED_TARGET re2)
 
 # The pure parts.
 weir_library(weir_pipeline_forms
-  dead_letter.cpp figures.cpp figures_table.cpp glob.cpp metrics_text.cpp record_form.cpp
+  dead_letter.cpp figures.cpp figures_table.cpp metrics_text.cpp record_form.cpp
   query_rows.cpp replay_progress.cpp text_filter.cpp text_form.cpp
   LINK weir_base weir_sql PkgConfig::re2)
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "cli/pipeline_tools/glob.hpp"
+#include "base/glob.hpp"
 
 namespace weir::cli::pipeline_tools {
 
@@ -55,7 +55,7 @@ std::optional<letter_filter> parse_filter(std::string_view text) {
 
 bool matches(const std::vector<letter_filter>& filters, const dead_letter& letter) {
     return std::ranges::all_of(filters, [&](const letter_filter& each) {
-        return glob_matches(each.pattern, letter.field(each.field));
+        return base::glob_matches(each.pattern, letter.field(each.field));
     });
 }
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "cli/pipeline_tools/glob.hpp"
+#include "base/glob.hpp"
 #include "connect/kafka/offsets.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -60,8 +60,8 @@ text_result<std::unique_ptr<topic_reader>> topic_reader::open(read_plan plan) {
 bool topic_reader::wants(const std::string& topic) const {
     return std::ranges::any_of(plan_.topics, [&](const std::string& each) {
         // A pattern leaves Kafka's own topics out; who names one gets it.
-        if (!is_glob(each)) return each == topic;
-        return !topic.starts_with("__") && glob_matches(each, topic);
+        if (!base::is_glob(each)) return each == topic;
+        return !topic.starts_with("__") && base::glob_matches(each, topic);
     });
 }
 
@@ -73,7 +73,7 @@ text_result<void> topic_reader::find_topics() {
     for (const auto& name : plan_.topics) {
         const bool is_there = std::ranges::any_of(
             *all, [&](const auto& each) { return each.name == name && each.error_code == 0; });
-        if (!is_there && !has_begun_ && !is_glob(name)) {
+        if (!is_there && !has_begun_ && !base::is_glob(name)) {
             return std::unexpected(
                 fmt::format("there is no topic '{}' at {}", name, plan_.bootstrap));
         }
@@ -82,7 +82,7 @@ text_result<void> topic_reader::find_topics() {
         if (each.error_code != 0 || !wants(each.name)) continue;
         const bool has_it =
             !plan_.partition || std::ranges::count(each.partitions, *plan_.partition) > 0;
-        if (!has_it && !is_glob(plan_.topics.front())) {
+        if (!has_it && !base::is_glob(plan_.topics.front())) {
             return std::unexpected(
                 fmt::format("topic '{}' has no partition {}", each.name, *plan_.partition));
         }

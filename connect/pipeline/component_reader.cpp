@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <set>
 
-#include "config/nearest_name.hpp"
+#include "base/nearest_name.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/shared_options.hpp"
@@ -125,7 +125,7 @@ class component_reader {
             return out +
                    ": none was found in connectors/ beside the program or in [node] plugin_path";
         }
-        const auto nearest = config::nearest_of(types, made_.type);
+        const auto nearest = base::nearest_of(types, made_.type);
         if (!nearest.empty()) return fmt::format("{}; did you mean {}?", out, nearest);
         std::string list;
         for (const auto each : types)
@@ -253,7 +253,7 @@ class component_reader {
                 each.place, each.name,
                 fmt::format("is for a {}; this is a {}", table_of(other), table_of(made_.kind)));
         }
-        const auto nearest = config::nearest_of(names, each.name);
+        const auto nearest = base::nearest_of(names, each.name);
         error(each.place, each.name,
               nearest.empty() ? fmt::format("unknown key; `weir plugins {}` lists them", made_.type)
                               : fmt::format("unknown key; did you mean {}?", nearest));

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/nearest_name.hpp"
 #include "config/broker_config.hpp"
 #include "config/broker_file.hpp"
-#include "config/nearest_name.hpp"
 #include "connect/plugin/option_row.hpp"
 
 namespace weir::connect::pipeline {
@@ -181,7 +181,7 @@ class node_reader {
 };
 
 void complain_of_table(const document_entry& of, reading& into) {
-    const auto nearest = config::nearest_of(tables, of.key);
+    const auto nearest = base::nearest_of(tables, of.key);
     into.errors.push_back(
         {.place = of.place,
          .key = of.key,

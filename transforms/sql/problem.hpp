@@ -9,6 +9,8 @@ namespace weir::transforms::sql {
 struct problem {
     int at = -1;  // the byte of the statement's text; -1: the whole
     std::string text;
+    // A type error that may vanish when the types of the columns are known.
+    bool depends_on_columns = false;
 };
 
 template <class T>

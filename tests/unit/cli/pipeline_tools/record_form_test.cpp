@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/pipeline_tools/glob.hpp"
+#include "base/glob.hpp"
 #include "cli/pipeline_tools/text_filter.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 
@@ -73,16 +73,16 @@ TEST(text_form, times_that_no_calendar_has_are_a_dash) {
 }
 
 TEST(glob, stars_and_question_marks_match_as_in_file_names) {
-    EXPECT_TRUE(glob_matches("*.dlq", "shop.orders.dlq"));
-    EXPECT_TRUE(glob_matches("*", ""));
-    EXPECT_TRUE(glob_matches("a*b*c", "axxbxbyc"));
-    EXPECT_TRUE(glob_matches("a?c", "abc"));
-    EXPECT_FALSE(glob_matches("a?c", "ac"));
-    EXPECT_FALSE(glob_matches("*.dlq", "shop.dlq.x"));
-    EXPECT_FALSE(glob_matches("", "a"));
-    EXPECT_FALSE(glob_matches("a*b", std::string(10'000, 'a')));
-    EXPECT_TRUE(is_glob("a*"));
-    EXPECT_FALSE(is_glob("a.b"));
+    EXPECT_TRUE(base::glob_matches("*.dlq", "shop.orders.dlq"));
+    EXPECT_TRUE(base::glob_matches("*", ""));
+    EXPECT_TRUE(base::glob_matches("a*b*c", "axxbxbyc"));
+    EXPECT_TRUE(base::glob_matches("a?c", "abc"));
+    EXPECT_FALSE(base::glob_matches("a?c", "ac"));
+    EXPECT_FALSE(base::glob_matches("*.dlq", "shop.dlq.x"));
+    EXPECT_FALSE(base::glob_matches("", "a"));
+    EXPECT_FALSE(base::glob_matches("a*b", std::string(10'000, 'a')));
+    EXPECT_TRUE(base::is_glob("a*"));
+    EXPECT_FALSE(base::is_glob("a.b"));
 }
 
 TEST(text_filter, an_expression_matches_somewhere) {

@@ -1,6 +1,6 @@
-#include "cli/pipeline_tools/glob.hpp"
+#include "base/glob.hpp"
 
-namespace weir::cli::pipeline_tools {
+namespace weir::base {
 
 bool is_glob(std::string_view pattern) {
     return pattern.find_first_of("*?") != std::string_view::npos;
@@ -33,4 +33,4 @@ bool glob_matches(std::string_view pattern, std::string_view text) {
     return in_pattern == pattern.size();
 }
 
-}  // namespace weir::cli::pipeline_tools
+}  // namespace weir::base
