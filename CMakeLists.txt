@@ -19,7 +19,8 @@ foreach(folder base config broker/protocol broker/io broker/io/asio broker/log b
                broker/network
                broker/api broker/server connect/data connect/converters connect/plugin
                connect/pipeline connect/kafka connect/errors connect/stores connect/worker
-               connect/http transforms/smt transforms/sql connectors/file connectors/generator
+               connect/http transforms/smt transforms/sql transforms/streams
+               connectors/file connectors/generator
                connectors/http connectors/prometheus connectors/postgres cli examples/embedded
                tests/support tests/conformance tests/unit tests/property tests/golden
                tests/fuzz tests/integration tests/clients tests/differential tests/chaos

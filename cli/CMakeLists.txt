@@ -1,7 +1,10 @@
 add_subdirectory(tools)
 add_subdirectory(pipeline_tools)
 
-add_executable(weir main.cpp broker.cpp tool.cpp process.cpp pipeline/loading.cpp
+weir_library(weir_loading pipeline/loading.cpp LINK weir_pipeline weir_smt weir_streams)
+
+add_executable(weir main.cpp broker.cpp tool.cpp process.cpp
+  pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/running.cpp pipeline/pages.cpp
   pipeline/own_client.cpp pipeline/own_producer.cpp pipeline/own_reader.cpp

@@ -21,6 +21,7 @@ struct verb {
 constexpr verb verbs[] = {
     {"run", "run a pipeline: weir run [FILE.toml|DIR]", run_pipeline},
     {"check", "check a pipeline: weir check [FILE.toml|DIR] [--connect] [--json]", check_pipeline},
+    {"test", "run the [[test]] cases of a pipeline: weir test [FILE.toml|DIR]", test_pipeline},
     {"plugins", "list connectors: weir plugins [TYPE] [--json]", list_plugins},
     {"broker", "run a broker: weir broker [server.properties|FILE.toml]", run_broker},
     {"tap", "show the records of topics as they come: weir tap TOPIC...", run_tap},

@@ -22,6 +22,9 @@ int run_pipeline(const arguments& given);
 // weir check [FILE|DIR] [--connect] [--json]: all that is wrong with a pipeline.
 int check_pipeline(const arguments& given);
 
+// weir test [FILE|DIR] [--json]: runs the [[test]] cases of a pipeline, without a broker.
+int test_pipeline(const arguments& given);
+
 // weir plugins [TYPE] [--json]: the connectors there are, or the options of one.
 int list_plugins(const arguments& given);
 

@@ -30,7 +30,7 @@ std::string quoted(std::string_view text) {
 }  // namespace
 
 bool document_value::is_secret() const {
-    return is_resolved ||
+    return !parts.empty() ||
            std::ranges::any_of(items, [](const auto& each) { return each.is_secret(); }) ||
            std::ranges::any_of(entries, [](const auto& each) { return each.value.is_secret(); });
 }

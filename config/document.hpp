@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "config/secrets.hpp"
 #include "config/settings.hpp"
 
 namespace weir::config {
@@ -26,7 +28,7 @@ struct document_value {
     std::vector<document_entry> entries;  // table
     // Of a text with ${...}: as it is written, which is how it is shown.
     std::string written;
-    bool is_resolved = false;  // something in the text came out of ${...}
+    std::vector<resolved_part> parts;  // what came out of each ${...}
     // What may not be shown of a text (config/secrets.hpp).
     std::vector<std::string> secrets;
 
@@ -47,6 +49,7 @@ struct document {
     std::vector<problem> errors;
     // Lines ("pipeline.toml:12:") whose values could not be read: `errors` has the reasons.
     std::vector<std::string> unread;
+    std::map<std::string, std::string> sources;  // the text of each file, by its name
 };
 
 // With errors of the syntax the root has what could be read in spite of them.

@@ -45,7 +45,8 @@ std::expected<std::string, std::string> file(std::string_view path,
 
 // "sink.hook.auth.password" without the table and the component's name, which may be anything.
 std::string_view option_of(std::string_view key) {
-    const bool is_component = key.starts_with("source.") || key.starts_with("sink.");
+    const bool is_component =
+        key.starts_with("source.") || key.starts_with("sink.") || key.starts_with("transform.");
     for (int names = is_component ? 2 : 1; names > 0; --names)
         key = key.substr(std::min(key.find('.'), key.size() - 1) + 1);
     return key;
@@ -121,8 +122,8 @@ void substitute_all(document_value& value, const std::string& key, const substit
         return;
     }
     value.text = std::move(made->text);
-    value.is_resolved = !made->parts.empty();
-    value.secrets = secrets_of(value.text, option, made->parts);
+    value.parts = std::move(made->parts);
+    value.secrets = secrets_of(value.text, option, value.parts);
 }
 
 std::vector<std::string> hidden_texts(std::vector<std::string> secrets) {

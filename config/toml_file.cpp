@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 #include <utility>
 
 // The library asserts on some malformed texts ("[:"): for us that is an error of the text like all
@@ -77,6 +78,10 @@ class builder {
             out.kind = value_kind::real;
             out.real = real->get();
             out.text = fmt::format("{}", out.real);
+        } else {
+            std::ostringstream date;
+            date << toml::toml_formatter(from);
+            out.text = date.str();
         }
         return out;
     }

@@ -98,6 +98,10 @@ outcome<void> producer::begin_transaction() {
     return state_->core.begin();
 }
 
+outcome<void> producer::add_offsets(group_offsets offsets) {
+    return state_->core.add_offsets(std::move(offsets));
+}
+
 outcome<void> producer::commit_transaction(time_us timeout) {
     state_->core.commit(now_us());
     return state_->finish(timeout);

@@ -30,6 +30,7 @@ class producer {
     bool flush(time_us timeout);
     outcome<void> init_transactions(time_us timeout);
     outcome<void> begin_transaction();
+    outcome<void> add_offsets(group_offsets offsets);
     outcome<void> commit_transaction(time_us timeout);
     outcome<void> abort_transaction(time_us timeout);
     const std::optional<failure>& fatal() const;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "cli/pipeline/column_check.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "cli/verb.hpp"
 #include "connect/kafka/consumer.hpp"
@@ -84,12 +85,14 @@ void print(const connect::pipeline::reading& of, const check_request& asked) {
                    counted(of.warnings.size(), "warning"));
         return;
     }
-    const auto& components = of.result.components;
-    const auto sources = std::ranges::count(components, connect::pipeline::component_kind::source,
-                                            &connect::pipeline::component::kind);
-    const auto sinks = components.size() - static_cast<std::size_t>(sources);
-    fmt::print("{}: ok: {}, {}\n", asked.path, counted(static_cast<std::size_t>(sources), "source"),
-               counted(sinks, "sink"));
+    using enum connect::pipeline::component_kind;
+    std::vector<std::string> counts;
+    for (const auto kind : {source, transform, sink}) {
+        const auto count =
+            std::ranges::count(of.result.components, kind, &connect::pipeline::component::kind);
+        if (count > 0 || kind != transform) counts.push_back(counted(count, table_of(kind)));
+    }
+    fmt::print("{}: ok: {}\n", asked.path, fmt::join(counts, ", "));
 }
 
 }  // namespace
@@ -106,6 +109,10 @@ int check_pipeline(const arguments& given) {
     auto read = loader.load(asked.connect);
     const bool reachable = asked.connect && read.errors.empty() && !read.result.bootstrap.empty();
     if (reachable) ask_cluster(read, asked.path);
+    if (read.errors.empty()) {
+        for (const auto& note : check_columns(read, asked.connect))
+            fmt::print(stderr, "note: {}\n", note);
+    }
     print(read, asked);
     return read.errors.empty() ? exit_ok : exit_usage;
 }

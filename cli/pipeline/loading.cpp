@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -11,7 +10,9 @@
 #include <tuple>
 
 #include "base/log.hpp"
+#include "config/broker_config.hpp"
 #include "transforms/smt/chain.hpp"
+#include "transforms/streams/sql_transform.hpp"
 
 namespace weir::cli {
 namespace {
@@ -58,26 +59,6 @@ std::string whole_path(const std::string& path) {
     auto out = fs::absolute(path, error).lexically_normal().string();
     while (out.size() > 1 && out.ends_with('/'))
         out.pop_back();
-    return out;
-}
-
-struct place_parts {
-    std::string file;
-    unsigned line = 0;
-    unsigned column = 0;
-};
-
-place_parts parts_of(const std::string& place) {
-    place_parts out{.file = place};
-    unsigned* const numbers[] = {&out.column, &out.line};
-    for (auto* number : numbers) {
-        const auto colon = out.file.rfind(':');
-        if (colon == std::string::npos) break;
-        const auto* end = out.file.data() + out.file.size();
-        const auto [at, error] = std::from_chars(out.file.data() + colon + 1, end, *number);
-        if (error != std::errc{} || at != end) break;
-        out.file.resize(colon);
-    }
     return out;
 }
 
@@ -138,18 +119,32 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
     const auto document = connect::pipeline::read_files(files);
     connectors_.scan(connect::plugin::search_path(std::getenv("WEIR_PLUGIN_PATH"),
                                                   connect::pipeline::plugin_path(document)));
-    auto out =
-        connect::pipeline::read_pipeline(document, {.connectors = connectors_,
-                                                    .transforms = transforms::smt::make_chain,
-                                                    .own_files = log_files(),
-                                                    .home = home_directory(),
-                                                    .reach = reach});
+    auto out = connect::pipeline::read_pipeline(document,
+                                                {.connectors = connectors_,
+                                                 .transforms = transforms::smt::make_chain,
+                                                 .streams = transforms::streams::make_sql_transform,
+                                                 .own_files = log_files(),
+                                                 .home = home_directory(),
+                                                 .reach = reach});
     for (auto& each : out.result.components)
-        each.file = whole_path(parts_of(each.place).file);
+        each.file = whole_path(weir::config::file_place::parse(each.place).file);
     out.errors.insert(out.errors.begin(), failed.errors.begin(), failed.errors.end());
     sort_by_place(out.errors);
     sort_by_place(out.warnings);
     return out;
+}
+
+std::string bootstrap_of(const connect::pipeline::pipeline& of, std::uint16_t port) {
+    if (!of.broker) return of.bootstrap;
+    auto written = *of.broker;
+    const auto config = weir::config::make_broker_config(written);
+    if (config.listeners.empty()) return {};
+    if (port == 0) port = config.listeners.front().port;
+    auto host = config.listeners.front().host;
+    if (host.empty() || host == "0.0.0.0") host = "127.0.0.1";
+    if (host == "::") host = "::1";
+    return host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
+                                               : fmt::format("[{}]:{}", host, port);
 }
 
 std::string default_pipeline() {
@@ -159,8 +154,7 @@ std::string default_pipeline() {
 
 void sort_by_place(std::vector<weir::config::problem>& problems) {
     std::ranges::sort(problems, {}, [](const auto& each) {
-        auto parts = parts_of(each.place);
-        return std::tuple(std::move(parts.file), parts.line, parts.column, each.key);
+        return std::tuple(weir::config::file_place::parse(each.place), each.key);
     });
 }
 

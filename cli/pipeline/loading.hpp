@@ -31,6 +31,9 @@ class pipeline_loader {
     connect::plugin::catalogue connectors_;
 };
 
+// Where clients on this machine reach the pipeline's broker or cluster. Port 0: as configured.
+std::string bootstrap_of(const connect::pipeline::pipeline& of, std::uint16_t port = 0);
+
 // What a verb without a file takes: weir.toml, if it is here; else empty.
 std::string default_pipeline();
 

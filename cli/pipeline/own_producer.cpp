@@ -76,6 +76,14 @@ class own_producer final : public producer {
     client_result<void> begin_transaction() override {
         return result_from(client_.begin_transaction());
     }
+    client_result<void> send_offsets(const membership& of, const std::vector<group_offset>& offsets,
+                                     milliseconds) override {
+        client::group_offsets out{
+            .group = of.group, .member = of.member, .generation = of.generation};
+        for (const auto& each : offsets)
+            out.entries.push_back({each.topic, each.partition, each.offset, each.metadata});
+        return result_from(client_.add_offsets(std::move(out)));
+    }
     client_result<void> commit_transaction(milliseconds timeout) override {
         return result_from(client_.commit_transaction(us_of(timeout)));
     }

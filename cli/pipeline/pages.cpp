@@ -24,7 +24,9 @@ constexpr std::string_view version = "0.1.0";
 connect::http::text_pairs config_of(const component& of) {
     connect::http::text_pairs out = {{"name", of.name}, {"type", of.type}};
     if (of.kind == component_kind::source && !of.topic.empty()) out.emplace_back("topic", of.topic);
-    if (of.kind == component_kind::sink) {
+    if (of.kind == component_kind::transform) out.emplace_back("sql", of.stream.sql);
+    if (!of.stream.to.empty()) out.emplace_back("to", of.stream.to);
+    if (of.kind != component_kind::source) {
         out.emplace_back("topics", fmt::format("{}", fmt::join(of.from, ",")));
         out.emplace_back("tasks.max", std::to_string(of.tasks));
     }
@@ -91,7 +93,7 @@ connector_view running_pipeline::view_of(const component& of,
                                          const component_status* status) const {
     connector_view out;
     out.name = of.name;
-    out.type = of.kind == component_kind::source ? "source" : "sink";
+    out.type = table_of(of.kind);
     out.worker_id = current_.what.http;
     out.config = config_of(of);
     for (auto& each : out.config)

@@ -1,10 +1,13 @@
 #include "cli/pipeline/running.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 
+#include "base/crc32c.hpp"
 #include "base/log.hpp"
 #include "base/log_hiding.hpp"
 #include "cli/pipeline/group_leaver.hpp"
@@ -14,6 +17,7 @@
 #include "connect/http/rest.hpp"
 #include "connect/stores/component_store.hpp"
 #include "transforms/smt/chain.hpp"
+#include "transforms/streams/sql_transform.hpp"
 
 namespace weir::cli {
 namespace {
@@ -52,21 +56,19 @@ const component* find_in(const std::vector<component>& all, component_kind kind,
     return found == all.end() ? nullptr : &*found;
 }
 
-// Where clients of this process find the broker: a listener may be open to all addresses.
-std::string local_address(const connect::pipeline::pipeline& of, std::uint16_t port) {
-    auto written = *of.broker;
-    const auto config = weir::config::make_broker_config(written);
-    auto host = config.listeners.front().host;
-    if (host.empty() || host == "0.0.0.0") host = "127.0.0.1";
-    if (host == "::") host = "::1";
-    return host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
-                                               : fmt::format("[{}]:{}", host, port);
-}
-
 std::string directory_of(const std::string& path) {
     std::error_code error;
     const std::filesystem::path file(path);
     return std::filesystem::is_directory(file, error) ? path : file.parent_path().string();
+}
+
+// The data directory is locked, so no other process has this host and this path.
+std::string worker_id_of(const connect::pipeline::pipeline& of) {
+    std::array<char, 256> host{};
+    ::gethostname(host.data(), host.size() - 1);
+    std::error_code error;
+    const auto name = host.data() + std::filesystem::weakly_canonical(of.data_dir, error).string();
+    return fmt::format("{:08x}", base::crc32c(base::as_bytes(name)));
 }
 
 }  // namespace
@@ -100,13 +102,15 @@ std::expected<std::unique_ptr<running_pipeline>, std::string> running_pipeline::
 std::expected<void, std::string> running_pipeline::start_worker() {
     const auto& of = current_.what;
     connect::worker::worker_options options;
-    options.bootstrap = node_ != nullptr ? local_address(of, node_->port()) : of.bootstrap;
+    options.bootstrap = bootstrap_of(of, node_ != nullptr ? node_->port() : 0);
     options.client_settings = of.client_settings;
     options.make_producer = make_producer_factory(of.producer);
     options.make_reader = make_reader_factory(of.consumer);
     options.leave_group = make_group_leaver(options.bootstrap, options.client_settings);
     options.topic_ids = make_topic_ids(options.bootstrap, options.client_settings);
     options.transforms = transforms::smt::make_chain;
+    options.streams = transforms::streams::make_sql_transform;
+    if (node_ == nullptr) options.worker_id = worker_id_of(of);
     options.data_dir = worker_directory(of);
     options.resolve = [from = secret_sources(directory_of(loader_.path()))](
                           const std::string& written) -> std::optional<std::string> {
@@ -145,6 +149,7 @@ std::expected<void, std::string> running_pipeline::start_pages() {
 
 const weir_connector* running_pipeline::connector_of(component_kind kind,
                                                      const std::string& type) const {
+    if (kind == component_kind::transform) return nullptr;
     const auto* found = loader_.connectors().find(kind == component_kind::source
                                                       ? connect::plugin::connector_kind::source
                                                       : connect::plugin::connector_kind::sink,

@@ -3,26 +3,13 @@
 #include <fmt/format.h>
 
 #include <cstdio>
-#include <fstream>
-#include <sstream>
 
-#include "config/settings.hpp"
+#include "cli/pipeline/loading.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
 
 constexpr std::string_view default_bootstrap = "127.0.0.1:9092";
-
-// Where a client on this machine reaches a listener: "PLAINTEXT://0.0.0.0:9092" by 127.0.0.1:9092.
-std::string address_of(std::string_view listener) {
-    const auto scheme = listener.find("://");
-    if (scheme != std::string_view::npos) listener.remove_prefix(scheme + 3);
-    const auto colon = listener.rfind(':');
-    const auto host = listener.substr(0, colon);
-    const auto port = colon == std::string_view::npos ? "9092" : listener.substr(colon + 1);
-    const bool is_any = host.empty() || host == "0.0.0.0" || host == "[::]";
-    return fmt::format("{}:{}", is_any ? "127.0.0.1" : host, port);
-}
 
 }  // namespace
 
@@ -43,21 +30,19 @@ void add_broker_options(CLI::App& command, broker_choice& into) {
         ->excludes(bootstrap);
 }
 
-std::optional<std::string> bootstrap_of(const broker_choice& choice) {
-    if (!choice.bootstrap.empty()) return choice.bootstrap;
-    if (choice.file.empty()) return std::string(default_bootstrap);
-    std::ifstream in(choice.file, std::ios::binary);
-    if (!in) {
-        fmt::print(stderr, "{}: cannot be read\n", choice.file);
-        return std::nullopt;
-    }
-    std::ostringstream text;
-    text << in.rdbuf();
-    config::settings written;
-    config::read_toml(text.str(), choice.file, written);
-    const auto* listeners = written.find("listeners");
-    if (listeners == nullptr) return std::string(default_bootstrap);
-    return address_of(std::string_view(listeners->value).substr(0, listeners->value.find(',')));
+std::optional<cluster_access> cluster_of(const broker_choice& choice) {
+    if (!choice.bootstrap.empty()) return cluster_access{choice.bootstrap};
+    if (choice.file.empty()) return cluster_access{std::string(default_bootstrap)};
+    auto read = pipeline_loader(choice.file).load(false);
+    // The components do not matter here, and their secrets need not be set.
+    std::erase_if(read.errors, [](const auto& each) {
+        return each.key != "file" && each.key != config::syntax_key &&
+               !each.key.starts_with("kafka") && !each.key.starts_with("broker.listen");
+    });
+    for (const auto& each : read.errors)
+        fmt::print(stderr, "{}\n", each.text());
+    if (!read.errors.empty()) return std::nullopt;
+    return cluster_access{bootstrap_of(read.result), std::move(read.result.client_settings)};
 }
 
 int fail(std::string_view verb, std::string_view message) {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "cli/pipeline_tools/topic_reader.hpp"
 #include "cli/verb.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -20,8 +21,8 @@ struct broker_choice {
     std::string file;
 };
 void add_broker_options(CLI::App& command, broker_choice& into);
-// HOST:PORT of the choice; nothing after telling what is wrong with the file.
-std::optional<std::string> bootstrap_of(const broker_choice& choice);
+// Nothing after printing what is wrong with the file.
+std::optional<cluster_access> cluster_of(const broker_choice& choice);
 
 // Tells "weir VERB: message" on standard error; gives exit_failed.
 int fail(std::string_view verb, std::string_view message);

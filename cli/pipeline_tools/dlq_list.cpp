@@ -104,10 +104,10 @@ int dlq_list(const arguments& given) {
                        "These topics, * and ? as in file names (default: *.dlq)");
     command.add_flag("--json", json, "One JSON object");
     if (const auto ended = parse(command, given)) return *ended;
-    auto bootstrap = bootstrap_of(broker);
-    if (!bootstrap) return exit_usage;
+    auto cluster = cluster_of(broker);
+    if (!cluster) return exit_usage;
     if (topics.empty()) topics.emplace_back("*.dlq");
-    auto reader = topic_reader::open({.bootstrap = std::move(*bootstrap),
+    auto reader = topic_reader::open({.cluster = std::move(*cluster),
                                       .topics = std::move(topics),
                                       .start = start_at::beginning,
                                       .to_end = true});

@@ -35,7 +35,7 @@ constexpr std::size_t transaction_records_max = 5000;
 
 struct replay_options {
     broker_choice broker;
-    std::string bootstrap;
+    cluster_access cluster;
     std::string topic;
     std::string to;
     std::vector<std::string> filter_texts;
@@ -106,12 +106,15 @@ class replay {
 };
 
 text_result<void> replay::open_producer() {
-    connect::kafka::client_options options{.settings = {{"bootstrap.servers", how_.bootstrap},
-                                                        {"client.id", "weir"},
-                                                        {"transactional.id", group_},
-                                                        {"transaction.timeout.ms", "60000"},
-                                                        {"linger.ms", "5"}},
-                                           .on_log = {}};
+    connect::kafka::client_options options{
+        .settings = {{"bootstrap.servers", how_.cluster.bootstrap},
+                     {"client.id", "weir"},
+                     {"transactional.id", group_},
+                     {"transaction.timeout.ms", "60000"},
+                     {"linger.ms", "5"}},
+        .on_log = {}};
+    const auto& own = how_.cluster.settings;
+    options.settings.insert(options.settings.begin(), own.begin(), own.end());
     auto made = producer::create(std::move(options), [this](const auto& delivered) {
         if (delivered.error) note_failure(delivered.error->text);
     });
@@ -125,7 +128,7 @@ text_result<void> replay::open_producer() {
 }
 
 text_result<void> replay::open() {
-    auto opened = topic_reader::open({.bootstrap = how_.bootstrap,
+    auto opened = topic_reader::open({.cluster = how_.cluster,
                                       .topics = {how_.topic},
                                       .partition = how_.partition,
                                       .start = start_at::beginning,
@@ -264,7 +267,7 @@ text_result<void> replay::commit() {
         }
         of.is_changed = false;
     }
-    auto done = connect::kafka::send_offsets(*producer_, group_, positions, broker_timeout);
+    auto done = producer_->send_offsets({.group = group_}, positions, broker_timeout);
     if (done) done = producer_->commit_transaction(broker_timeout);
     while (!done && done.error().retriable && !tools::console::stop_requested())
         done = producer_->commit_transaction(broker_timeout);
@@ -367,9 +370,9 @@ std::optional<int> parse_replay(const arguments& given, replay_options& into) {
         fmt::print(stderr, "--to: a dead letter topic is not replayed into itself\n");
         return exit_usage;
     }
-    auto bootstrap = bootstrap_of(into.broker);
-    if (!bootstrap) return exit_usage;
-    into.bootstrap = std::move(*bootstrap);
+    auto cluster = cluster_of(into.broker);
+    if (!cluster) return exit_usage;
+    into.cluster = std::move(*cluster);
     return std::nullopt;
 }
 

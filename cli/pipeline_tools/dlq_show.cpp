@@ -104,9 +104,9 @@ int dlq_show(const arguments& given) {
         }
         filters.push_back(*parsed);
     }
-    auto bootstrap = bootstrap_of(how.broker);
-    if (!bootstrap) return exit_usage;
-    auto reader = topic_reader::open({.bootstrap = std::move(*bootstrap),
+    auto cluster = cluster_of(how.broker);
+    if (!cluster) return exit_usage;
+    auto reader = topic_reader::open({.cluster = std::move(*cluster),
                                       .topics = {how.topic},
                                       .partition = how.partition,
                                       .start = how.from ? start_at::offset : start_at::beginning,

@@ -135,7 +135,8 @@ void read_sides(const reading& now, rates& between, by_name& into) {
         for (const auto name : {side.in, side.out, side.batch_ms}) {
             each_of(now, name, [&](const metric_sample& each) {
                 auto& of = into[std::string(each.label("connector"))];
-                of.kind = side.kind;
+                // A transform has the metrics of both sides.
+                of.kind = of.kind.empty() || of.kind == side.kind ? side.kind : "transform";
                 if (name != side.batch_ms || !std::isfinite(each.value)) return;
                 of.batch_ms = std::max(of.batch_ms.value_or(0), each.value);
             });
@@ -143,7 +144,7 @@ void read_sides(const reading& now, rates& between, by_name& into) {
     }
     for (auto& [name, of] : into) {
         for (const auto& side : sides) {
-            if (of.kind != side.kind) continue;
+            if (of.kind != side.kind && of.kind != "transform") continue;
             of.records_in = between.of(side.in, "connector", name);
             of.records_out = between.of(side.out, "connector", name);
         }

@@ -30,7 +30,7 @@ std::expected<std::optional<std::string>, std::string> text_of(const datum& of, 
 
 std::string csv_cell(const std::optional<std::string>& text) {
     if (!text) return {};
-    const bool needs_quotes = text->empty() || text->find_first_of(",\"\n") != text->npos;
+    const bool needs_quotes = text->empty() || text->find_first_of(",\"\r\n") != text->npos;
     if (!needs_quotes) return *text;
     std::string out = "\"";
     for (const char each : *text)
@@ -69,6 +69,7 @@ std::expected<query_rows::cells, std::string> query_rows::cells_of(
             }
             continue;
         }
+        if (column.is_all && row[index].is_null) continue;
         auto text = text_of(row[index], column.is, memory);
         if (!text) return std::unexpected(text.error());
         const bool is_value = column.is.id == type_id::dynamic && !row[index].is_null;
@@ -90,7 +91,7 @@ std::expected<std::string, std::string> query_rows::json_of(std::span<const datu
         if (column.is_all && value.kind == WEIR_MAP) {
             const auto members = connect::data::items(value);
             pairs.insert(pairs.end(), members.begin(), members.end());
-        } else {
+        } else if (!column.is_all || value.kind != WEIR_NULL) {
             pairs.insert(pairs.end(), {connect::data::make_string(column.name), value});
         }
     }
@@ -121,10 +122,12 @@ std::expected<void, std::string> query_rows::add(std::span<const datum> row,
 
 void query_rows::begin() {
     has_begun_ = true;
+    const bool has_star = std::ranges::any_of(columns_, &query::column::is_all);
     for (const auto& row : waiting_) {
         for (const auto& each : row) {
-            auto found = std::ranges::find(shown_, each.name, &shown_column::name);
-            // Without * two columns may have one name.
+            // Without * two columns may have one name, and their position tells them apart.
+            auto found = has_star ? std::ranges::find(shown_, each.name, &shown_column::name)
+                                  : shown_.begin() + (&each - row.data());
             if (found == shown_.end())
                 found = shown_.insert(found, {.name = each.name, .width = each.name.size()});
             found->width = std::max(found->width, count_characters(each.text.value_or("")));

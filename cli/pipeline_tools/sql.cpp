@@ -1,4 +1,4 @@
-// weir sql: a question on the records of a topic.
+// weir sql: queries the records of a topic.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -9,12 +9,14 @@
 #include <iterator>
 #include <sstream>
 
+#include "base/glob.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/query_rows.hpp"
-#include "cli/pipeline_tools/topic_reader.hpp"
+#include "cli/pipeline_tools/topic_sample.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/kafka/record_views.hpp"
 #include "transforms/sql/parser.hpp"
 
 namespace weir::cli {
@@ -38,7 +40,7 @@ struct sql_options {
 
 std::optional<int> parse_sql(const arguments& given, sql_options& into) {
     CLI::App command(
-        "Asks the records of a topic in PostgreSQL's SQL:\n"
+        "Queries a topic in PostgreSQL's SQL:\n"
         "weir sql \"SELECT status, count(*) FROM \\\"shop.orders\\\" GROUP BY status\"",
         "weir sql");
     command.add_option("query", into.text, "The query; - reads it from standard input")->required();
@@ -47,10 +49,10 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         ->check(CLI::IsMember({"table", "csv", "json"}));
     command.add_flag("--csv", into.csv, "As --format csv");
     command.add_flag("--json", into.json, "As --format json");
-    command.add_flag("--follow,-f", into.follow,
-                     "Goes on with new records; without a condition on _timestamp just those");
-    command.add_flag("--skip-errors", into.skip_errors,
-                     "Leaves out records for which the query fails");
+    command.add_flag(
+        "--follow,-f", into.follow,
+        "Waits for new records; starts at the end unless _timestamp has a lower bound");
+    command.add_flag("--skip-errors", into.skip_errors, "Skips records for which the query fails");
     command.add_flag("--quiet,-q", into.quiet, "No progress on standard error");
     return parse(command, given);
 }
@@ -104,19 +106,7 @@ bool sql_run::give(std::span<const transforms::sql::datum> row) {
 void sql_run::take(const message& record) {
     if (!wants_more_ || failure_) return;
     ++records_;
-    const auto headers = record.headers();
-    std::vector<std::pair<std::string_view, std::string_view>> named;
-    named.reserve(headers.size());
-    for (const auto& each : headers)
-        named.emplace_back(each.key, each.value ? base::as_text(*each.value) : std::string_view());
-    const transforms::sql::topic_record from{
-        .topic = record.topic,
-        .partition = record.partition,
-        .offset = record.offset,
-        .timestamp_ms = record.timestamp_ms,
-        .key = record.key ? std::optional(base::as_text(*record.key)) : std::nullopt,
-        .value = record.value ? std::optional(base::as_text(*record.value)) : std::nullopt,
-        .headers = named};
+    const auto from = connect::kafka::topic_record_of(record, memory_);
     const auto taken = query_.take(from, memory_, [this](auto row) { return give(row); });
     memory_.clear();
     if (taken) {
@@ -151,10 +141,8 @@ int sql_run::finish() {
         to_.put(fmt::format("({} row{})\n", rows_.count(), rows_.count() == 1 ? "" : "s"));
     to_.flush();
     if (!failure_ && records_ > 0) {
-        for (const auto& [name, meant] : query_.row().missing()) {
-            fmt::print(stderr, "weir sql: no record has a column \"{}\"{}\n", name,
-                       meant.empty() ? "" : fmt::format("; did you mean \"{}\"?", meant));
-        }
+        for (const auto& each : query_.row().missing())
+            fmt::print(stderr, "weir sql: {}\n", each.text);
     }
     if (skipped_ > 0) fmt::print(stderr, "weir sql: {} records were left out\n", skipped_);
     return failure_ ? fail("sql", *failure_) : exit_ok;
@@ -170,12 +158,14 @@ int sql_run::run(topic_reader& reader) {
             failure_ = came.error();
             break;
         }
-        to_.put(rows_.take(options_.follow));
+        to_.put(rows_.take(options_.follow && rows_.count() > 0));
         // Whoever read this has enough.
         if (!to_.flush()) return exit_ok;
         if (reader.at_end()) break;
         show_progress(reader);
     }
+    // Groups over a part of the topic would look like a result.
+    if (tools::console::stop_requested() && !options_.follow && !failure_) failure_ = "interrupted";
     return finish();
 }
 
@@ -192,6 +182,21 @@ std::expected<void, std::string> begin_at(topic_reader& reader, std::int64_t fro
         part.begin = each.offset < 0 ? part.end : std::max(part.begin, each.offset);
     }
     return {};
+}
+
+// The column types that the topic's newest row declares. Several topics have none in common.
+text_result<transforms::sql::schema_pointer> latest_schema(read_plan plan) {
+    if (base::is_glob(plan.topics.front())) return nullptr;
+    plan.number = 16;
+    connect::data::arena memory;
+    const auto sample = sample_topics(std::move(plan), memory);
+    if (!sample) return std::unexpected(sample.error());
+    transforms::sql::value_decoder decoder;
+    for (const auto& each : *sample) {
+        if (const auto& record = decoder.decode(each, memory); record.row != nullptr)
+            return record.schema;
+    }
+    return nullptr;
 }
 
 std::string text_of(const std::string& given) {
@@ -216,21 +221,25 @@ int run_sql(const arguments& given) {
     if (parsed->size() != 1) return refuse({.at = -1, .text = "one query at a time"});
     const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
         std::chrono::system_clock::now().time_since_epoch());
-    auto asked = query::prepare(parsed->front(), now.count());
+    const auto& statement = parsed->front();
+    auto asked = query::prepare(statement, now.count());
+    if (!asked && !asked.error().depends_on_columns) return refuse(asked.error());
+    auto cluster = cluster_of(options.broker);
+    if (!cluster) return exit_usage;
+    read_plan plan{.cluster = std::move(*cluster),
+                   .topics = {statement.from.front().name},
+                   .to_end = !options.follow};
+    const auto schema = latest_schema(plan);
+    if (!schema) return fail("sql", schema.error());
+    if (*schema) asked = query::prepare(statement, now.count(), {.schema = *schema});
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
-        return refuse(
-            {.at = -1, .text = "--follow has no end, which groups and ORDER BY wait for"});
-    auto bootstrap = bootstrap_of(options.broker);
-    if (!bootstrap) return exit_usage;
+        return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});
     std::signal(SIGPIPE, SIG_IGN);
     tools::console::watch_stop_signals();
     const auto from = (*asked)->from_us();
-    auto reader =
-        topic_reader::open({.bootstrap = std::move(*bootstrap),
-                            .topics = {(*asked)->topic()},
-                            .start = options.follow && !from ? start_at::end : start_at::beginning,
-                            .to_end = !options.follow});
+    plan.start = options.follow && !from ? start_at::end : start_at::beginning;
+    auto reader = topic_reader::open(std::move(plan));
     if (!reader) return fail("sql", reader.error());
     if (from) {
         if (auto begun = begin_at(**reader, *from); !begun) return fail("sql", begun.error());

@@ -13,6 +13,7 @@
 #include "cli/pipeline_tools/topic_reader.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
+#include "connect/data/column_types.hpp"
 
 namespace weir::cli {
 namespace {
@@ -72,8 +73,8 @@ std::optional<int> parse_tap(const arguments& given, tap_options& into) {
     return parse(command, given);
 }
 
-read_plan plan_of(const tap_options& options, std::string bootstrap) {
-    read_plan plan{.bootstrap = std::move(bootstrap),
+read_plan plan_of(const tap_options& options, cluster_access cluster) {
+    read_plan plan{.cluster = std::move(cluster),
                    .topics = options.topics,
                    .partition = options.partition,
                    .to_end = options.to_end,
@@ -146,8 +147,10 @@ void tap::show(const message& record) {
                        .value = options_.key_only ? std::nullopt : text_of(record.value)};
     const bool wants_headers = options_.headers || how_.format == record_format::json;
     for (const auto& each :
-         wants_headers ? record.headers() : std::vector<connect::kafka::header>())
+         wants_headers ? record.headers() : std::vector<connect::kafka::header>()) {
+        if (each.key == connect::data::types_header) continue;
         shown.headers.push_back({.key = each.key, .value = text_of(each.value)});
+    }
     if (options_.key_only && how_.format == record_format::line) {
         to_.put(value_form(shown.key, how_.escapes) + '\n');
         return;
@@ -211,11 +214,11 @@ int run_tap(const arguments& given) {
         }
         filter = std::move(*compiled);
     }
-    auto bootstrap = bootstrap_of(options.broker);
-    if (!bootstrap) return exit_usage;
+    auto cluster = cluster_of(options.broker);
+    if (!cluster) return exit_usage;
     std::signal(SIGPIPE, SIG_IGN);
     tools::console::watch_stop_signals();
-    auto reader = topic_reader::open(plan_of(options, std::move(*bootstrap)));
+    auto reader = topic_reader::open(plan_of(options, std::move(*cluster)));
     if (!reader) return fail("tap", reader.error());
     return tap(options, std::move(filter)).run(**reader);
 }

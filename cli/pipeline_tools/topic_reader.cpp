@@ -21,8 +21,8 @@ constexpr auto look_interval = 5s;
 constexpr auto silence_max = 30s;
 
 connect::kafka::client_options options_of(const read_plan& plan) {
-    return {
-        .settings = {{"bootstrap.servers", plan.bootstrap},
+    connect::kafka::client_options out{
+        .settings = {{"bootstrap.servers", plan.cluster.bootstrap},
                      {"client.id", "weir"},
                      {"group.id",
                       plan.group.empty() ? fmt::format("weir-tap-{}", ::getpid()) : plan.group},
@@ -31,6 +31,13 @@ connect::kafka::client_options options_of(const read_plan& plan) {
                      {"auto.offset.reset", "earliest"},
                      {"isolation.level", plan.uncommitted ? "read_uncommitted" : "read_committed"}},
         .on_log = {}};
+    // The end of a partition is reported only after a fetch has waited in vain.
+    if (plan.to_end) out.settings.emplace_back("fetch.wait.max.ms", "10");
+    // How long a partition rests after the queue was full.
+    out.settings.emplace_back("fetch.error.backoff.ms", "10");
+    out.settings.insert(out.settings.begin(), plan.cluster.settings.begin(),
+                        plan.cluster.settings.end());
+    return out;
 }
 
 }  // namespace
@@ -67,15 +74,15 @@ bool topic_reader::wants(const std::string& topic) const {
 
 text_result<void> topic_reader::find_topics() {
     next_look_ = clock::now() + look_interval;
-    const auto all = consumer_->all_topics(answer_timeout);
+    const auto all = consumer_->all_topics(plan_.patience);
     if (!all && has_begun_) return {};
-    if (!all) return std::unexpected(unreachable_text(plan_.bootstrap, all.error().text));
+    if (!all) return std::unexpected(unreachable_text(plan_.cluster.bootstrap, all.error().text));
     for (const auto& name : plan_.topics) {
         const bool is_there = std::ranges::any_of(
             *all, [&](const auto& each) { return each.name == name && each.error_code == 0; });
         if (!is_there && !has_begun_ && !base::is_glob(name)) {
             return std::unexpected(
-                fmt::format("there is no topic '{}' at {}", name, plan_.bootstrap));
+                fmt::format("there is no topic '{}' at {}", name, plan_.cluster.bootstrap));
         }
     }
     for (const auto& each : *all) {
@@ -192,7 +199,7 @@ text_result<std::size_t> topic_reader::poll(std::chrono::milliseconds timeout,
     if (failure_) return std::unexpected(*failure_);
     if (came > 0) last_record_ = clock::now();
     if (plan_.to_end && !open_.empty() && clock::now() - last_record_ > silence_max) {
-        return std::unexpected(unreachable_text(plan_.bootstrap, "nothing came for 30 s"));
+        return std::unexpected(unreachable_text(plan_.cluster.bootstrap, "nothing came for 30 s"));
     }
     return count;
 }

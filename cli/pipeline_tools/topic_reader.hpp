@@ -20,8 +20,13 @@ using text_result = std::expected<T, std::string>;
 
 enum class start_at : std::uint8_t { end, beginning, offset, last };
 
-struct read_plan {
+struct cluster_access {
     std::string bootstrap;
+    std::vector<std::pair<std::string, std::string>> settings = {};  // of [kafka]
+};
+
+struct read_plan {
+    cluster_access cluster;
     std::vector<std::string> topics;  // names, or with * and ?
     std::optional<std::int32_t> partition;
     start_at start = start_at::end;
@@ -29,6 +34,7 @@ struct read_plan {
     bool to_end = false;       // ends where the partitions end when it begins
     bool uncommitted = false;  // records of open and aborted transactions too
     std::string group;         // whose committed offsets are asked for; reading needs none
+    std::chrono::milliseconds patience{5000};  // for the first answer
 };
 
 class topic_reader {

@@ -1,2 +1,2 @@
 weir_library(weir_data arena.cpp base64.cpp decimal.cpp number_text.cpp schema.cpp value.cpp
-  LINK weir_base)
+  column_types.cpp LINK weir_base)

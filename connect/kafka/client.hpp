@@ -70,6 +70,21 @@ struct topic_info {
 
 using milliseconds = std::chrono::milliseconds;
 
+struct group_offset {
+    std::string topic;
+    std::int32_t partition = 0;
+    std::int64_t offset = -1;  // of the next record; below 0: none committed
+    std::string metadata;      // a text that is committed with it
+};
+
+// A member of a consumer group in one generation. With the group alone, offsets are accepted only
+// while the group has no members.
+struct membership {
+    std::string group;
+    std::string member = {};
+    std::int32_t generation = -1;
+};
+
 // A topic to be created. Replication -1: the cluster's default.
 struct topic_spec {
     std::string name;

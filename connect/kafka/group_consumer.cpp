@@ -3,6 +3,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <algorithm>
+#include <cstring>
 
 #include "connect/kafka/handle.hpp"
 #include "connect/kafka/wake_signal.hpp"
@@ -256,6 +257,25 @@ std::string group_consumer::member_id() const {
     if (id == nullptr) return {};
     std::string out(id);
     rd_kafka_mem_free(client, id);
+    return out;
+}
+
+// librdkafka 2.0 has no accessor: the number follows the tag of its serialized group metadata.
+std::int32_t group_consumer::generation() const {
+    constexpr std::string_view tag = "CGMDv2:";
+    std::int32_t out = -1;
+    auto* metadata = rd_kafka_consumer_group_metadata(state_->client->get());
+    if (metadata == nullptr) return out;
+    void* buffer = nullptr;
+    std::size_t size = 0;
+    const auto written =
+        result_of(rd_kafka_consumer_group_metadata_write(metadata, &buffer, &size));
+    rd_kafka_consumer_group_metadata_destroy(metadata);
+    if (!written) return out;
+    const std::string_view bytes(static_cast<const char*>(buffer), size);
+    if (bytes.starts_with(tag) && size >= tag.size() + sizeof out)
+        std::memcpy(&out, bytes.data() + tag.size(), sizeof out);
+    rd_kafka_mem_free(nullptr, buffer);
     return out;
 }
 

@@ -47,6 +47,8 @@ class group_consumer {
     std::optional<std::int64_t> end_offset(const std::string& topic, std::int32_t partition) const;
     // What the group's coordinator calls it; empty before it has joined.
     std::string member_id() const;
+    // Of the last rebalance; -1 before it has joined.
+    std::int32_t generation() const;
     // Gives up its partitions (on_revoked) and leaves the group.
     void close();
     // Leaves the client's threads to the end of the process, instead of waiting for them.

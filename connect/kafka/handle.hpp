@@ -80,5 +80,6 @@ struct list_destroyer {
 };
 using list_owner = std::unique_ptr<rd_kafka_topic_partition_list_s, list_destroyer>;
 list_owner list_of(const std::vector<assignment>& partitions);
+list_owner partitions_of(const std::vector<group_offset>& of);
 
 }  // namespace weir::connect::kafka

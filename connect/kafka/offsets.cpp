@@ -10,8 +10,11 @@
 namespace weir::connect::kafka {
 namespace {
 
-using group_owner = std::unique_ptr<rd_kafka_consumer_group_metadata_t,
-                                    destroyer<rd_kafka_consumer_group_metadata_destroy>>;
+int milliseconds_of(milliseconds timeout) {
+    return static_cast<int>(timeout.count());
+}
+
+}  // namespace
 
 list_owner partitions_of(const std::vector<group_offset>& of) {
     list_owner list(rd_kafka_topic_partition_list_new(static_cast<int>(of.size())));
@@ -28,12 +31,6 @@ list_owner partitions_of(const std::vector<group_offset>& of) {
     }
     return list;
 }
-
-int milliseconds_of(milliseconds timeout) {
-    return static_cast<int>(timeout.count());
-}
-
-}  // namespace
 
 client_result<offset_range> offset_range_of(consumer& with, const std::string& topic,
                                             std::int32_t partition, milliseconds timeout) {
@@ -78,17 +75,6 @@ client_result<std::vector<group_offset>> committed_offsets(consumer& with,
         into.metadata.assign(static_cast<const char*>(from.metadata), from.metadata_size);
     }
     return of;
-}
-
-client_result<void> send_offsets(producer& with, const std::string& group,
-                                 const std::vector<group_offset>& what, milliseconds timeout) {
-    if (with.native() == nullptr) {
-        return std::unexpected(client_error{.text = "this producer commits no offsets of groups"});
-    }
-    const auto list = partitions_of(what);
-    const group_owner who(rd_kafka_consumer_group_metadata_new(group.c_str()));
-    return result_of(rd_kafka_send_offsets_to_transaction(with.native(), list.get(), who.get(),
-                                                          milliseconds_of(timeout)));
 }
 
 }  // namespace weir::connect::kafka

@@ -1,9 +1,8 @@
-// offsets: where a partition begins and ends, what a group has committed, and committing it in a
-// producer's transaction. Called on the thread of the client it is given.
+// offsets: where a partition begins and ends, and what a group has committed.
+// Called on the thread of the client it is given.
 #pragma once
 
 #include "connect/kafka/consumer.hpp"
-#include "connect/kafka/producer.hpp"
 
 namespace weir::connect::kafka {
 
@@ -21,21 +20,9 @@ client_result<std::vector<assignment>> offsets_at_times(consumer& with,
                                                         std::vector<assignment> times,
                                                         milliseconds timeout);
 
-struct group_offset {
-    std::string topic;
-    std::int32_t partition = 0;
-    std::int64_t offset = -1;  // of the next record; below 0: none committed
-    std::string metadata;      // a text that is committed with it
-};
-
 // What the consumer's group has committed of the partitions of `of`.
 client_result<std::vector<group_offset>> committed_offsets(consumer& with,
                                                            std::vector<group_offset> of,
                                                            milliseconds timeout);
-
-// Commits them for the group with the transaction that `with` has begun. The group must have no
-// members.
-client_result<void> send_offsets(producer& with, const std::string& group,
-                                 const std::vector<group_offset>& what, milliseconds timeout);
 
 }  // namespace weir::connect::kafka

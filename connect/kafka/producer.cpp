@@ -107,6 +107,8 @@ class rdkafka_producer final : public producer {
     bool flush(milliseconds timeout) override;
     client_result<void> init_transactions(milliseconds timeout) override;
     client_result<void> begin_transaction() override;
+    client_result<void> send_offsets(const membership& of, const std::vector<group_offset>& offsets,
+                                     milliseconds timeout) override;
     client_result<void> commit_transaction(milliseconds timeout) override;
     client_result<void> abort_transaction(milliseconds timeout) override;
     std::optional<client_error> fatal_error() const override;
@@ -288,6 +290,18 @@ bool rdkafka_producer::drain(milliseconds timeout) {
         if (fatal_error()) return false;
         if (std::chrono::steady_clock::now() >= end) return false;
     }
+}
+
+client_result<void> rdkafka_producer::send_offsets(const membership& of,
+                                                   const std::vector<group_offset>& offsets,
+                                                   milliseconds timeout) {
+    auto* member = rd_kafka_consumer_group_metadata_new_with_genid(of.group.c_str(), of.generation,
+                                                                   of.member.c_str(), nullptr);
+    auto* error =
+        rd_kafka_send_offsets_to_transaction(state_->client->get(), partitions_of(offsets).get(),
+                                             member, static_cast<int>(timeout.count()));
+    rd_kafka_consumer_group_metadata_destroy(member);
+    return result_of(error);
 }
 
 client_result<void> rdkafka_producer::commit_transaction(milliseconds timeout) {

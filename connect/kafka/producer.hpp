@@ -78,6 +78,11 @@ class producer {
     // is `retriable` asks for the same call again.
     virtual client_result<void> init_transactions(milliseconds timeout) = 0;
     virtual client_result<void> begin_transaction() = 0;
+    // Adds a group's offsets to the open transaction, once, just before the commit. If the member's
+    // generation is over, this call or the commit fails.
+    virtual client_result<void> send_offsets(const membership& of,
+                                             const std::vector<group_offset>& offsets,
+                                             milliseconds timeout) = 0;
     virtual client_result<void> commit_transaction(milliseconds timeout) = 0;
     virtual client_result<void> abort_transaction(milliseconds timeout) = 0;
     // Why the client is of no more use, if it is.

@@ -1,4 +1,4 @@
-// One [source.NAME] or [sink.NAME]: its keys by the tables of its connector and of all components.
+// One component: reads its keys by the tables of its connector and of all components.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -44,7 +44,7 @@ class component_reader {
         made_.kind = kind;
         made_.name = from.key;
         made_.place = from.place;
-        if (kind == component_kind::sink) made_.group = "connect-" + from.key;
+        if (kind != component_kind::source) made_.group = "connect-" + from.key;
     }
 
     void read() {
@@ -58,7 +58,7 @@ class component_reader {
             error(from_.place, "", "a component's name has letters, digits, _ - and . only");
         }
         entries_ = config::flattened(from_.value);
-        find_connector();
+        if (!is_transform()) find_connector();
         for (const auto& each : entries_)
             read_entry(each);
         auto problems = refuse_transforms(entries_, context_);
@@ -73,14 +73,13 @@ class component_reader {
         made_.settings = plugin::component_settings(made_.name, directory(), std::move(settings_));
         made_.settings.set_tolerant(made_.errors.tolerated == tolerance::all ||
                                     !made_.errors.dead_letter_topic.empty());
+        if (is_transform()) read_sql(from_, context_, made_);
         if (connector_ != nullptr) ask_connector(errors_before);
         context_.into.result.components.push_back(std::move(made_));
     }
 
   private:
-    static std::string_view table_of(component_kind kind) {
-        return kind == component_kind::source ? "source" : "sink";
-    }
+    bool is_transform() const { return made_.kind == component_kind::transform; }
 
     void error(const std::string& place, std::string_view option, std::string reason) {
         context_.into.errors.push_back(problem_of(place, option, std::move(reason)));
@@ -147,6 +146,8 @@ class component_reader {
     }
 
     void read_entry(const flat_entry& each) {
+        if (is_transform() && find_shared(made_.kind, each.name) == nullptr)
+            return error(each.place, each.name, unknown_transform_key(each.name));
         if (each.name == "type" || is_transform_key(each.name)) return;
         if (each.name == steps_key) {
             const auto key = fmt::format("{}.{}", key_, steps_key);

@@ -39,6 +39,9 @@ class describer {
         add("log_errors", of.errors.log ? "true" : "false");
         add("log_records", of.errors.log_with_message ? "true" : "false");
         add("own_files", fmt::format("{}", fmt::join(of.settings.own_files(), ",")));
+        add("assignment", of.assignment);
+        add("types_header", of.types_header ? fmt::to_string(*of.types_header) : "");
+        if (of.kind == component_kind::transform) add_stream(of.stream);
         add_steps(of);
         const auto shown = of.settings.shown();
         for (std::size_t index = 0; index < of.settings.all().size(); ++index) {
@@ -61,6 +64,14 @@ class describer {
         return out;
     }
     void add(const std::string& name, std::string value) { out_[name] = {value, std::move(value)}; }
+    // The text is too long for a line of the log, and may hold secrets.
+    void add_stream(const data::stream_definition& of) {
+        out_["sql"] = {of.sql, "..."};
+        out_.erase("topic");
+        add("to", of.to);
+        add("format", of.format == data::stream_format::rows ? "rows" : "debezium");
+        add("missing_columns", of.missing_is_null ? "null" : "error");
+    }
     // The options of a step may have secrets in them: only the types are shown.
     void add_steps(const component& of) {
         described steps;
@@ -156,8 +167,7 @@ bool component::same_as(const component& other) const {
 
 std::string component_change::text() const {
     constexpr std::string_view marks[] = {"=", "+", "-", "~"};
-    auto out = fmt::format("{} {}.{}", marks[static_cast<std::size_t>(kind)],
-                           of == component_kind::source ? "source" : "sink", name);
+    auto out = fmt::format("{} {}.{}", marks[static_cast<std::size_t>(kind)], table_of(of), name);
     if (!keys.empty()) out += fmt::format(": {}", fmt::join(keys, "; "));
     return out;
 }

@@ -1,8 +1,9 @@
 // What components are to each other: names that are taken twice, dead letters that come back,
-// sinks that nobody writes for.
+// transforms that form a loop, topics that nobody writes.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -11,7 +12,7 @@ namespace weir::connect::pipeline {
 namespace {
 
 std::string key_of(const component& of) {
-    return fmt::format("{}.{}", of.kind == component_kind::source ? "source" : "sink", of.name);
+    return fmt::format("{}.{}", table_of(of.kind), of.name);
 }
 
 // Metrics, positions and groups go by the name alone.
@@ -64,6 +65,8 @@ std::vector<std::string> written_topics(const pipeline& of) {
     std::vector<std::string> out;
     for (const auto& each : of.components) {
         if (!each.errors.dead_letter_topic.empty()) out.push_back(each.errors.dead_letter_topic);
+        for (const auto& route : each.routes)
+            out.push_back(route.to.empty() ? "*" : route.to);
         if (each.kind != component_kind::source) continue;
         // A transform may change the topic; a connector may name topics itself.
         const bool open = each.topic.empty() || !each.smt.empty();
@@ -83,8 +86,56 @@ void check_inputs(reading& of) {
             if (met) continue;
             of.warnings.push_back(
                 {.place = each.place,
-                 .key = key_of(each) + ".from",
+                 .key = key_of(each) + (each.routes.empty() ? ".from" : ".sql"),
                  .reason = fmt::format("no source of this pipeline writes to {}", input)});
+        }
+    }
+}
+
+// Whether records of `topic` reach the statement `goal`, directly or through other statements.
+bool reaches(const pipeline& of, const std::string& topic, const data::stream_route& goal) {
+    std::set<std::string> seen;
+    for (std::vector<std::string> next = {topic}; !next.empty();) {
+        const auto current = std::move(next.back());
+        next.pop_back();
+        if (current.empty() || !seen.insert(current).second) continue;
+        if (patterns_meet(goal.from, current)) return true;
+        for (const auto& each : of.components) {
+            for (const auto& route : each.routes) {
+                if (patterns_meet(route.from, current)) next.push_back(route.to);
+            }
+        }
+    }
+    return false;
+}
+
+// Whether this pipeline is known to write the topic as JSON without column types.
+bool is_untyped(const pipeline& of, const std::string& topic) {
+    return std::ranges::any_of(of.components, [&](const component& each) {
+        if (each.kind == component_kind::source)
+            return each.topic == topic && each.type == "file" &&
+                   each.value_converter.name == "auto";
+        return each.stream.format == data::stream_format::rows &&
+               std::ranges::count(each.routes, topic, &data::stream_route::to) > 0;
+    });
+}
+
+void check_transforms(reading& of) {
+    for (const auto& each : of.result.components) {
+        for (const auto& route : each.routes) {
+            if (reaches(of.result, route.to, route)) {
+                of.errors.push_back(each.sql_problem(
+                    {route.at,
+                     fmt::format("records would loop: the output {} leads back to the input {}",
+                                 route.to, route.from)}));
+            }
+            if (route.needs_types.reason.empty()) continue;
+            auto problem = each.sql_problem(route.needs_types);
+            const bool fails = is_untyped(of.result, route.from);
+            problem.reason +=
+                fails ? fmt::format(" ({} has no column types: add casts)", route.from)
+                      : fmt::format(" (unless {} has column types that fit)", route.from);
+            (fails ? of.errors : of.warnings).push_back(std::move(problem));
         }
     }
 }
@@ -94,6 +145,7 @@ void check_inputs(reading& of) {
 void check_graph(reading& of) {
     check_names(of);
     check_dead_letters(of);
+    check_transforms(of);
     check_inputs(of);
 }
 

@@ -8,6 +8,7 @@ namespace weir::connect::pipeline {
 namespace {
 
 std::vector<plugin::option_row> rows_of(const component& of, const plugin::catalogue& all) {
+    if (of.kind == component_kind::transform) return {};
     const auto kind = of.kind == component_kind::source ? plugin::connector_kind::source
                                                         : plugin::connector_kind::sink;
     const auto* found = all.find(kind, of.type);

@@ -10,14 +10,23 @@
 #include <vector>
 
 #include "config/settings.hpp"
+#include "config/text_places.hpp"
+#include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
+#include "connect/pipeline/test_case.hpp"
 #include "connect/plugin/component_settings.hpp"
 
 namespace weir::connect::pipeline {
 
 using milliseconds = std::chrono::milliseconds;
 
-enum class component_kind : std::uint8_t { source, sink };
+enum class component_kind : std::uint8_t { source, sink, transform };
+// The name of its table in the file.
+constexpr std::string_view table_of(component_kind kind) {
+    if (kind == component_kind::transform) return "transform";
+    return kind == component_kind::source ? "source" : "sink";
+}
+
 // exactly_once: positions and records in one transaction.
 enum class delivery_mode : std::uint8_t { exactly_once, at_least_once };
 // What happens to a record that cannot be processed: the task fails, or it is skipped (and written
@@ -44,7 +53,7 @@ struct converter_config {
     bool operator==(const converter_config&) const = default;
 };
 
-// One [source.NAME] or [sink.NAME].
+// One [source.NAME], [sink.NAME] or [transform.NAME].
 struct component {
     component_kind kind = component_kind::source;
     std::string name;
@@ -63,13 +72,24 @@ struct component {
     delivery_mode delivery = delivery_mode::exactly_once;
     milliseconds commit_interval{100};  // so long a transaction stays open under load
     std::int64_t record_bytes_max = 0;  // 0: as the client's settings have it
+    std::optional<bool> types_header;
 
     // Of a sink: topics, with * and ? as in file names; its group ("connect-NAME", as Connect's).
     std::vector<std::string> from;
     std::string group;
     bool from_beginning = true;  // where a group without positions begins
     std::int32_t tasks = 1;
+    std::string assignment = "roundrobin";  // how partitions are divided among the tasks
 
+    // Of a transform, which also reads like a sink and writes like a source.
+    data::stream_definition stream;
+    std::vector<data::stream_route> routes;
+    config::text_places sql_places;
+
+    bool writes_types() const { return types_header.value_or(value_converter.name == "auto"); }
+    // "pipeline.toml:3:14: division by zero"
+    std::string describe(const data::stream_problem& what) const;
+    config::problem sql_problem(const data::stream_problem& what) const;
     // Whether they are the same but for their places.
     bool same_as(const component& other) const;
 };
@@ -87,6 +107,7 @@ struct pipeline {
     std::string bootstrap;
     std::vector<std::pair<std::string, std::string>> client_settings;
     std::vector<component> components;
+    std::vector<test_case> tests;
 };
 
 }  // namespace weir::connect::pipeline

@@ -17,8 +17,8 @@ using config::document_entry;
 using config::document_value;
 using config::value_kind;
 
-constexpr std::array<std::string_view, 6> tables = {"node",   "broker", "kafka",
-                                                    "source", "sink",   "transform"};
+constexpr std::array<std::string_view, 7> tables = {"node", "broker",    "kafka", "source",
+                                                    "sink", "transform", "test"};
 constexpr std::string_view plugin_path_key = "plugin_path";
 constexpr std::string_view producer_key = "producer";
 constexpr std::string_view consumer_key = "consumer";
@@ -31,6 +31,7 @@ bool holds_components(std::string_view table) {
 // Adds the entries of a table of another file.
 void merge(const std::string& table, document_value& into, document_value&& from,
            std::vector<config::problem>& errors) {
+    std::ranges::move(from.items, std::back_inserter(into.items));
     for (auto& each : from.entries) {
         const auto* there = config::find_entry(into, each.key);
         if (there == nullptr) {
@@ -50,8 +51,11 @@ void add_file(const pipeline_file& from, config::document& into) {
     auto parsed = config::read_document(from.text, from.name);
     into.errors.insert(into.errors.end(), parsed.errors.begin(), parsed.errors.end());
     into.unread.insert(into.unread.end(), parsed.unread.begin(), parsed.unread.end());
-    config::substitute_all(parsed.root, "", from.sources, into.errors);
+    into.sources[from.name] = from.text;
     for (auto& each : parsed.root.entries) {
+        // The records of tests are data: a ${...} in them stays as it is.
+        if (each.key != "test")
+            config::substitute_all(each.value, each.key, from.sources, into.errors);
         const auto there = std::ranges::find(into.root.entries, each.key, &document_entry::key);
         if (there == into.root.entries.end()) {
             into.root.entries.push_back(std::move(each));
@@ -186,8 +190,8 @@ void complain_of_table(const document_entry& of, reading& into) {
         {.place = of.place,
          .key = of.key,
          .reason = nearest.empty()
-                       ? "unknown; a pipeline has [node], [broker] or [kafka], [source.NAME] and "
-                         "[sink.NAME]"
+                       ? "unknown; a pipeline has [node], [broker] or [kafka], [source.NAME], "
+                         "[transform.NAME], [sink.NAME] and [[test]]"
                        : fmt::format("unknown; did you mean [{}]?", nearest)});
 }
 
@@ -216,28 +220,22 @@ reading read_pipeline(const config::document& from, const reading_options& optio
     out.errors = from.errors;
     node_reader(from, out).read();
     const component_context context{
-        .options = options, .data_dir = out.result.data_dir, .into = out};
+        .options = options, .data_dir = out.result.data_dir, .into = out, .files = from};
     for (const auto& table : from.root.entries) {
         if (std::ranges::find(tables, table.key) == tables.end()) {
             complain_of_table(table, out);
             continue;
         }
         if (!holds_components(table.key)) continue;
-        const auto kind = table.key == "source" ? component_kind::source : component_kind::sink;
-        for (const auto& each : table.value.entries) {
-            if (table.key == "transform") {
-                out.errors.push_back({.place = each.place,
-                                      .key = fmt::format("transform.{}", each.key),
-                                      .reason = "SQL transforms are not served yet; single "
-                                                "message transforms are: smt = [...] of a "
-                                                "source or sink"});
-            } else {
-                read_component(kind, each, context);
-            }
-        }
+        const auto kind = table.key == "source" ? component_kind::source
+                          : table.key == "sink" ? component_kind::sink
+                                                : component_kind::transform;
+        for (const auto& each : table.value.entries)
+            read_component(kind, each, context);
         const bool plain = table.value.kind != value_kind::table;
         if (plain) complain_of_table(table, out);
     }
+    if (const auto* tests = config::find_entry(from.root, "test")) read_tests(*tests, out);
     check_graph(out);
     config::remove_echoes(from.unread, out.errors);
     set_own_files(options, out.result);

@@ -32,6 +32,7 @@ std::vector<std::string> plugin_path(const config::document& of);
 struct reading_options {
     const plugin::catalogue& connectors;
     data::transform_factory transforms = {};  // none: steps are not checked
+    data::stream_factory streams = {};        // none: SQL is not checked
     std::vector<std::string> own_files = {};  // that the process writes besides its data and sinks
     std::string home = {};                    // the home directory, for paths with ~
     bool reach = false;  // the connectors look whether files, servers and rights are there
@@ -53,9 +54,18 @@ struct component_context {
     const reading_options& options;
     std::string data_dir;  // of the node
     reading& into;
+    const config::document& files;
 };
 void read_component(component_kind kind, const config::document_entry& from,
                     const component_context& context);
+
+// [transform.NAME], after its options: checks the SQL and takes the topics from it.
+void read_sql(const config::document_entry& from, const component_context& context,
+              component& into);
+std::string unknown_transform_key(std::string_view name);
+
+// [[test]], after the components.
+void read_tests(const config::document_entry& from, reading& into);
 
 // smt = [...]: the steps, checked. Problems have the component's key before theirs.
 std::vector<data::transform_step> read_steps(const config::document_value& from,

@@ -106,6 +106,13 @@ class applier {
         if (name == "tasks" || name == "tasks.max") {
             to_.tasks = static_cast<std::int32_t>(value.integer);
         }
+        if (name == "assignment") to_.assignment = value.text;
+        if (name == "types_header") to_.types_header = value.integer != 0;
+        if (name == "sql") to_.stream.sql = value.text;
+        if (name == "to") to_.topic = to_.stream.to = value.text;
+        if (name == "format" && value.text == "debezium")
+            to_.stream.format = data::stream_format::debezium;
+        if (name == "missing_columns") to_.stream.missing_is_null = value.text == "null";
         return errors(value);
     }
 
@@ -241,9 +248,9 @@ std::span<const shared_option> shared_options() {
 }
 
 const shared_option* find_shared(component_kind kind, std::string_view name) {
-    const auto here = kind == component_kind::source ? option_use::source : option_use::sink;
+    const auto here = 1U << static_cast<unsigned>(kind);
     for (const auto& each : rows) {
-        const bool fits = each.use == option_use::both || each.use == here;
+        const bool fits = (static_cast<unsigned>(each.use) & here) != 0;
         if (fits && each.row.name == name) return &each;
     }
     return nullptr;

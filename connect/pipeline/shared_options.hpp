@@ -13,11 +13,20 @@
 
 namespace weir::connect::pipeline {
 
-enum class option_use : std::uint8_t { both, source, sink };
+// One bit for each component_kind.
+enum class option_use : std::uint8_t {
+    source = 1,
+    sink = 2,
+    transform = 4,
+    connector = source | sink,
+    writer = source | transform,
+    reader = sink | transform,
+    all = connector | transform
+};
 
 struct shared_option {
     plugin::option_row row;
-    option_use use = option_use::both;
+    option_use use = option_use::all;
     std::string_view same_as;  // of one of Connect's names: ours
 };
 

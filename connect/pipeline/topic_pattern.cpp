@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/utf8.hpp"
+
 namespace weir::connect::pipeline {
 namespace {
 
@@ -23,6 +25,18 @@ bool is_topic_pattern(std::string_view text) {
     return !text.empty() && text.size() <= name_size_max &&
            std::ranges::all_of(
                text, [](char each) { return is_letter(each) || each == '*' || each == '?'; });
+}
+
+std::string check_output_topic(std::string_view name) {
+    constexpr std::size_t shown_max = 100;
+    if (!is_topic_name(name)) {
+        return fmt::format(
+            "'{}' is not a valid topic name: use up to 249 letters, digits, . _ and -",
+            base::to_valid_utf8(name.substr(0, shown_max)));
+    }
+    if (name.starts_with("__") || name == "connect-offsets")
+        return fmt::format("cannot write to the internal topic {}", name);
+    return {};
 }
 
 bool has_wildcard(std::string_view text) {

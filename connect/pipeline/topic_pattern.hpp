@@ -12,6 +12,8 @@ namespace weir::connect::pipeline {
 bool is_topic_name(std::string_view text);
 // The same with * and ? in it.
 bool is_topic_pattern(std::string_view text);
+// Why a transform may not write to this topic; empty if it may.
+std::string check_output_topic(std::string_view name);
 bool has_wildcard(std::string_view text);
 
 // Whether there is a name that both patterns match; a name is a pattern that matches itself.

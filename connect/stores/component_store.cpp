@@ -94,7 +94,7 @@ std::optional<seen_component> component_of(const json& from) {
 }  // namespace
 
 std::string component_key(pipeline::component_kind kind, std::string_view name) {
-    return fmt::format("{}.{}", kind == pipeline::component_kind::source ? "source" : "sink", name);
+    return fmt::format("{}.{}", pipeline::table_of(kind), name);
 }
 
 std::string to_text(const plugin::component_settings& settings) {

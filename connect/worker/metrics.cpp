@@ -170,8 +170,9 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
             task_page each(into, labels);
             each.labelled("kafka_connect_connector_task_status", "The task is in this state.",
                           {{"status", lower(task.status)}});
-            if (component.source) add_source(each, *task.metrics);
-            if (!component.source) add_sink(each, *task.metrics);
+            // A transform reads like a sink and writes like a source.
+            if (component.kind != pipeline::component_kind::sink) add_source(each, *task.metrics);
+            if (component.kind != pipeline::component_kind::source) add_sink(each, *task.metrics);
             add_task(each, *task.metrics);
             add_errors(each, task.metrics->errors);
             task.metrics->add_samples(labels, into);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/metrics.hpp"
+#include "connect/pipeline/pipeline.hpp"
 #include "connect/worker/task_metrics.hpp"
 
 namespace weir::connect::worker {
@@ -20,7 +21,7 @@ struct metered_task {
 
 struct metered_component {
     std::string name;
-    bool source = false;
+    pipeline::component_kind kind = pipeline::component_kind::sink;
     std::string_view status;
     std::vector<metered_task> tasks;
 };

@@ -1,6 +1,7 @@
 #include "connect/worker/record_decoder.hpp"
 
 #include "base/utf8.hpp"
+#include "connect/data/column_types.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -46,7 +47,8 @@ record_decoder::value_result record_decoder::value_of(const std::optional<base::
 }
 
 void record_decoder::set_headers(const kafka::message& from, weir_record& into) {
-    const auto headers = from.headers();
+    auto headers = from.headers();
+    std::erase_if(headers, [](const auto& each) { return each.key == data::types_header; });
     if (headers.empty()) return;
     const auto made = memory_.take_array<weir_header>(headers.size());
     for (std::size_t index = 0; index < headers.size(); ++index) {

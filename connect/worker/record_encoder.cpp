@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "base/utf8.hpp"
+#include <algorithm>
+
+#include "connect/data/column_types.hpp"
 #include "connect/worker/cut_record.hpp"
 
 namespace weir::connect::worker {
@@ -30,36 +32,6 @@ std::string problems_of(const std::vector<data::transform_problem>& all) {
                            each.option, each.reason);
     }
     return out;
-}
-
-// The record's own words for who has to find it, and what to do about it.
-std::string too_large(const kafka::record& what, std::size_t size, std::size_t bytes_max) {
-    constexpr std::size_t shown_max = 100;
-    std::string key;
-    if (what.key && !what.key->empty()) {
-        key = " with the key " + base::to_valid_utf8(base::as_text(*what.key).substr(0, shown_max));
-    }
-    return fmt::format(
-        "the record{} has {} bytes, and the topic takes {}: raise record_bytes_max (and "
-        "max.message.bytes of a topic that is there already)",
-        key, size, bytes_max);
-}
-
-// Why a broker would not take the record, whatever its size is; empty: it would.
-std::string refusal_of(const kafka::record& what, const record_limits& limits,
-                       std::int64_t now_ms) {
-    if (limits.needs_key && !what.key) {
-        return "the record has no key, which a compacted topic needs: set cleanup.policy = delete "
-               "for the topic, or give records a key (smt ValueToKey)";
-    }
-    if (!what.timestamp_ms) return {};
-    const auto ahead = *what.timestamp_ms - now_ms;
-    if (ahead <= limits.ahead_ms_max && -ahead <= limits.behind_ms_max) return {};
-    return fmt::format(
-        "the record's time is {} s {} now, more than the topic takes "
-        "(message.timestamp.{}.max.ms)",
-        (ahead > 0 ? ahead : -ahead) / 1000, ahead > 0 ? "after" : "before",
-        ahead > 0 ? "after" : "before");
 }
 
 }  // namespace
@@ -121,6 +93,19 @@ std::expected<std::span<const kafka::header>, std::string> record_encoder::heade
     return into;
 }
 
+std::span<const kafka::header> record_encoder::with_types(std::span<const kafka::header> headers,
+                                                          const weir_value& value) {
+    if (value.kind != WEIR_STRUCT || value.schema == nullptr || !writes_types_) return headers;
+    const auto [known, is_first] = types_.try_emplace(value.schema);
+    if (is_first && data::is_captured_table(*value.schema))
+        known->second = data::write_types_header(data::columns_of(*value.schema));
+    if (known->second.empty()) return headers;
+    const auto out = memory_.take_array<kafka::header>(headers.size() + 1);
+    std::ranges::copy(headers, out.begin());
+    out.back() = {.key = data::types_header, .value = base::as_bytes(known->second)};
+    return out;
+}
+
 void record_encoder::push(const kafka::record& what) {
     out_bytes_ += (what.key ? what.key->size() : 0) + (what.value ? what.value->size() : 0);
     out_.push_back(what);
@@ -169,7 +154,7 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
     if (!headers) return failed(stage::header_converter, "headers", headers.error());
     out.key = *key;
     out.value = *value;
-    out.headers = *headers;
+    out.headers = with_types(*headers, record->value);
     if (record->partition >= 0) out.partition = record->partition;
     if (record->timestamp_ms >= 0) out.timestamp_ms = record->timestamp_ms;
     return out;
@@ -209,7 +194,7 @@ std::expected<void, errors::failure> record_encoder::encode(const weir_record& f
     if (!*made) return {};
     const auto limits = limits_((*made)->topic);
     const auto bytes_max = limits.bytes_max;
-    auto size = errors::size_of(**made);
+    const auto size = errors::size_of(**made);
     if (size > bytes_max) [[unlikely]] {
         const auto policy = too_large_policy(from.value);
         if (policy == WEIR_TOO_LARGE_SKIP) {
@@ -220,11 +205,6 @@ std::expected<void, errors::failure> record_encoder::encode(const weir_record& f
             made = make_cut(from, size, bytes_max);
             if (!made) return std::unexpected(std::move(made.error()));
             if (!*made) return {};
-            size = errors::size_of(**made);
-        }
-        if (size > bytes_max) {
-            return failed(stage::kafka_produce, connector_type_,
-                          too_large(**made, size, bytes_max));
         }
     }
     if (auto why = refusal_of(**made, limits, now_ms_); !why.empty()) [[unlikely]]

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "connect/converters/converter.hpp"
@@ -37,7 +38,8 @@ class record_encoder {
           connector_type_(data::view(setup.connector->type)),
           task_(setup.task),
           tools_(std::move(tools)),
-          limits_(std::move(limits)) {}
+          limits_(std::move(limits)),
+          writes_types_(component_.writes_types()) {}
 
     // Adds the record to out(), or nothing when the transforms drop it. One that is too large is
     // cut or left out, if its value says so.
@@ -59,6 +61,9 @@ class record_encoder {
                           const std::string& name);
     bytes_result plain_bytes_of(const weir_value& from);
     std::expected<std::span<const kafka::header>, std::string> headers_of(const weir_record& from);
+    // Adds the column types of a captured table.
+    std::span<const kafka::header> with_types(std::span<const kafka::header> headers,
+                                              const weir_value& value);
     // The record of the topic; nothing when the transforms drop it.
     using encoded = std::expected<std::optional<kafka::record>, errors::failure>;
     encoded make(const weir_record& from);
@@ -70,7 +75,9 @@ class record_encoder {
     std::int32_t task_;
     record_tools tools_;
     limits_function limits_;
-    std::int64_t now_ms_ = 0;  // at the beginning of a batch
+    bool writes_types_;
+    std::unordered_map<const weir_schema*, std::string> types_;  // empty: not a table
+    std::int64_t now_ms_ = 0;                                    // at the beginning of a batch
     converters::json_reader json_;
     data::arena memory_;
     std::vector<kafka::record> out_;

@@ -4,6 +4,15 @@
 
 namespace weir::connect::worker {
 
+errors::origin origin_of(const task_setup& setup, const kafka::message& record) {
+    return {.topic = record.topic,
+            .partition = record.partition,
+            .offset = record.offset,
+            .connector = setup.component->name,
+            .task = setup.task,
+            .timestamp_ms = record.timestamp_ms};
+}
+
 errors::failure tell_failure(const task_setup& setup, const errors::origin& from,
                              errors::failure why) {
     auto& counts = setup.metrics->errors;

@@ -3,9 +3,15 @@
 #pragma once
 
 #include "connect/errors/dead_letter.hpp"
+#include "connect/kafka/consumer.hpp"
 #include "connect/worker/task_setup.hpp"
 
 namespace weir::connect::worker {
+
+inline constexpr const char* how_to_skip =
+    "; to go on without such records, name a dlq or set tolerance = \"all\"";
+
+errors::origin origin_of(const task_setup& setup, const kafka::message& record);
 
 // Counts and logs it. Gives it back as anybody may read it: a connector may put a secret into its
 // reason, and the dead letter topic is open to more people than the settings are.

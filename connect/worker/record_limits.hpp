@@ -4,6 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
+
+#include "connect/kafka/producer.hpp"
 
 namespace weir::connect::worker {
 
@@ -14,5 +17,8 @@ struct record_limits {
     std::int64_t behind_ms_max = INT64_MAX;
     std::int64_t ahead_ms_max = INT64_MAX;
 };
+
+// Why a broker would reject the record; empty if it would not.
+std::string refusal_of(const kafka::record& what, const record_limits& limits, std::int64_t now_ms);
 
 }  // namespace weir::connect::worker

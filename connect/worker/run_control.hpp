@@ -105,6 +105,11 @@ inline std::int64_t steady_ms() {
                std::chrono::steady_clock::now().time_since_epoch())
         .count();
 }
+inline std::uint64_t microseconds_since(std::chrono::steady_clock::time_point begin) {
+    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(
+                                          std::chrono::steady_clock::now() - begin)
+                                          .count());
+}
 inline std::int64_t wall_ms() {
     return std::chrono::duration_cast<milliseconds>(
                std::chrono::system_clock::now().time_since_epoch())

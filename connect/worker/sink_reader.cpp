@@ -3,15 +3,9 @@
 #include <algorithm>
 
 #include "base/log.hpp"
-#include "connect/stores/component_store.hpp"
-#include "connect/worker/topic_patterns.hpp"
 
 namespace weir::connect::worker {
 namespace {
-
-// How long a crash may leave behind a member that is not on disk yet.
-constexpr milliseconds unnamed_poll{5};
-constexpr std::int16_t offset_out_of_range = 1;  // Kafka's number
 
 std::vector<weir_partition> abi_partitions(const std::vector<kafka::assignment>& from) {
     std::vector<weir_partition> out;
@@ -21,95 +15,15 @@ std::vector<weir_partition> abi_partitions(const std::vector<kafka::assignment>&
     return out;
 }
 
-std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
-    std::vector<kafka::assignment> out;
-    for (const auto& [topic, partition] : from)
-        out.push_back({.topic = topic, .partition = partition, .offset = -1});
-    return out;
-}
-
 }  // namespace
 
-sink_reader::~sink_reader() {
-    if (!consumer_) return;
-    if (setup_.control->is_given_up()) consumer_->abandon();
-}
-
-read_result sink_reader::open() {
-    const auto& component = *setup_.component;
-    const auto topics = subscription_of(component.from, component.errors.dead_letter_topic);
-    auto options = client_options_of(setup_, "consumer");
-    // The user's settings win over these, but for what the guarantees rest on.
-    std::vector<std::pair<std::string, std::string>> defaults = {
-        // With half of it a fast sink of one partition waits for its fetches half of the time.
-        {"queued.max.messages.kbytes", "65536"},
-        {"queued.min.messages", "1000000"},
-        // After the queue was full a partition rests for so long.
-        {"fetch.error.backoff.ms", "5"},
-        {"fetch.message.max.bytes", "4194304"},
-        {"session.timeout.ms", "6000"},
-        {"heartbeat.interval.ms", "2000"},
-        // Within this time a topic that a pattern matches is found.
-        {"topic.metadata.refresh.interval.ms", "1000"},
-    };
-    if (!topics.hidden.empty()) defaults.emplace_back("topic.blacklist", topics.hidden);
-    options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
-    options.settings.emplace_back("isolation.level", "read_committed");
-    options.settings.emplace_back("enable.partition.eof", "true");
-    // All partitions go and come together: revocations() relies on it.
-    options.settings.emplace_back("partition.assignment.strategy", "roundrobin");
-    options.settings.emplace_back("allow.auto.create.topics", "false");
-    group_ = component.group.empty() ? "connect-" + component.name : component.group;
-    options.settings.emplace_back("group.id", group_);
-    options.settings.emplace_back("auto.offset.reset",
-                                  component.from_beginning ? "earliest" : "latest");
-    auto made = kafka::group_consumer::create(
-        std::move(options),
-        {.on_assigned = [this](const auto& what) { on_assigned(what); },
-         .on_revoked = [this](const auto& what, bool lost) { on_revoked(what, lost); },
-         .on_problem = [this](const auto& what) { on_problem(what); }},
-        setup_.options->make_reader);
-    if (!made) return std::unexpected(cannot_heal(made.error().text));
-    consumer_ = std::move(*made);
-    if (auto subscribed = consumer_->subscribe(topics.topics); !subscribed) {
-        return std::unexpected(cannot_heal(subscribed.error().text));
-    }
-    return {};
-}
-
-// A process that crashed has not left its groups: they would wait for it until its session is over.
-// So its members are on disk as soon as they have names.
-void sink_reader::note_member() {
-    if (!setup_.members) return;
-    auto id = consumer_->member_id();
-    if (id.empty() || id == member_) return;
-    if (!member_.empty()) setup_.members->forget(member_);
-    member_ = id;
-    setup_.members->remember({.task = task_name(setup_), .group = group_, .id = std::move(id)});
-}
-
-// After this member has its name: a group that is empty in between waits for more members.
-void sink_reader::take_out_left_members() {
-    if (!setup_.members || !setup_.options->leave_group) return;
-    const auto& component = *setup_.component;
-    const auto key = stores::component_key(component.kind, component.name);
-    for (const auto& each : setup_.members->left_behind(key, setup_.task, component.tasks)) {
-        const auto left = setup_.options->leave_group(each.group, each.id);
-        setup_.members->forget(each.id);
-        if (left) continue;
-        base::log_info("{}: the group {} waits for the session of a process that has ended: {}",
-                       task_name(setup_), each.group, left.error().text);
-    }
-}
-
-void sink_reader::fail(run_end how) {
-    if (!failed_) failed_ = std::move(how);
-}
-
-read_result sink_reader::take_failure() {
-    if (!failed_) return {};
-    return std::unexpected(*std::exchange(failed_, std::nullopt));
-}
+sink_reader::sink_reader(const task_setup& setup, sink_plugin& plugin, dead_letter_writer& letters)
+    : group_reader(setup,
+                   {.on_assigned = [this](const auto& what) { return open_partitions(what); },
+                    .on_revoked = [this](const auto& what,
+                                         bool lost) { return close_partitions(what, lost); }}),
+      plugin_(plugin),
+      letters_(letters) {}
 
 // A topic that was deleted and made again has the same name and other records.
 void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
@@ -127,93 +41,25 @@ void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
     }
 }
 
-void sink_reader::on_assigned(const partitions& what) {
-    assigned_ = true;
-    note_member();
-    for (const auto& each : what)
-        progress_.assign({each.topic, each.partition});
-    setup_.metrics->partitions = progress_.assigned().size();
+read_result sink_reader::open_partitions(const partitions& what) {
     auto given = abi_partitions(what);
     set_topic_ids(given);
     const auto opened = plugin_.open(given);
-    if (!opened.is_ok()) fail(end_of(opened));
+    if (!opened.is_ok()) return std::unexpected(end_of(opened));
+    return {};
 }
 
-void sink_reader::on_revoked(const partitions& what, bool lost) {
-    ++revocations_;
-    if (!lost) {
-        if (auto done = commit(); !done) fail(done.error());
-    }
+read_result sink_reader::close_partitions(const partitions& what, bool lost) {
+    auto done = lost ? read_result() : commit();
     auto given = abi_partitions(what);
     for (std::size_t index = 0; index < what.size(); ++index) {
         const auto committed =
-            progress_.committed_offset({what[index].topic, what[index].partition});
+            progress().committed_offset({what[index].topic, what[index].partition});
         given[index].offset = committed.value_or(-1);
     }
     const auto closed = plugin_.close(given);
-    if (!closed.is_ok()) fail(end_of(closed));
-    for (const auto& each : what)
-        progress_.revoke({each.topic, each.partition});
-    ends_.clear();
-    setup_.metrics->partitions = progress_.assigned().size();
-}
-
-void sink_reader::on_problem(const kafka::consumer::problem& what) {
-    using kind = kafka::client_errc;
-    switch (what.error.kind) {
-        case kind::unreachable:
-        case kind::timed_out:
-        case kind::unknown_topic:
-        case kind::unknown_partition:
-            // It goes on trying, or the topic may come yet.
-            return;
-        case kind::end_of_partition:
-            ends_.insert_or_assign({what.topic, what.partition}, what.offset);
-            return;
-        case kind::fatal:
-            fail(may_heal(what.error.text));
-            return;
-        default:
-            // What is read now may lie before what was: a topic of the same name.
-            if (what.error.code == offset_out_of_range) {
-                progress_.assign({what.topic, what.partition});
-            }
-            // It goes on trying, and says so once.
-            if (what.error.text == std::exchange(last_problem_, what.error.text)) return;
-            base::log_info("{}: {}: {}", task_name(setup_), what.topic, what.error.text);
-    }
-}
-
-read_result sink_reader::poll(kafka::group_consumer::poll_times times, std::size_t count_max,
-                              kafka::message_batch& into) {
-    const auto before = revocations_;
-    assigned_ = false;
-    const bool had_name = !member_.empty();
-    if (!had_name) times.wait = std::min(times.wait, unnamed_poll);
-    consumer_->poll(times, count_max, into);
-    if (!had_name) {
-        note_member();
-        if (!member_.empty()) take_out_left_members();
-    }
-    if (revocations_ != before) {
-        // Which of the records are of the partitions' time before cannot be told.
-        if (assigned_ && into.size() > 0) fail(may_heal("the group was rebalanced while reading"));
-        into.clear();
-    }
-    return take_failure();
-}
-
-void sink_reader::pause() {
-    consumer_->pause(assignments_of(progress_.assigned()));
-}
-void sink_reader::resume() {
-    consumer_->resume(assignments_of(progress_.assigned()));
-}
-
-void sink_reader::pass_ends() {
-    for (const auto& [partition, offset] : ends_)
-        progress_.reach(partition, offset);
-    ends_.clear();
+    if (done && !closed.is_ok()) return std::unexpected(end_of(closed));
+    return done;
 }
 
 read_result sink_reader::commit() {
@@ -223,7 +69,7 @@ read_result sink_reader::commit() {
 }
 
 read_result sink_reader::commit_offsets() {
-    const auto next = progress_.committable();
+    const auto next = progress().committable();
     if (next.empty()) return {};
     std::vector<weir_partition> asked;
     for (const auto& each : next) {
@@ -238,7 +84,7 @@ read_result sink_reader::commit_offsets() {
     for (std::size_t index = 0; index < next.size(); ++index) {
         const auto& each = next[index];
         const auto offset = std::min(asked[index].offset, each.offset);
-        const auto known = progress_.committed_offset(each.partition);
+        const auto known = progress().committed_offset(each.partition);
         if (offset < 0 || (known && offset <= *known)) continue;
         offsets.push_back(
             {.topic = each.partition.first, .partition = each.partition.second, .offset = offset});
@@ -248,7 +94,7 @@ read_result sink_reader::commit_offsets() {
         return std::unexpected(may_heal("dead letters: " + durable.error().text));
     }
     const auto began = std::chrono::steady_clock::now();
-    const auto done = consumer_->commit(offsets, setup_.options->request_timeout);
+    const auto done = consumer().commit(offsets, setup_.options->request_timeout);
     auto& metrics = *setup_.metrics;
     if (!done) {
         // Somebody else has the partitions by now, or the coordinator is away: they come again.
@@ -257,34 +103,10 @@ read_result sink_reader::commit_offsets() {
         return {};
     }
     add(metrics.commits);
-    add(metrics.commit_us,
-        static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(
-                                       std::chrono::steady_clock::now() - began)
-                                       .count()));
+    add(metrics.commit_us, microseconds_since(began));
     for (const auto& each : offsets)
-        progress_.committed({each.topic, each.partition}, each.offset);
+        progress().committed({each.topic, each.partition}, each.offset);
     return {};
-}
-
-void sink_reader::count_lags() {
-    std::vector<partition_lag> out;
-    for (const auto& each : progress_.assigned()) {
-        const auto committed = progress_.committed_offset(each);
-        const auto end = consumer_->end_offset(each.first, each.second);
-        if (!end || !committed) continue;
-        out.push_back({.topic = each.first,
-                       .partition = each.second,
-                       .lag = std::max<std::int64_t>(*end - *committed, 0)});
-    }
-    setup_.metrics->set_lags(std::move(out));
-}
-
-read_result sink_reader::close() {
-    if (!consumer_) return {};
-    consumer_->close();
-    consumer_.reset();
-    if (setup_.members && !member_.empty()) setup_.members->forget(member_);
-    return take_failure();
 }
 
 }  // namespace weir::connect::worker

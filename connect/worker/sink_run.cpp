@@ -105,11 +105,6 @@ class sink_run {
         return {};
     }
 
-    static std::uint64_t microseconds_since(clock::time_point begin) {
-        return static_cast<std::uint64_t>(
-            std::chrono::duration_cast<std::chrono::microseconds>(clock::now() - begin).count());
-    }
-
     read_result put_nothing() {
         put_at_ms_ = steady_ms();
         const auto put = plugin_.put({}, {});
@@ -165,26 +160,6 @@ class sink_run {
         return {};
     }
 
-    // Runs of one partition: the topic's name is looked at once in each.
-    template <class Visit>
-    void for_runs(const kafka::message_batch& from, const Visit& visit) {
-        for (std::size_t index = 0; index < from.size();) {
-            const auto& first = from.at(index);
-            auto end = index + 1;
-            auto last = first.offset;
-            for (; end < from.size(); ++end) {
-                const auto& each = from.at(end);
-                const bool same =
-                    each.partition == first.partition && each.topic.data() == first.topic.data();
-                if (!same) break;
-                last = each.offset;
-            }
-            visit(core::partition_name(std::string(first.topic), first.partition), index, end,
-                  last);
-            index = end;
-        }
-    }
-
     read_result decode(const kafka::message_batch& from) {
         read_result out;
         auto& progress = reader_.progress();
@@ -224,12 +199,7 @@ class sink_run {
         const auto put = plugin_.put(batch.records, batch.results);
         put_at_ms_ = steady_ms();
         if (control_.is_given_up()) return std::unexpected(asked());
-        const auto took = microseconds_since(began);
-        add(metrics_.batches);
-        add(metrics_.batch_us, took);
-        metrics_.batch_us_max = std::max<std::uint64_t>(metrics_.batch_us_max, took);
-        metrics_.batch_size_max =
-            std::max<std::uint64_t>(metrics_.batch_size_max, batch.records.size());
+        metrics_.count_batch(batch.records.size(), microseconds_since(began));
         if (put.status == WEIR_FATAL) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
@@ -291,12 +261,7 @@ class sink_run {
     // A record that cannot be processed goes the way that the error policy says.
     read_result settle(const kafka::message& message, errors::failure failed) {
         auto& counts = metrics_.errors;
-        const errors::origin from{.topic = message.topic,
-                                  .partition = message.partition,
-                                  .offset = message.offset,
-                                  .connector = component_.name,
-                                  .task = setup_.task,
-                                  .timestamp_ms = message.timestamp_ms};
+        const auto from = origin_of(setup_, message);
         const auto why = tell_failure(setup_, from, std::move(failed));
         switch (errors::verdict_of(component_.errors)) {
             case errors::verdict::skip:

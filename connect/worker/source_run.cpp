@@ -23,11 +23,6 @@ constexpr milliseconds positions_wait{5};
 constexpr std::chrono::microseconds transaction_pace{5500};
 constexpr std::chrono::microseconds batch_pace{1000};
 
-std::uint64_t microseconds_since(clock::time_point begin) {
-    return static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::microseconds>(clock::now() - begin).count());
-}
-
 class source_run {
   public:
     source_run(const task_setup& setup, record_tools tools)
@@ -38,9 +33,10 @@ class source_run {
           retries_(component_.errors),
           encoder_(setup, std::move(tools),
                    [this](std::string_view topic) -> const record_limits& {
-                       return writer_.limits_of(topic);
+                       return out_.limits_of(topic);
                    }),
-          writer_(setup),
+          out_(setup),
+          writer_(setup, out_),
           plugin_(setup) {}
 
     run_end run() {
@@ -61,7 +57,7 @@ class source_run {
                                              .timeout = setup_.options->request_timeout,
                                              .stop = [this] { return control_.is_ending(); }});
         if (!found) return std::unexpected(may_heal(found.error().text));
-        const auto made = plugin_.create(*found, writer_.content_bytes_max());
+        const auto made = plugin_.create(*found, out_.content_bytes_max());
         add(made.is_ok() ? setup_.metrics->startups : setup_.metrics->startup_failures);
         if (!made.is_ok()) return std::unexpected(end_of(made));
         return {};
@@ -101,12 +97,12 @@ class source_run {
         const auto began = clock::now();
         control_.wait(paused_wait);
         add(metrics_.paused_us, microseconds_since(began));
-        return writer_.serve(milliseconds(0));
+        return out_.serve(milliseconds(0));
     }
 
     milliseconds poll_time() const {
         if (writer_.is_waiting()) return positions_wait;
-        const auto longest = std::min(idle_poll, writer_.patience());
+        const auto longest = std::min(idle_poll, out_.patience());
         if (!writer_.is_committable()) return longest;
         const auto left = open_ms_max() - writer_.age_ms();
         return milliseconds(std::clamp<std::int64_t>(left, 0, longest.count()));
@@ -121,12 +117,7 @@ class source_run {
 
     void count_poll(const weir_batch& batch, clock::time_point began) {
         if (batch.record_count == 0) return;
-        const auto took = microseconds_since(began);
-        add(metrics_.batches);
-        add(metrics_.batch_us, took);
-        metrics_.batch_us_max = std::max<std::uint64_t>(metrics_.batch_us_max, took);
-        metrics_.batch_size_max =
-            std::max<std::uint64_t>(metrics_.batch_size_max, batch.record_count);
+        metrics_.count_batch(batch.record_count, microseconds_since(began));
         add(metrics_.records_in, batch.record_count);
     }
 
@@ -201,9 +192,7 @@ class source_run {
         if (writer_.is_committable()) {
             if (auto done = commit(true); !done) return done;
         }
-        return std::unexpected(cannot_heal(errors::place_and_reason(from, why) +
-                                           "; to go on without such records, name a dlq or set "
-                                           "tolerance = \"all\""));
+        return std::unexpected(cannot_heal(errors::place_and_reason(from, why) + how_to_skip));
     }
 
     write_result commit_if_due(bool drained) {
@@ -212,7 +201,7 @@ class source_run {
         if (!is_exactly_once()) {
             const bool sends = writer_.is_committable() && late;
             if (sends) return commit(false);
-            return writer_.is_waiting() ? note_durable() : writer_.serve(milliseconds(0));
+            return writer_.is_waiting() ? note_durable() : out_.serve(milliseconds(0));
         }
         if (!writer_.is_committable()) return {};
         if (late || big || (drained && writer_.has_records())) return commit(false);
@@ -257,7 +246,7 @@ class source_run {
             auto done = commit(true);
             if (!done) how = done.error();
         }
-        writer_.abort();
+        out_.abort();
         plugin_.destroy();
         return how;
     }
@@ -268,6 +257,7 @@ class source_run {
     task_metrics& metrics_;
     errors::retry_schedule retries_;
     record_encoder encoder_;
+    topic_writer out_;
     source_writer writer_;
     source_plugin plugin_;
     clock::time_point pace_until_;  // no transaction begins before

@@ -11,14 +11,22 @@ namespace weir::connect::worker {
 struct supervised_task {
     explicit supervised_task(task_setup of)
         : setup(std::move(of)),
-          supervision({.backoff_min_ms = setup.options->restart_backoff_min.count(),
-                       .backoff_max_ms = setup.options->restart_backoff_max.count(),
+          supervision({.backoff_min_ms = backoff().first.count(),
+                       .backoff_max_ms = backoff().second.count(),
                        .end_timeout_ms = setup.options->stop_timeout.count()}) {}
 
     task_setup setup;  // without a control
     core::supervision supervision;
     std::shared_ptr<run_control> control;  // of the last run
     std::thread thread;                    // of it; left to itself when it is given up
+
+    // A transform retries by restarting, so its retry.backoff is the pause between its runs.
+    std::pair<milliseconds, milliseconds> backoff() const {
+        const auto& policy = setup.component->errors;
+        if (setup.component->kind == pipeline::component_kind::transform)
+            return {policy.retry_backoff_min, policy.retry_backoff_max};
+        return {setup.options->restart_backoff_min, setup.options->restart_backoff_max};
+    }
 
     task_setup setup_of_run() const {
         auto out = setup;

@@ -21,6 +21,13 @@ bool is_name(std::string_view name) {
 
 }  // namespace
 
+void task_metrics::count_batch(std::size_t records, std::uint64_t took_us) {
+    add(batches);
+    add(batch_us, took_us);
+    batch_us_max = std::max<std::uint64_t>(batch_us_max, took_us);
+    batch_size_max = std::max<std::uint64_t>(batch_size_max, records);
+}
+
 void task_metrics::set_sample(const weir_metric& from) {
     const auto name = data::view(from.name);
     if (!is_name(name) || from.label_count > labels_max) return;

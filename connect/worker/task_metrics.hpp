@@ -44,10 +44,13 @@ class task_metrics {
     counter partitions{0};
     counter startups{0};  // of its connector's task
     counter startup_failures{0};
-    std::atomic<bool> was_too_large{false};  // a broker has refused a batch for its size
+    std::atomic<bool> was_too_large{false};         // a broker has refused a batch for its size
+    std::atomic<std::int64_t> failing_since_ms{0};  // of a transform; 0 after a commit
     counter running_us{0};
     counter paused_us{0};
     errors::error_counts errors;
+
+    void count_batch(std::size_t records, std::uint64_t took_us);
 
     // A sample of the connector; beyond 10,000 of them, those that are not known yet are ignored.
     void set_sample(const weir_metric& sample);

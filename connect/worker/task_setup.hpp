@@ -16,7 +16,7 @@ namespace weir::connect::worker {
 struct task_setup {
     std::shared_ptr<const worker_options> options;
     std::shared_ptr<const pipeline::component> component;
-    const weir_connector* connector = nullptr;
+    const weir_connector* connector = nullptr;  // null for a transform
     std::int32_t task = 0;
     std::shared_ptr<stores::member_store> members;  // of sinks; may be null
     std::shared_ptr<task_metrics> metrics;
@@ -30,5 +30,6 @@ kafka::client_options client_options_of(const task_setup& of, const std::string&
 
 run_end run_source(const task_setup& setup);
 run_end run_sink(const task_setup& setup);
+run_end run_transform(const task_setup& setup);
 
 }  // namespace weir::connect::worker

@@ -129,10 +129,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         const auto body = [from, setup, tell] {
             const auto began = std::chrono::steady_clock::now();
             auto ended = run_task(from, setup);
-            add(setup.metrics->running_us,
-                static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(
-                                               std::chrono::steady_clock::now() - began)
-                                               .count()));
+            add(setup.metrics->running_us, microseconds_since(began));
             if (ended.how != core::end_kind::asked) {
                 base::log_error("{}: {}", task_name(setup), ended.reason);
             }
@@ -143,6 +140,8 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
     }
 
     static run_end run_task(const std::weak_ptr<state>& from, const task_setup& setup) {
+        if (setup.component->kind == pipeline::component_kind::transform)
+            return run_transform(setup);
         {
             const auto self = from.lock();
             if (!self) return asked();
@@ -257,7 +256,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         const bool source = what.kind == pipeline::component_kind::source;
         const bool has_it = connector != nullptr &&
                             (source ? connector->source != nullptr : connector->sink != nullptr);
-        if (!has_it) {
+        if (!has_it && what.kind != pipeline::component_kind::transform) {
             return std::unexpected(
                 fmt::format("type {} has no {}", what.type, source ? "source" : "sink"));
         }
@@ -462,10 +461,8 @@ std::vector<base::metric_family> worker::metrics() const {
     std::vector<metered_component> all;
     const std::lock_guard lock(state_->mutex);
     for (const auto& [id, entry] : state_->entries) {
-        metered_component each{.name = id.name,
-                               .source = id.kind == pipeline::component_kind::source,
-                               .status = core::state_name(entry.goal),
-                               .tasks = {}};
+        metered_component each{
+            .name = id.name, .kind = id.kind, .status = core::state_name(entry.goal), .tasks = {}};
         for (const auto& task : entry.tasks) {
             each.tasks.push_back({.task = task->setup.task,
                                   .status = core::state_name(task->supervision.state()),

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
 #include "connect/kafka/partition_reader.hpp"
 #include "connect/kafka/producer.hpp"
@@ -42,6 +43,10 @@ struct worker_options {
     std::filesystem::path data_dir;
     // Makes the transforms of a component; may be empty when no component has any.
     data::transform_factory transforms;
+    // Makes the SQL engine of a [transform.NAME]; may be empty when there is none.
+    data::stream_factory streams;
+    // Tells apart workers that share a cluster; the same after a restart. May be empty.
+    std::string worker_id;
     // Turns a setting as it is written ("${env:X}") into its value, for components that left the
     // pipeline file and whose connectors are told so.
     std::function<std::optional<std::string>(const std::string&)> resolve;

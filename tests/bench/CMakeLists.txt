@@ -7,9 +7,9 @@ add_executable(weir_floor floor.cpp)
 target_link_libraries(weir_floor PRIVATE weir_base)
 find_package(benchmark REQUIRED)
 add_executable(weir_micro micro/input.cpp micro/batches.cpp micro/connectors.cpp micro/messages.cpp
-  micro/transforms.cpp)
+  micro/sql.cpp micro/transforms.cpp)
 target_link_libraries(weir_micro PRIVATE weir_log weir_connector_file weir_connector_generator
-  weir_smt weir_converters benchmark::benchmark_main)
+  weir_smt weir_streams weir_converters benchmark::benchmark_main)
 add_executable(weir_postgres_events micro/postgres_events.cpp)
 target_link_libraries(weir_postgres_events PRIVATE weir_connector_postgres weir_converters
   benchmark::benchmark_main)
@@ -46,7 +46,9 @@ quick_test(bench_quick_kafka weir-commit,kafka)
 add_test(NAME bench_capture COMMAND /usr/bin/python3 tests/bench/capture.py --quick
          --directory ${CMAKE_BINARY_DIR}/bench/capture)
 add_test(NAME bench_tools COMMAND /usr/bin/python3 tests/bench/tools.py --runs 1)
+add_test(NAME bench_transforms COMMAND /usr/bin/python3 tests/bench/transforms.py
+         --records 20000 --repetitions 1)
 set_tests_properties(bench_micro bench_http_sink bench_test kbench_test bench_quick
-  bench_quick_kafka bench_capture bench_tools PROPERTIES
+  bench_quick_kafka bench_capture bench_tools bench_transforms PROPERTIES
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TIMEOUT 600 LABELS bench SKIP_RETURN_CODE 77
   ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1")

@@ -12,6 +12,7 @@ weir_fuzz(configuration_fuzz configuration_fuzz.cpp
 weir_fuzz(converters_fuzz converters_fuzz.cpp LINK weir_converters)
 weir_fuzz(smt_fuzz smt_fuzz.cpp LINK weir_smt)
 weir_fuzz(sql_fuzz sql_fuzz.cpp LINK weir_sql)
+weir_fuzz(transform_fuzz transform_fuzz.cpp LINK weir_streams)
 weir_fuzz(worker_stores_fuzz worker_stores_fuzz.cpp LINK weir_stores)
 weir_fuzz(client_fuzz client_fuzz.cpp LINK weir_client_core)
 weir_fuzz(fetch_fuzz fetch_fuzz.cpp LINK weir_client_core)

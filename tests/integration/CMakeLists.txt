@@ -23,7 +23,7 @@ foreach(name restart compat crash crash_changes crash_transactions compaction
         postgres_large postgres_watch
         pipeline_files
         pipeline_tools sql pipeline_kafka pipeline_disk_full pipeline_http http_servers
-        file_sink odd_lines
+        file_sink odd_lines transform transform_crash transform_postgres
         tail_torture)
   set(test ${prefix}${name}_test)
   if(prefix AND NOT name IN_LIST tests_with_tsan)

@@ -60,8 +60,7 @@ F:21:8: sink.out.size: '64 mB' is not a size, as "64MiB", "1kB" or 4096
 F:22:8: sink.out.mode: 'fats' must be one of fast, slow
 F:23:1: sink.out.token: unknown key; `weir plugins swallow` lists them
 F:25:2: sinks: unknown; did you mean [sink]?
-F:27:12: transform.t: SQL transforms are not served yet; single message transforms are: smt = \
-[...] of a source or sink
+F:28:8: transform.t.sql: FROM is missing: name a topic, FROM "logs.raw"
 """
 
 GOOD = """[node]

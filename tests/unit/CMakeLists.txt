@@ -4,7 +4,8 @@ foreach(folder base config broker/io broker/protocol broker/log broker/raft brok
                broker/rpc broker/client
                connect/abi connect/sdk connect/data connect/converters connect/plugin
                connect/pipeline connect/kafka connect/errors connect/stores connect/worker
-               connect/http transforms/smt transforms/sql connectors/file connectors/generator
+               connect/http transforms/smt transforms/sql transforms/streams
+               connectors/file connectors/generator
                connectors/http connectors/prometheus connectors/postgres cli/tools
                cli/pipeline_tools)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)

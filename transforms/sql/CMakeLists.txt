@@ -9,4 +9,5 @@ weir_library(weir_sql
   functions/logic.cpp functions/number.cpp functions/numeric.cpp functions/pattern.cpp
   functions/real.cpp functions/text.cpp functions/time.cpp functions/time_parts.cpp
   functions/time_text.cpp
+  column_decoder.cpp decoded_record.cpp row_source.cpp
   LINK weir_data weir_converters ${PG_QUERY_LIBRARY} re2 OpenSSL::Crypto)

@@ -39,7 +39,7 @@ result<std::vector<select_statement>> parse(const std::string& text) {
     const parsed_tree parsed(text);
     if (parsed.of.error != nullptr)
         return refuse(byte_of(text, parsed.of.error->cursorpos), parsed.of.error->message);
-    return read_tree(parsed.of.parse_tree);
+    return read_tree(parsed.of.parse_tree, text);
 }
 
 result<syntax_node> parse_expression(const std::string& text) {

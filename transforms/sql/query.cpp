@@ -8,7 +8,7 @@
 
 #include "transforms/sql/aggregate.hpp"
 #include "transforms/sql/binder.hpp"
-#include "transforms/sql/program.hpp"
+#include "transforms/sql/row_source.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -110,12 +110,12 @@ bool has_aggregate(const node& of) {
 }
 
 // `_timestamp > constant` in a condition that has to hold: the least time that can.
-std::optional<std::int64_t> least_time(const node& condition, connect::data::arena& memory,
+std::optional<std::int64_t> least_time(const node& condition, row_source& source,
                                        std::int64_t now_us) {
     if (condition.kind == node_kind::logic_and) {
         std::optional<std::int64_t> out;
         for (const auto& each : condition.arguments) {
-            const auto found = least_time(each, memory, now_us);
+            const auto found = least_time(each, source, now_us);
             if (found) out = std::max(out.value_or(*found), *found);
         }
         return out;
@@ -123,8 +123,10 @@ std::optional<std::int64_t> least_time(const node& condition, connect::data::are
     const bool is_between = condition.kind == node_kind::between && condition.text == "BETWEEN";
     if (condition.kind != node_kind::operation && !is_between) return std::nullopt;
     if (condition.arguments.size() < 2) return std::nullopt;
-    const auto is_time = [](const node& of) {
-        return of.kind == node_kind::column && of.names.back() == "_timestamp";
+    const auto is_time = [&](const node& of) {
+        return of.kind == node_kind::column && of.names.back() == "_timestamp" &&
+               (of.names.size() == 1 ||
+                (of.names.size() == 2 && of.names[0] == source.row().alias()));
     };
     const auto& sign = condition.text;
     const bool is_above = is_between || sign == ">" || sign == ">=" || sign == "=";
@@ -139,11 +141,12 @@ std::optional<std::int64_t> least_time(const node& condition, connect::data::are
             return refuse(at, "");
         }
     } none;
+    auto& memory = source.constants();
     const auto made = binder(none, memory).bind_as(*bound, {type_id::timestamptz}, "_timestamp");
     if (!made) return std::nullopt;
     const auto value = program(*made).run({}, {.memory = memory, .now_us = now_us});
     if (!value || value->is_null) return std::nullopt;
-    return value->integer;
+    return std::max<std::int64_t>(value->integer, 0);
 }
 
 }  // namespace
@@ -162,14 +165,9 @@ struct query::state {
         bool nulls_first = false;
     };
 
-    explicit state(const select_origin& from)
-        : topic(from.name), row({from.alias.empty() ? from.name : from.alias}) {}
-
-    std::string topic;
     std::int64_t now_us = 0;
-    connect::data::arena constants;
-    record_row row;
-    std::optional<program> where;
+    value_decoder decoder;
+    std::unique_ptr<row_source> source;
     std::vector<column> columns;
     std::vector<bound_column> outputs;  // then the sort keys
     std::vector<sort_key> order;
@@ -192,6 +190,15 @@ struct query::state {
 
     evaluation in(connect::data::arena& memory) const {
         return {.memory = memory, .now_us = now_us};
+    }
+
+    bool is_too_large() const {
+        return bytes + kept.size_bytes() + waiting.size() * outputs.size() * sizeof(datum) >
+               bytes_max;
+    }
+    void keep(std::vector<datum>& cells) {
+        for (std::size_t index = 0; index < cells.size(); ++index)
+            cells[index] = copy_datum(cells[index], outputs[index].is, kept);
     }
 
     result<type> bind_output(const node& of, binder& with);
@@ -217,6 +224,15 @@ constexpr const char* too_much =
 // One record into its group.
 std::expected<void, std::string> query::state::collect(std::span<const datum> from,
                                                        connect::data::arena& memory) {
+    // First everything that may fail, so that a skipped record leaves no trace.
+    std::vector<datum> arguments;
+    for (auto& each : aggregates) {
+        for (auto* argument : {&each.argument, &each.separator}) {
+            const auto value = *argument ? (*argument)->run(from, in(memory)) : boolean_datum(true);
+            if (!value) return std::unexpected(value.error());
+            arguments.push_back(*value);
+        }
+    }
     std::string identity;
     std::vector<datum> found;
     for (auto& each : keys) {
@@ -235,21 +251,10 @@ std::expected<void, std::string> query::state::collect(std::span<const datum> fr
         for (const auto& each : aggregates)
             into.values.push_back(make_accumulator(each.call));
     }
-    if (bytes > bytes_max) return std::unexpected(too_much);
     for (std::size_t index = 0; index < aggregates.size(); ++index) {
         auto& each = aggregates[index];
-        datum value = boolean_datum(true);
-        datum separator;
-        if (each.argument) {
-            auto made = each.argument->run(from, in(memory));
-            if (!made) return std::unexpected(made.error());
-            value = *made;
-        }
-        if (each.separator) {
-            auto made = each.separator->run(from, in(memory));
-            if (!made) return std::unexpected(made.error());
-            separator = *made;
-        }
+        const auto& value = arguments[index * 2];
+        const auto separator = each.separator ? arguments[index * 2 + 1] : null_datum();
         if (value.is_null && each.call.name != "array_agg") continue;
         call_context context{.memory = memory, .now_us = now_us};
         if (!into.values[index]->add(context, value, separator))
@@ -265,27 +270,27 @@ std::expected<bool, std::string> query::state::put(std::span<const datum> from,
     std::vector<datum> cells;
     std::string identity;
     for (std::size_t index = 0; index < outputs.size(); ++index) {
-        const bool is_all = index < columns.size() && columns[index].is_all;
-        auto value = is_all ? std::expected<datum, std::string>(json_datum(row.whole()))
-                            : outputs[index].by.run(from, in(memory));
+        auto value = outputs[index].by.run(from, in(memory));
         if (!value) return std::unexpected(value.error());
         cells.push_back(*value);
         if (is_distinct && index < columns.size())
             append_identity(*value, outputs[index].is, memory, identity);
     }
-    if (is_distinct && !seen.insert(std::move(identity)).second) return true;
+    if (is_distinct && !seen.insert(identity).second) return true;
+    if (is_distinct) bytes += identity.size() + sizeof identity * 2;
     if (order.empty()) return pass(std::span(cells).first(columns.size()), give);
-    for (std::size_t index = 0; index < cells.size(); ++index)
-        cells[index] = copy_datum(cells[index], outputs[index].is, kept);
+    keep(cells);
     waiting.push_back({std::move(cells)});
-    const auto wanted = limit ? static_cast<std::size_t>(*limit + offset) : bytes_max;
+    const auto wanted =
+        std::min(static_cast<std::size_t>(limit.value_or(INT64_MAX)) + offset, bytes_max);
     // Of many rows with a limit the first ones stay.
     if (waiting.size() > 2 * wanted + 1000) {
         sort(memory);
         waiting.resize(wanted);
+        const auto before = std::exchange(kept, {});
+        for (auto& each : waiting)
+            keep(each.cells);
     }
-    if (kept.size_bytes() + waiting.size() * outputs.size() * sizeof(datum) > bytes_max)
-        return std::unexpected(too_much);
     return true;
 }
 
@@ -325,7 +330,7 @@ node referred(const node& of, const std::vector<select_output>& outputs) {
         if (index >= 1 && index <= outputs.size()) return outputs[index - 1].value;
     }
     if (of.kind != node_kind::column || of.names.size() != 1) return of;
-    const auto found = std::ranges::find(outputs, of.names.front(), &select_output::name);
+    const auto found = std::ranges::find(outputs, of.names.front(), output_name);
     return found == outputs.end() ? of : found->value;
 }
 
@@ -353,20 +358,12 @@ result<type> query::state::bind_output(const node& of, binder& with) {
 
 result<void> query::state::bind_outputs(const select_statement& of, binder& with) {
     for (const auto& each : of.outputs) {
-        const bool is_all = each.value.kind == node_kind::column && each.value.names.back() == "*";
-        if (is_all && !is_grouped) {
-            // Read, whatever other columns are named.
-            const std::string any[] = {std::string(all_columns)};
-            if (auto found = row.find(any, each.value.at); !found)
-                return std::unexpected(found.error());
-            columns.push_back({.name = "*", .is = {type_id::dynamic}, .is_all = true});
-            outputs.push_back({program(expression()), {type_id::dynamic}});
-            continue;
-        }
+        if (each.is_all && is_grouped)
+            return refuse(each.value.at, "* cannot be used with GROUP BY");
         auto found = bind_output(each.value, with);
         if (!found) return std::unexpected(found.error());
-        columns.push_back(
-            {.name = each.name.empty() ? name_of(each.value) : each.name, .is = *found});
+        if (auto fits = check_star(each, *found); !fits) return fits;
+        columns.push_back({.name = output_name(each), .is = *found, .is_all = each.is_all});
     }
     return {};
 }
@@ -399,20 +396,17 @@ result<void> query::state::bind_limits(const select_statement& of, binder& with)
 query::query(std::unique_ptr<state> made) : state_(std::move(made)) {}
 query::~query() = default;
 
-result<std::unique_ptr<query>> query::prepare(const select_statement& of, std::int64_t now_us) {
-    if (of.from.empty()) return refuse(of.at, "FROM is missing: name a topic, FROM \"logs.raw\"");
-    if (of.from.size() > 1 || of.from.front().unnested)
-        return refuse(of.from.back().at, "a query reads one topic");
-    auto made = std::make_unique<state>(of.from.front());
+result<std::unique_ptr<query>> query::prepare(select_statement of, std::int64_t now_us,
+                                              topic_shape shape) {
+    if (!of.into.empty()) return refuse(of.at, "INSERT is supported only in a [transform]");
+    auto source = row_source::bind(of, std::move(shape));
+    if (!source) return std::unexpected(source.error());
+    auto made = std::make_unique<state>();
     auto& in = *made;
+    in.source = std::move(*source);
     in.now_us = now_us;
-    binder plain(in.row, in.constants);
-    if (of.where) {
-        auto where = plain.bind_as(*of.where, boolean_type, "argument of WHERE");
-        if (!where) return std::unexpected(where.error());
-        in.where.emplace(*where);
-        in.from_us = least_time(*of.where, in.constants, now_us);
-    }
+    binder plain(in.source->row(), in.source->constants());
+    if (of.where) in.from_us = least_time(*of.where, *in.source, now_us);
     in.is_distinct = of.is_distinct;
     in.is_grouped =
         !of.group_by.empty() || of.having ||
@@ -426,7 +420,7 @@ result<std::unique_ptr<query>> query::prepare(const select_statement& of, std::i
         key_types.push_back(bound->type);
         in.keys.push_back({program(*bound), bound->type});
     }
-    group_binder grouped(in.row, in.constants, keys, key_types, in.aggregates);
+    group_binder grouped(in.source->row(), in.source->constants(), keys, key_types, in.aggregates);
     auto& with = in.is_grouped ? static_cast<binder&>(grouped) : plain;
     if (auto bound = in.bind_outputs(of, with); !bound) return std::unexpected(bound.error());
     if (auto bound = in.bind_order(of, with); !bound) return std::unexpected(bound.error());
@@ -434,9 +428,6 @@ result<std::unique_ptr<query>> query::prepare(const select_statement& of, std::i
     return std::unique_ptr<query>(new query(std::move(made)));
 }
 
-const std::string& query::topic() const {
-    return state_->topic;
-}
 const std::vector<query::column>& query::columns() const {
     return state_->columns;
 }
@@ -444,7 +435,7 @@ bool query::waits_for_end() const {
     return state_->is_grouped || !state_->order.empty();
 }
 const record_row& query::row() const {
-    return state_->row;
+    return state_->source->row();
 }
 std::optional<std::int64_t> query::from_us() const {
     return state_->from_us;
@@ -454,20 +445,29 @@ std::expected<bool, std::string> query::take(const topic_record& of, connect::da
                                              const row_function& give) {
     auto& in = *state_;
     if (in.is_full || in.limit == 0) return false;
-    const auto row = in.row.read(of, memory);
-    if (in.where) {
-        const auto holds = in.where->run(row, in.in(memory));
-        if (!holds) return std::unexpected(holds.error());
-        if (!holds->is_true()) return true;
-    }
-    if (!in.is_grouped) return in.put(row, memory, give);
-    if (auto done = in.collect(row, memory); !done) return std::unexpected(done.error());
-    return true;
+    const auto& record = in.decoder.decode(of, memory);
+    // A tombstone or a truncate is no row, unless the query asks about such records.
+    if (record.row == nullptr && !in.source->row().uses(record.is_tombstone() ? "_value" : "_op"))
+        return true;
+    const auto use = [&](std::span<const datum> row, bool) -> result<void> {
+        if (in.is_full) return {};
+        if (in.is_grouped) {
+            if (auto done = in.collect(row, memory); !done) return refuse(-1, done.error());
+        } else if (auto done = in.put(row, memory, give); !done) {
+            return refuse(-1, done.error());
+        }
+        return {};
+    };
+    const auto done =
+        in.source->for_each(record, record.row, row_trust::complete, in.in(memory), std::ref(use));
+    if (!done) return std::unexpected(done.error().text);
+    return !in.is_full && !in.is_too_large();
 }
 
 std::expected<void, std::string> query::finish(connect::data::arena& memory,
                                                const row_function& give) {
     auto& in = *state_;
+    if (in.is_too_large()) return std::unexpected(too_much);
     // Without GROUP BY there is one group, also of no record.
     if (in.is_grouped && in.keys.empty() && in.groups.empty()) {
         auto& only = in.groups[{}];

@@ -30,17 +30,17 @@ class query {
     static constexpr std::size_t bytes_max = std::size_t{1} << 30;
 
     // `now_us` is what now() gives.
-    static result<std::unique_ptr<query>> prepare(const select_statement& of, std::int64_t now_us);
+    static result<std::unique_ptr<query>> prepare(select_statement of, std::int64_t now_us,
+                                                  topic_shape shape = {});
     ~query();
     query(const query&) = delete;
     query& operator=(const query&) = delete;
 
-    const std::string& topic() const;
     const std::vector<column>& columns() const;
     const record_row& row() const;
     // It gives nothing before finish(): groups, or an order.
     bool waits_for_end() const;
-    // No record before that time, and none of another partition, can be in the result.
+    // No record before that time can be in the result.
     std::optional<std::int64_t> from_us() const;
 
     // False: it needs no more records. The error is the record's.

@@ -1,9 +1,11 @@
 #include "transforms/sql/record_row.hpp"
 
-#include <algorithm>
-#include <numeric>
-#include <utility>
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <cctype>
+
+#include "base/nearest_name.hpp"
 #include "base/utf8.hpp"
 
 namespace weir::transforms::sql {
@@ -11,40 +13,64 @@ namespace {
 
 namespace data = connect::data;
 
-constexpr std::int64_t ms_us = 1000;
+constexpr int sampled_rows = 1000;
+constexpr std::size_t sampled_names_max = 1000;
 
-const data::value* member_of(const data::value& object, std::string_view name) {
-    return object.kind == WEIR_MAP ? data::find_field(object, name) : nullptr;
-}
-
-// How many letters have to be changed, put in or left out.
-std::size_t distance_between(std::string_view left, std::string_view right) {
-    std::vector<std::size_t> row(right.size() + 1);
-    std::iota(row.begin(), row.end(), std::size_t{0});
-    for (std::size_t index = 0; index < left.size(); ++index) {
-        auto corner = std::exchange(row[0], index + 1);
-        for (std::size_t at = 0; at < right.size(); ++at) {
-            const auto changed = corner + (left[index] == right[at] ? 0 : 1);
-            corner = row[at + 1];
-            row[at + 1] = std::min({changed, corner + 1, row[at] + 1});
-        }
+std::string suggestion(std::string_view name, std::vector<std::string_view> names) {
+    constexpr std::size_t listed_max = 20;
+    for (const auto each : names) {
+        if (std::ranges::equal(each, name, {}, [](unsigned char c) { return std::tolower(c); }))
+            return fmt::format("did you mean \"{}\"? Capital letters need double quotes", each);
     }
-    return row.back();
+    const auto nearest = base::nearest_of(names, name);
+    if (!nearest.empty()) return fmt::format("did you mean \"{}\"?", nearest);
+    if (names.size() > listed_max) {
+        names.resize(listed_max);
+        names.emplace_back("...");
+    }
+    return fmt::format("the columns are: {}", fmt::join(names, ", "));
 }
 
-bool is_there(const data::value* of) {
-    return of != nullptr && of->kind != WEIR_NULL;
+const data::typed_column* column_in(const schema_pointer& schema, const std::string& name) {
+    if (!schema) return nullptr;
+    const auto found = std::ranges::find(schema->columns, name, &data::typed_column::name);
+    return found == schema->columns.end() ? nullptr : &*found;
+}
+
+datum valid_text(const std::optional<std::string_view>& from, data::arena& memory) {
+    if (!from) return null_datum();
+    const bool is_text = connect::converters::is_utf8(*from);
+    return text_datum(is_text ? *from : memory.copy(base::to_valid_utf8(*from)));
+}
+
+// Of several headers with one name the last counts.
+datum headers_object(std::span<const data::record_header> headers, data::arena& memory) {
+    const auto order = memory.take_array<const data::record_header*>(headers.size());
+    std::ranges::transform(headers, order.begin(), [](const auto& each) { return &each; });
+    std::ranges::sort(order, {}, [](const auto* each) { return std::pair(each->key, each); });
+    const auto pairs = memory.take_array<json>(headers.size() * 2);
+    std::size_t size = 0;
+    for (std::size_t index = 0; index < order.size(); ++index) {
+        const auto& [key, value] = *order[index];
+        const bool is_repeated = index + 1 < order.size() && order[index + 1]->key == key;
+        if (is_repeated || key == data::types_header) continue;
+        pairs[size++] = data::make_string(valid_text(key, memory).text());
+        pairs[size++] =
+            value ? data::make_string(valid_text(value, memory).text()) : data::make_null();
+    }
+    return json_datum(*kept_json(sorted_json(data::make_map(pairs.first(size)), memory), memory));
 }
 
 }  // namespace
 
-result<found_column> record_row::find(std::span<const std::string> names, int at) {
+result<record_row::column> record_row::describe(const std::string& name, int at) const {
     struct system_column {
         std::string_view name;
         origin from;
         type_id id;
     };
     static constexpr system_column known[] = {
+        {all_columns, origin::whole, type_id::dynamic},
         {"_key", origin::key, type_id::text},
         {"_value", origin::value, type_id::text},
         {"_topic", origin::topic, type_id::text},
@@ -53,127 +79,145 @@ result<found_column> record_row::find(std::span<const std::string> names, int at
         {"_timestamp", origin::timestamp, type_id::timestamptz},
         {"_headers", origin::headers, type_id::jsonb},
         {"_op", origin::change, type_id::text}};
-    std::size_t first = 0;
-    // topic.column
-    if (names.size() > 1 && std::ranges::find(names_, names[0]) != names_.end()) first = 1;
-    const auto& name = names[first];
-    if (name == "*") return refuse(at, "* is possible as an output of its own only");
+    if (name == "*") return refuse(at, "* is allowed only as an item of the select list");
     const auto* system = std::ranges::find(known, name, &system_column::name);
-    const bool is_system = system != std::end(known);
-    const auto found = std::ranges::find(columns_, name, &column::name);
+    if (system != std::end(known)) return column{name, system->from, {system->id}, at};
+    if (const auto* typed = column_in(shape_.schema, name))
+        return column{name, origin::member, column_decoder(typed->type).result(), at};
+    if (!shape_.schema || shape_.missing_is_null) return column{.name = name, .at = at};
+    std::vector<std::string_view> names;
+    names.reserve(shape_.schema->columns.size());
+    for (const auto& each : shape_.schema->columns)
+        names.push_back(each.name);
+    return refuse(at,
+                  fmt::format("column \"{}\" does not exist; {}", name, suggestion(name, names)));
+}
+
+result<found_column> record_row::find(std::span<const std::string> names, int at) {
+    for (std::uint32_t index = 0; index < columns_.size(); ++index) {
+        for (const auto& each : columns_[index].spellings) {
+            if (each.size() <= names.size() && std::ranges::equal(each, names.first(each.size())))
+                return found_column{index, columns_[index].is, each.size()};
+        }
+    }
+    const std::size_t first = names.size() > 1 && names[0] == alias_ ? 1 : 0;
+    const auto found = std::ranges::find(columns_, names[first], &column::name);
     const auto index = static_cast<std::uint32_t>(found - columns_.begin());
     if (found == columns_.end()) {
-        columns_.push_back({.name = name, .from = is_system ? system->from : origin::member});
-        row_.resize(columns_.size());
-        needs_value_ = needs_value_ || !is_system || system->from == origin::change;
+        auto added = describe(names[first], at);
+        if (!added) return std::unexpected(added.error());
+        columns_.push_back(std::move(*added));
+        cells_.emplace_back();
     }
-    return found_column{.index = index,
-                        .type = {is_system ? system->id : type_id::dynamic},
-                        .names_used = first + 1};
+    return found_column{index, columns_[index].is, first + 1};
 }
 
-void record_row::read_value(const topic_record& of, data::arena& memory) {
-    whole_ = data::make_null();
-    change_ = {};
-    if (!of.value) return;
-    const auto begin = std::min(of.value->find_first_not_of(" \t\r\n"), of.value->size());
-    if (begin < of.value->size() && (*of.value)[begin] == '{') {
-        if (const auto read =
-                reader_.read(*of.value, memory, connect::converters::json_numbers::raw))
-            whole_ = *read;
-    }
-    if (whole_.kind != WEIR_MAP) {
-        // A line of a log.
-        const auto text = connect::converters::is_utf8(*of.value)
-                              ? *of.value
-                              : memory.copy(base::to_valid_utf8(*of.value));
-        const auto items = memory.take_array<data::value>(2);
-        items[0] = data::make_string("message");
-        items[1] = data::make_string(text);
-        whole_ = data::make_map(items);
-        return;
-    }
-    const auto* payload = member_of(whole_, "payload");
-    if (payload != nullptr && member_of(whole_, "schema") != nullptr && whole_.count == 2)
-        whole_ = *payload;
-    const auto* change = member_of(whole_, "op");
-    const auto* after = member_of(whole_, "after");
-    const auto* before = member_of(whole_, "before");
-    const bool is_event = change != nullptr && change->kind == WEIR_STRING &&
-                          (is_there(after) || is_there(before)) &&
-                          member_of(whole_, "source") != nullptr;
-    if (!is_event) return;
-    change_ = data::text(*change);
-    whole_ = is_there(after) ? *after : *before;
+std::uint32_t record_row::add_computed(std::vector<std::vector<std::string>> spellings, type is) {
+    columns_.push_back({.from = origin::computed, .is = is, .spellings = std::move(spellings)});
+    cells_.emplace_back();
+    return static_cast<std::uint32_t>(columns_.size() - 1);
 }
 
-datum record_row::value_of(column& wanted, const topic_record& of, data::arena& memory) {
-    const auto text = [&](const std::optional<std::string_view>& from) {
-        if (!from) return null_datum();
-        const bool is_text = connect::converters::is_utf8(*from);
-        return text_datum(is_text ? *from : memory.copy(base::to_valid_utf8(*from)));
-    };
-    switch (wanted.from) {
-        case origin::member: {
-            const auto* found = member_of(whole_, wanted.name);
-            wanted.was_there = wanted.was_there || found != nullptr;
-            return is_there(found) ? json_datum(*found) : null_datum();
-        }
+bool record_row::uses(std::string_view name) const {
+    return std::ranges::count(columns_, name, &column::name) > 0;
+}
+
+std::string_view record_row::member_name(std::uint32_t index) const {
+    return columns_[index].from == origin::member ? columns_[index].name : std::string_view();
+}
+
+// Most records of a topic have their members in the same order.
+const json* record_row::find_member(column& wanted, const json& object) {
+    const auto members = data::items(object);
+    if (wanted.position < members.size() && data::text(members[wanted.position]) == wanted.name)
+        return &members[wanted.position + 1];
+    const auto* found = json_member(object, wanted.name);
+    if (found != nullptr) wanted.position = static_cast<std::uint32_t>(found - members.data() - 1);
+    return found;
+}
+
+datum record_row::system_value(origin of, const decoded_record& from, data::arena& memory) {
+    const auto& record = *from.record;
+    switch (of) {
         case origin::key:
-            return text(of.key);
+            return valid_text(record.key, memory);
         case origin::value:
-            return text(of.value);
+            return valid_text(record.value, memory);
         case origin::topic:
-            return text_datum(of.topic);
+            return text_datum(record.topic);
         case origin::partition:
-            return integer_datum(of.partition);
+            return integer_datum(record.partition);
         case origin::offset:
-            return integer_datum(of.offset);
+            return integer_datum(record.offset);
         case origin::timestamp:
-            return of.timestamp_ms < 0 ? null_datum() : integer_datum(of.timestamp_ms * ms_us);
+            if (record.timestamp_ms < 0 || record.timestamp_ms >= INT64_MAX / 1000) break;
+            return integer_datum(record.timestamp_ms * 1000);
         case origin::change:
-            return change_.empty() ? null_datum() : text_datum(change_);
+            if (from.change.empty()) break;
+            return text_datum(from.change);
         case origin::headers:
+            return headers_object(record.headers, memory);
+        default:
             break;
     }
-    const auto pairs = memory.take_array<data::value>(of.headers.size() * 2);
-    for (std::size_t index = 0; index < of.headers.size(); ++index) {
-        pairs[index * 2] = data::make_string(of.headers[index].first);
-        pairs[index * 2 + 1] = data::make_string(text(of.headers[index].second).text());
-    }
-    const auto object = memory.take_array<data::value>(1);
-    object[0] = data::make_map(pairs);
-    return json_datum(object[0]);
+    return null_datum();
 }
 
-std::vector<std::pair<std::string, std::string>> record_row::missing() const {
-    std::vector<std::pair<std::string, std::string>> out;
-    for (const auto& each : columns_) {
-        if (each.from != origin::member || each.was_there || each.name == all_columns) continue;
-        std::string_view nearest;
-        std::size_t least = std::max<std::size_t>(each.name.size() / 2, 1) + 1;
-        for (const auto& name : seen_) {
-            const auto distance = distance_between(each.name, name);
-            if (distance < least) nearest = name;
-            least = std::min(least, distance);
+// Records that were written without types are read like those the statement was bound to.
+void record_row::choose_decoders(const schema_pointer& schema) {
+    decoders_of_ = schema;
+    for (auto& each : columns_) {
+        const auto* typed = column_in(schema, each.name);
+        each.decoder = column_decoder(typed == nullptr ? data::column_type() : typed->type);
+    }
+}
+
+void record_row::note_names(const json& object) {
+    ++rows_seen_;
+    const auto members = data::items(object);
+    for (std::size_t index = 0; index < members.size(); index += 2) {
+        const auto name = data::text(members[index]);
+        if (seen_.size() < sampled_names_max && !seen_.contains(name)) seen_.emplace(name);
+    }
+}
+
+result<void> record_row::load(const decoded_record& from, const json* object, data::arena& memory) {
+    const auto& schema = from.schema ? from.schema : shape_.schema;
+    if (schema != decoders_of_) choose_decoders(schema);
+    if (rows_seen_ < sampled_rows && from.row != nullptr) note_names(*from.row);
+    for (std::size_t index = 0; index < columns_.size(); ++index) {
+        auto& each = columns_[index];
+        auto& cell = cells_[index];
+        if (each.from != origin::member) {
+            const bool is_whole = each.from == origin::whole && object != nullptr;
+            cell = is_whole ? json_datum(*object) : system_value(each.from, from, memory);
+            continue;
         }
-        out.emplace_back(each.name, nearest);
+        each.found = object == nullptr ? nullptr : find_member(each, *object);
+        each.was_there = each.was_there || each.found != nullptr;
+        cell = each.found == nullptr || each.found->kind == WEIR_NULL ? null_datum()
+                                                                      : json_datum(*each.found);
+        if (cell.is_null || !schema) continue;
+        call_context in{.memory = memory};
+        const bool decoded = each.decoder.result() == each.is
+                                 ? each.decoder.decode(in, *each.found, cell)
+                                 : each.decoder.decode_as(in, *each.found, each.is, cell);
+        if (!decoded) return refuse(each.at, fmt::format("column \"{}\": {}", each.name, in.error));
+    }
+    // A statement that reads members, but not the text, cannot mean such a record.
+    if (from.not_json.empty() || uses("message") || uses("_value")) return {};
+    if (std::ranges::count(columns_, origin::member, &column::from) == 0) return {};
+    return refuse(-1, std::string(from.not_json));
+}
+
+std::vector<problem> record_row::missing() const {
+    std::vector<problem> out;
+    for (const auto& each : columns_) {
+        if (each.from != origin::member || each.was_there || rows_seen_ == 0) continue;
+        out.push_back({each.at, fmt::format("no record has a column \"{}\"; {}", each.name,
+                                            suggestion(each.name, {seen_.begin(), seen_.end()}))});
     }
     return out;
-}
-
-std::span<const datum> record_row::read(const topic_record& of, data::arena& memory) {
-    if (needs_value_) read_value(of, memory);
-    constexpr int first_records = 100;
-    if (needs_value_ && looked_at_ < first_records && whole_.kind == WEIR_MAP) {
-        ++looked_at_;
-        const auto members = data::items(whole_);
-        for (std::size_t index = 0; index < members.size(); index += 2)
-            seen_.emplace(data::text(members[index]));
-    }
-    for (std::size_t index = 0; index < columns_.size(); ++index)
-        row_[index] = value_of(columns_[index], of, memory);
-    return row_;
 }
 
 }  // namespace weir::transforms::sql

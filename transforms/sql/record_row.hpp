@@ -1,66 +1,57 @@
-// record_row: a record of a topic as a row: the members of a JSON object are its columns, besides
-// those that every record has. A text that is no object is the column `message`. Debezium's event
-// is the row that it is about. Pure.
-//
-// | column | type | |
-// |---|---|---|
-// | any other name | dynamic | a member of the value; missing ones are null |
-// | _key, _value | text | as they are; null for none |
-// | _topic | text | |
-// | _partition, _offset | integer, bigint | |
-// | _timestamp | timestamp with time zone | the record's |
-// | _headers | jsonb | an object |
-// | _op | text | c, u, d, r of a change; null else |
+// record_row: a record of a topic as a row. It resolves the column names of one statement, then
+// fills just those columns for each record. docs/SQL.md lists the columns. Pure.
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "connect/converters/json_reader.hpp"
-#include "transforms/sql/datum.hpp"
+#include "transforms/sql/column_decoder.hpp"
+#include "transforms/sql/decoded_record.hpp"
 #include "transforms/sql/scope.hpp"
 
 namespace weir::transforms::sql {
 
-// The name under which a statement with * asks for the whole value.
+// The name under which * asks for the whole row of a record without column types.
 inline constexpr std::string_view all_columns = "*all*";
 
-// Views the record.
-struct topic_record {
-    std::string_view topic;
-    std::int32_t partition = 0;
-    std::int64_t offset = 0;
-    std::int64_t timestamp_ms = 0;
-    std::optional<std::string_view> key = {};
-    std::optional<std::string_view> value = {};
-    std::span<const std::pair<std::string_view, std::string_view>> headers = {};
+// What a statement is bound against.
+struct topic_shape {
+    schema_pointer schema = {};    // null: any name is a column, and untyped
+    bool missing_is_null = false;  // a name that the schema lacks is no error
 };
 
-// The columns that a statement uses, each with its place in the row.
 class record_row final : public scope {
   public:
-    // The names that the topic may have in the statement.
-    explicit record_row(std::vector<std::string> names) : names_(std::move(names)) {}
+    // `alias` is what the statement calls the topic.
+    record_row(std::string alias, topic_shape shape)
+        : alias_(std::move(alias)), shape_(std::move(shape)) {}
 
     result<found_column> find(std::span<const std::string> names, int at) override;
+    // A column that the caller fills, as that of unnest(); returns its index.
+    std::uint32_t add_computed(std::vector<std::vector<std::string>> spellings, type is);
+    const std::string& alias() const { return alias_; }
+    const schema_pointer& schema() const { return shape_.schema; }
+    bool uses(std::string_view name) const;
+    // The name of the member behind a column; empty if it is no member.
+    std::string_view member_name(std::uint32_t index) const;
 
-    // The row of a record, until the next one; views it and `memory`.
-    std::span<const datum> read(const topic_record& of, connect::data::arena& memory);
-    // Columns that no record had so far, each with a name that one did have and that it may mean;
-    // empty: none is like it.
-    std::vector<std::pair<std::string, std::string>> missing() const;
-    // All of the last record, for *: an object, or what else the value is.
-    const connect::data::value& whole() const { return whole_; }
+    // Fills the cells from `object`, which is a row of the record or null.
+    result<void> load(const decoded_record& from, const json* object, connect::data::arena& memory);
+    std::span<datum> cells() { return cells_; }
+    // A member of the loaded row as the record has it; null if it is missing.
+    const json* member(std::uint32_t index) const { return columns_[index].found; }
+    // Columns that no row has had so far, with suggestions.
+    std::vector<problem> missing() const;
 
   private:
     enum class origin : std::uint8_t {
         member,
+        computed,
+        whole,
         key,
         value,
         topic,
@@ -73,20 +64,27 @@ class record_row final : public scope {
     struct column {
         std::string name;
         origin from = origin::member;
+        type is = {type_id::dynamic};
+        int at = -1;
+        std::vector<std::vector<std::string>> spellings = {};  // of a computed one
+        column_decoder decoder{};
+        std::uint32_t position = 0;  // among the members of the last row that had it
+        const json* found = nullptr;
         bool was_there = false;
     };
-    void read_value(const topic_record& of, connect::data::arena& memory);
-    datum value_of(column& wanted, const topic_record& of, connect::data::arena& memory);
+    result<column> describe(const std::string& name, int at) const;
+    static const json* find_member(column& wanted, const json& object);
+    static datum system_value(origin of, const decoded_record& from, connect::data::arena& memory);
+    void choose_decoders(const schema_pointer& schema);
+    void note_names(const json& object);
 
-    std::vector<std::string> names_;
+    std::string alias_;
+    topic_shape shape_;
+    schema_pointer decoders_of_;
     std::vector<column> columns_;
-    std::vector<datum> row_;
-    connect::converters::json_reader reader_;
-    connect::data::value whole_ = {};
-    std::string_view change_;  // of Debezium's op
-    bool needs_value_ = false;
-    std::set<std::string, std::less<>> seen_;  // members of the first records
-    int looked_at_ = 0;
+    std::vector<datum> cells_;
+    std::set<std::string, std::less<>> seen_;  // members of the first rows
+    int rows_seen_ = 0;
 };
 
 }  // namespace weir::transforms::sql

@@ -47,4 +47,9 @@ std::string name_of(const syntax_node& of) {
     }
 }
 
+std::string output_name(const select_output& of) {
+    if (of.is_all) return "*";
+    return of.name.empty() ? name_of(of.value) : of.name;
+}
+
 }  // namespace weir::transforms::sql

@@ -39,7 +39,7 @@ enum class node_kind : std::uint8_t {
     array,      // the items
     subscript,  // a value and an index
     slice,      // a value and two bounds; a bound that is not written is null
-    field       // a value; text: the field's name
+    field       // a value; text: the field's name, or *
 };
 
 struct written_type {
@@ -69,8 +69,12 @@ std::string name_of(const syntax_node& of);
 
 struct select_output {
     syntax_node value;
-    std::string name;  // empty: none is written
+    std::string name;     // empty: none is written
+    bool is_all = false;  // after row_source::bind(): stands for all members of a JSON object
+    bool is_from_star = false;
 };
+
+std::string output_name(const select_output& of);
 
 struct select_order {
     syntax_node by;
@@ -78,17 +82,19 @@ struct select_order {
     std::optional<bool> nulls_first;
 };
 
-// FROM: a topic, or unnest(...) of what stands before it.
+// FROM: a topic, or a function of what stands before it, such as unnest(...).
 struct select_origin {
     std::string name;                  // of the topic
     std::string alias;                 // empty: none
     std::vector<std::string> columns;  // names that the alias gives
-    std::optional<syntax_node> unnested;
+    std::optional<syntax_node> function;
     bool has_ordinality = false;
+    bool is_outer = false;  // LEFT JOIN ... ON true
     int at = -1;
 };
 
 struct select_statement {
+    std::string into;  // INSERT INTO topic; empty: a plain SELECT
     std::vector<select_output> outputs;
     std::vector<select_origin> from;
     std::optional<syntax_node> where;

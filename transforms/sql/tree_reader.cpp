@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <charconv>
 #include <nlohmann/json.hpp>
 
 namespace weir::transforms::sql {
@@ -43,7 +44,7 @@ std::string described(const std::string& tag) {
         {"GroupingFunc", "GROUPING"},
         {"GroupingSet", "GROUPING SETS"},
         {"XmlExpr", "XML"},
-        {"InsertStmt", "INSERT"},
+        {"NamedArgExpr", "a named argument"},
         {"UpdateStmt", "UPDATE"},
         {"DeleteStmt", "DELETE"},
         {"CreateStmt", "CREATE TABLE"},
@@ -56,14 +57,35 @@ std::string described(const std::string& tag) {
     return tag;
 }
 
+// Skips white space and comments.
+std::size_t skip_blanks(std::string_view sql, std::size_t at) {
+    for (int depth = 0; at < sql.size(); ++at) {
+        const auto rest = sql.substr(at);
+        if (rest.starts_with("/*") || (depth > 0 && rest.starts_with("*/"))) {
+            depth += rest.front() == '/' ? 1 : -1;
+            ++at;
+        } else if (depth == 0 && rest.starts_with("--")) {
+            at += std::min(rest.find('\n'), rest.size() - 1);
+        } else if (depth == 0 && static_cast<unsigned char>(rest.front()) > ' ') {
+            break;
+        }
+    }
+    return std::min(at, sql.size());
+}
+
 // Goes on behind what it refuses: the first problem counts.
 class tree_reader {
   public:
+    // `begin` is where the statement starts in `sql`.
+    tree_reader(std::string_view sql, std::size_t begin)
+        : sql_(sql), begin_(static_cast<int>(skip_blanks(sql, begin))) {}
+
     result<select_statement> statement(const json& tagged) {
         const auto [tag, of] = only_member(tagged);
-        if (tag != "SelectStmt")
-            return refuse(place_of(of), described(tag) + " is not supported: write SELECT");
-        auto out = select(of);
+        if (tag != "SelectStmt" && tag != "InsertStmt")
+            return refuse(begin_, described(tag) + " is not supported: write SELECT");
+        auto out = tag == "SelectStmt" ? select(of) : insert(of);
+        out.at = begin_;
         if (wrong_) return std::unexpected(*wrong_);
         return out;
     }
@@ -136,7 +158,7 @@ class tree_reader {
     }
 
     node expression(const json& tagged) {
-        if (depth_ >= depth_max) return refused(0, "the expression is nested too deep");
+        if (depth_ >= depth_max) return refused(begin_, "the expression is nested too deep");
         ++depth_;
         auto out = plain_expression(tagged);
         --depth_;
@@ -176,16 +198,25 @@ class tree_reader {
         return out;
     }
 
+    // libpg_query leaves zero and negative numbers out of its tree: those are read from the text.
+    int integer(const json& constant) const {
+        const auto& number = member(member(constant, "ival"), "ival");
+        if (number.is_number_integer()) return number.get<int>();
+        auto at = static_cast<std::size_t>(place_of(constant));
+        while (at < sql_.size() && (sql_[at] == '-' || sql_[at] == '('))
+            at = skip_blanks(sql_, at + 1);
+        int out = 0;
+        if (at < sql_.size()) std::from_chars(sql_.data() + at, sql_.data() + sql_.size(), out);
+        return -out;
+    }
+
     node constant(const json& of, int at) {
         if (flag_of(of, "isnull")) return make(node_kind::null, at);
         if (of.contains("boolval")) {
             const bool is_true = flag_of(of.at("boolval"), "boolval");
             return make(node_kind::boolean, at, is_true ? "true" : "false");
         }
-        // 0 is left out of the tree.
-        if (of.contains("ival"))
-            return make(node_kind::integer, at,
-                        fmt::to_string(of.at("ival").value("ival", std::int64_t{0})));
+        if (of.contains("ival")) return make(node_kind::integer, at, fmt::to_string(integer(of)));
         if (of.contains("fval")) return make(node_kind::number, at, text_of(of.at("fval"), "fval"));
         if (of.contains("sval")) return make(node_kind::string, at, text_of(of.at("sval"), "sval"));
         return refused(at, "bit strings are not supported");
@@ -246,8 +277,9 @@ class tree_reader {
         if (bounds.size() > 1) refused(out.at, "arrays have one dimension");
         out.is_array = !bounds.empty();
         for (const auto& each : member(of, "typmods")) {
-            const auto& number = member(member(member(each, "A_Const"), "ival"), "ival");
-            out.modifiers.push_back(number.is_number_integer() ? number.get<int>() : 0);
+            const auto& number = member(each, "A_Const");
+            if (!number.contains("ival")) refused(out.at, "type modifiers must be integers");
+            out.modifiers.push_back(integer(number));
         }
         return out;
     }
@@ -285,15 +317,16 @@ class tree_reader {
 
     node indirection(const json& of) {
         auto out = expression(member(of, "arg"));
+        int steps = depth_;
         for (const auto& each : member(of, "indirection")) {
             const int at = out.at;
-            if (each.contains("String")) {
-                out = make_over(node_kind::field, at, text_of(each.at("String"), "sval"),
-                                std::move(out));
+            if (++steps > depth_max) return refused(at, "the expression is nested too deep");
+            if (!each.contains("A_Indices")) {
+                auto name = each.contains("A_Star") ? "*" : text_of(member(each, "String"), "sval");
+                out = make_over(node_kind::field, at, std::move(name), std::move(out));
                 continue;
             }
             const auto& bounds = member(each, "A_Indices");
-            if (bounds.is_null()) return refused(at, "(...).* is not supported");
             const auto bound = [&](const char* name) {
                 const auto& written = member(bounds, name);
                 return written.is_null() ? make(node_kind::null, at) : expression(written);
@@ -322,12 +355,56 @@ class tree_reader {
         const auto& list = member(of, "functions");
         const auto& first = member(member(list.empty() ? list : list.front(), "List"), "items");
         if (list.size() != 1 || first.empty()) {
-            refused(0, "ROWS FROM is not supported");
+            refused(begin_, "ROWS FROM is not supported");
             return out;
         }
-        out.unnested = expression(first.front());
-        out.at = out.unnested->at;
+        out.function = expression(first.front());
+        out.at = out.function->at;
+        if (of.contains("coldeflist")) refused(out.at, "a column definition list is not supported");
         out.has_ordinality = flag_of(of, "ordinality");
+        return out;
+    }
+
+    // shop.orders is the topic "shop.orders".
+    std::string topic_name(const json& of) const {
+        std::string out;
+        for (const char* part : {"catalogname", "schemaname"}) {
+            if (const auto name = text_of(of, part); !name.empty()) out += name + ".";
+        }
+        out += text_of(of, "relname");
+        // Postgres cuts names at 63 bytes; those of topics may be longer.
+        const auto written = sql_.substr(std::min<std::size_t>(place_of(of), sql_.size()));
+        const auto quoted = written.substr(0, written.find('"', 1));
+        return quoted.starts_with('"' + out) ? std::string(quoted.substr(1)) : out;
+    }
+
+    // A join with a function and without a condition is the same as a comma.
+    void add_origins(const json& tagged, std::vector<select_origin>& into) {
+        const auto& join = member(tagged, "JoinExpr");
+        if (join.is_null()) return into.push_back(origin(tagged));
+        add_origins(member(join, "larg"), into);
+        auto right = origin(member(join, "rarg"));
+        const auto on = optional(member(join, "quals"));
+        right.is_outer = text_of(join, "jointype") == "JOIN_LEFT";
+        const bool is_plain = (right.is_outer || text_of(join, "jointype") == "JOIN_INNER") &&
+                              !join.contains("usingClause") && !flag_of(join, "isNatural") &&
+                              (!on || (on->kind == node_kind::boolean && on->text == "true"));
+        if (!right.function) refused(right.at, "JOIN is not supported");
+        if (!is_plain) refused(right.at, "join a function by CROSS JOIN or LEFT JOIN ... ON true");
+        into.push_back(std::move(right));
+    }
+
+    select_statement insert(const json& of) {
+        for (const auto& [name, text] :
+             {std::pair("withClause", "WITH"), std::pair("cols", "a column list in INSERT"),
+              std::pair("onConflictClause", "ON CONFLICT"),
+              std::pair("returningList", "RETURNING")}) {
+            if (of.contains(name)) refused(begin_, std::string(text) + " is not supported");
+        }
+        const auto& rows = member(member(of, "selectStmt"), "SelectStmt");
+        if (rows.is_null()) refused(begin_, "DEFAULT VALUES is not supported");
+        auto out = rows.is_null() ? select_statement() : select(rows);
+        out.into = topic_name(member(of, "relation"));
         return out;
     }
 
@@ -336,15 +413,11 @@ class tree_reader {
         select_origin out;
         if (tag == "RangeVar") {
             out.at = place_of(of);
-            // FROM shop.orders is the topic "shop.orders".
-            for (const char* part : {"catalogname", "schemaname"}) {
-                if (const auto name = text_of(of, part); !name.empty()) out.name += name + ".";
-            }
-            out.name += text_of(of, "relname");
+            out.name = topic_name(of);
         } else if (tag == "RangeFunction") {
             out = range_function(of);
         } else {
-            refused(place_of(of), described(tag) + " is not supported");
+            refused(begin_, described(tag) + " is not supported");
         }
         const auto& alias = member(of, "alias");
         if (alias.is_null()) return out;
@@ -358,10 +431,13 @@ class tree_reader {
              {std::pair("withClause", "WITH"), std::pair("windowClause", "WINDOW"),
               std::pair("lockingClause", "FOR UPDATE"), std::pair("intoClause", "SELECT INTO"),
               std::pair("valuesLists", "VALUES")}) {
-            if (of.contains(name)) refused(0, std::string(text) + " is not supported");
+            if (of.contains(name)) refused(begin_, std::string(text) + " is not supported");
         }
+        if (text_of(of, "limitOption") == "LIMIT_OPTION_WITH_TIES")
+            refused(begin_, "WITH TIES is not supported");
         if (text_of(of, "op") != "SETOP_NONE")
-            refused(0, text_of(of, "op").substr(6) + " is not supported: write two statements");
+            refused(begin_,
+                    text_of(of, "op").substr(6) + " is not supported: write two statements");
     }
 
     std::optional<node> optional(const json& of) {
@@ -378,7 +454,7 @@ class tree_reader {
                 {.value = expression(member(target, "val")), .name = text_of(target, "name")});
         }
         for (const auto& each : member(of, "fromClause"))
-            out.from.push_back(origin(each));
+            add_origins(each, out.from);
         out.where = optional(member(of, "whereClause"));
         for (const auto& each : member(of, "groupClause"))
             out.group_by.push_back(expression(each));
@@ -390,31 +466,35 @@ class tree_reader {
         const auto& distinct = member(of, "distinctClause");
         out.is_distinct = !distinct.empty();
         if (out.is_distinct && !distinct.front().empty())
-            refused(0, "DISTINCT ON is not supported");
+            refused(begin_, "DISTINCT ON is not supported");
         return out;
     }
 
     select_order sort_key(const json& of) {
         select_order out{.by = expression(member(of, "node")), .nulls_first = {}};
         out.is_descending = text_of(of, "sortby_dir") == "SORTBY_DESC";
+        if (of.contains("useOp")) refused(out.by.at, "ORDER BY ... USING is not supported");
         const auto nulls = text_of(of, "sortby_nulls");
         if (nulls != "SORTBY_NULLS_DEFAULT") out.nulls_first = nulls == "SORTBY_NULLS_FIRST";
         return out;
     }
 
+    std::string_view sql_;
+    int begin_;
     int depth_ = 0;
     std::optional<problem> wrong_;
 };
 
 }  // namespace
 
-result<std::vector<select_statement>> read_tree(std::string_view text) {
+result<std::vector<select_statement>> read_tree(const char* text, std::string_view sql) {
     const auto tree = json::parse(text, nullptr, false);
+    if (tree.is_discarded()) return refuse(-1, "the statement is not valid UTF-8");
     std::vector<select_statement> out;
     for (const auto& each : member(tree, "stmts")) {
-        auto made = tree_reader().statement(member(each, "stmt"));
+        auto made =
+            tree_reader(sql, each.value("stmt_location", 0U)).statement(member(each, "stmt"));
         if (!made) return std::unexpected(made.error());
-        made->at = each.value("stmt_location", 0);
         out.push_back(std::move(*made));
     }
     return out;

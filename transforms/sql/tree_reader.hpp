@@ -9,6 +9,6 @@
 
 namespace weir::transforms::sql {
 
-result<std::vector<select_statement>> read_tree(std::string_view json);
+result<std::vector<select_statement>> read_tree(const char* text, std::string_view sql);
 
 }  // namespace weir::transforms::sql

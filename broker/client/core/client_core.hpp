@@ -28,9 +28,11 @@ class client_core final : public cluster_core {
     append_result append(const outgoing& what, time_us now, std::optional<failure>& why);
     void init(time_us now);
     outcome<void> begin();
+    // The next commit sends them first.
+    outcome<void> add_offsets(group_offsets offsets);
     void commit(time_us now);
     void abort(time_us now, effects& out);
-    // What became of the last of these three; nothing while it is going on.
+    // What became of the last init, commit or abort; nothing while it is going on.
     const std::optional<outcome<void>>& done() const { return transaction_.done; }
     wish waiting() const { return transaction_.waiting; }
     const std::optional<failure>& fatal() const { return transaction_.fatal; }
@@ -72,7 +74,9 @@ class client_core final : public cluster_core {
     // client_transaction.cpp: the coordinator's side.
     void pump_transaction(time_us now, effects& out);
     bool needs_coordinator() const;
-    void find_coordinator(time_us now, effects& out);
+    // Null while the coordinator is looked up or connected to.
+    link* coordinator_link(bool of_group, time_us now, effects& out);
+    void find_coordinator(bool of_group, time_us now, effects& out);
     void send_init(link& to, time_us now, effects& out);
     void send_joins(link& to, time_us now, effects& out);
     void send_end(link& to, time_us now, effects& out);
@@ -87,6 +91,14 @@ class client_core final : public cluster_core {
     void retry_coordinator(time_us now, bool find_again, error_code error);
     void fail_transaction(failure why, effects& out);
     void fail_for_good(failure why, effects& out);
+
+    // client_offsets.cpp: offsets of a group.
+    void pump_offsets(time_us now, effects& out);
+    void send_group(link& to, time_us now, effects& out);
+    void send_offsets(link& to, time_us now, effects& out);
+    void on_group_joined(const request_under_way& of, protocol::reader& in, time_us now,
+                         effects& out);
+    void on_offsets(const request_under_way& of, protocol::reader& in, time_us now, effects& out);
 
     // client_produce.cpp: batches.
     void pump_batches(time_us now, effects& out);

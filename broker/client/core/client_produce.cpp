@@ -150,8 +150,8 @@ void client_core::pump_batches(time_us now, effects& out) {
 // The last records of a transaction: Weir's broker commits it with them, others leave that to
 // EndTxn.
 bool client_core::may_commit_with(const std::vector<batch_ref>& batches) const {
-    return transaction_.waiting == wish::commit && transaction_.implicit &&
-           batches.size() == queue_.batch_count();
+    return transaction_.waiting == wish::commit && transaction_.implicit && !transaction_.offsets &&
+           !transaction_.group_was_named && batches.size() == queue_.batch_count();
 }
 
 void client_core::send_batches(link& to, std::vector<batch_ref> batches, time_us now,

@@ -20,6 +20,7 @@ using protocol::api_key;
 
 constexpr link::version_range find_versions{.min = 1, .max = 6};
 constexpr std::int16_t first_find_of_many = 4;
+constexpr std::int8_t key_of_groups = 0;
 constexpr std::int8_t key_of_transactions = 1;
 // 6 is of two-phase commit, which is not stable yet.
 constexpr link::version_range init_versions{.min = 0, .max = 5};
@@ -88,6 +89,7 @@ void client_core::abort(time_us, effects& out) {
     if (now.fatal) return now.settle(std::unexpected(*now.fatal));
     if (!now.is_open) return now.settle(std::unexpected(wrong_call("no transaction is open")));
     now.waiting = wish::abort;
+    now.offsets.reset();
     purge({.text = "the transaction is aborted"}, out);
 }
 
@@ -100,7 +102,7 @@ bool client_core::needs_coordinator() const {
             return true;
         case wish::commit:
             if (now.is_in_doubt) return !queue_.is_under_way();
-            return !now.to_join.empty() || queue_.batch_count() == 0;
+            return !now.to_join.empty() || now.offsets || queue_.batch_count() == 0;
         case wish::abort:
             return queue_.batch_count() == 0;
         case wish::none:
@@ -118,7 +120,8 @@ void client_core::pump_transaction(time_us now, effects& out) {
             each->joining = false;
     }
     // Nothing was written: the coordinator has not heard of a transaction.
-    const bool empty = here.joined.empty() && here.to_join.empty();
+    const bool empty =
+        here.joined.empty() && here.to_join.empty() && !here.offsets && !here.group_was_named;
     if (ends && here.is_open && empty && !here.must_begin_anew) {
         here.is_open = false;
         here.abortable.reset();
@@ -129,14 +132,10 @@ void client_core::pump_transaction(time_us now, effects& out) {
         if (auto* to = any_link(now, out)) send_init(*to, now, out);
         return;
     }
-    if (!here.coordinator) return find_coordinator(now, out);
-    auto* to = link_to(*here.coordinator, now, out);
-    if (to == nullptr) {
-        // It may be another one by the time that this one is back.
-        const auto* known = known_link(*here.coordinator);
-        if (known == nullptr || known->state == link_state::closed) here.coordinator.reset();
-        return;
-    }
+    if (here.waiting == wish::commit && here.offsets && here.to_join.empty())
+        return pump_offsets(now, out);
+    auto* to = coordinator_link(false, now, out);
+    if (to == nullptr) return;
     if (here.waiting == wish::init || (here.waiting == wish::abort && !here.is_open)) {
         send_init(*to, now, out);
     } else if (!here.to_join.empty()) {
@@ -146,12 +145,27 @@ void client_core::pump_transaction(time_us now, effects& out) {
     }
 }
 
-void client_core::find_coordinator(time_us now, effects& out) {
+link* client_core::coordinator_link(bool of_group, time_us now, effects& out) {
+    auto& node = of_group ? transaction_.group_coordinator : transaction_.coordinator;
+    if (!node) {
+        find_coordinator(of_group, now, out);
+        return nullptr;
+    }
+    auto* to = link_to(*node, now, out);
+    if (to != nullptr) return to;
+    // Another broker may be the coordinator by the time this one is back.
+    const auto* known = known_link(*node);
+    if (known == nullptr || known->state == link_state::closed) node.reset();
+    return nullptr;
+}
+
+void client_core::find_coordinator(bool of_group, time_us now, effects& out) {
     auto* to = any_link(now, out);
     if (to == nullptr) return;
     protocol::find_coordinator_request request;
-    request.key = *settings_.transactional_id;
-    request.key_type = key_of_transactions;
+    transaction_.seeks_group = of_group;
+    request.key = of_group ? transaction_.offsets->group : *settings_.transactional_id;
+    request.key_type = of_group ? key_of_groups : key_of_transactions;
     const auto version = to->choose(api_key::find_coordinator, find_versions);
     if (version >= first_find_of_many) request.coordinator_keys.push_back(request.key);
     transaction_.asks = ask(*to, request, version, asked_for::coordinator, now, out);
@@ -187,7 +201,7 @@ void client_core::on_coordinator(const request_under_way& of, protocol::reader& 
         known.where = {.host = found.host, .port = static_cast<std::uint16_t>(found.port)};
         known.id = node;
     }
-    transaction_.coordinator = node;
+    (transaction_.seeks_group ? transaction_.group_coordinator : transaction_.coordinator) = node;
 }
 
 void client_core::send_init(link& to, time_us now, effects& out) {
@@ -243,6 +257,10 @@ void client_core::on_transaction(const request_under_way& of, protocol::reader& 
             return on_init(of, in, now, out);
         case api_key::add_partitions_to_txn:
             return on_joined(of, in, now, out);
+        case api_key::add_offsets_to_txn:
+            return on_group_joined(of, in, now, out);
+        case api_key::txn_offset_commit:
+            return on_offsets(of, in, now, out);
         default:
             return on_ended(of, in, now, out);
     }
@@ -354,7 +372,10 @@ void client_core::coordinator_failed(error_code error, time_us now, effects& out
 void client_core::retry_coordinator(time_us now, bool find_again, error_code error) {
     auto& here = transaction_;
     if (error != error_code::network_exception) last_trouble_ = error_name(error);
-    if (find_again) here.coordinator.reset();
+    if (find_again) {
+        here.coordinator.reset();
+        here.group_coordinator.reset();
+    }
     if (error == error_code::concurrent_transactions) {
         const auto pause = here.failures == 0 ? 0 : us_per_ms << std::min(here.failures, 10U);
         here.retry_at = now + std::min(pause, concurrent_backoff_max);

@@ -88,6 +88,21 @@ struct outgoing {
     std::uint64_t tag = 0;
 };
 
+// Offsets of a consumer group that commit with a transaction. The group's coordinator rejects them
+// unless the member still belongs to this generation (KIP-447).
+struct group_offsets {
+    struct entry {
+        std::string topic;
+        std::int32_t partition = 0;
+        std::int64_t offset = 0;
+        std::string metadata;
+    };
+    std::string group;
+    std::string member;
+    std::int32_t generation = -1;
+    std::vector<entry> entries;
+};
+
 enum class append_result : std::uint8_t { taken, full, waits_for_topic, failed };
 
 // What became of `count` records in a row.

@@ -31,6 +31,10 @@ verdict judge(error_code error, wish during) {
         case error_code::invalid_producer_id_mapping:
         case error_code::topic_authorization_failed:
         case error_code::invalid_topic_exception:
+        case error_code::group_authorization_failed:
+        case error_code::illegal_generation:
+        case error_code::unknown_member_id:
+        case error_code::rebalance_in_progress:
             return during == wish::abort || during == wish::init ? verdict::fatal : verdict::abort;
         default:
             return is_retriable(error) ? verdict::again : verdict::fatal;
@@ -49,6 +53,9 @@ void transaction_state::leave_partitions() {
 void transaction_state::end() {
     failures = 0;
     leave_partitions();
+    offsets.reset();
+    group_joined = false;
+    group_was_named = false;
     is_open = false;
     commit_was_sent = false;
     is_in_doubt = false;

@@ -32,8 +32,14 @@ struct transaction_state {
     std::optional<failure> abortable;
     std::optional<failure> fatal;
 
+    std::optional<group_offsets> offsets;  // until the group's coordinator has accepted them
+    bool group_joined = false;             // the group is known to be part of the transaction
+    bool group_was_named = false;          // it may be: the transaction is not empty
+    std::optional<std::int32_t> group_coordinator;
+
     std::optional<std::int32_t> coordinator;
-    bool asks = false;  // a request to or for the coordinator is under way
+    bool seeks_group = false;  // the last FindCoordinator asked for the group's coordinator
+    bool asks = false;         // a request to or for the coordinator is under way
     time_us retry_at = 0;
     std::uint32_t failures = 0;
 

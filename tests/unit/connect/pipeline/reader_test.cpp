@@ -78,7 +78,7 @@ TEST(reader, all_errors_are_told_together_with_their_places) {
                     "[source.b]\ntype = \"ticks\"\nrat = 1\nrate = 0\n"
                     "pause = 5\nfrom = [\"x\"]\n"
                     "[sink.c]\ntype = \"swallow\"\nbatch = 5\nmode = \"fats\"\n"
-                    "[transform.d]\nsql = \"SELECT 1\"\n"
+                    "[transform.d]\nto = \"t\"\n"
                     "[sinks.e]\nx = 1\n[broker]\nflash = 1\n"});
     const auto errors = texts_of(read.errors);
     for (const auto* each :
@@ -94,7 +94,7 @@ TEST(reader, all_errors_are_told_together_with_their_places) {
         EXPECT_THAT(errors, Contains(each));
     }
     EXPECT_THAT(errors, Contains(HasSubstr("p:8:9: source.b.pause: '5' is not a duration")));
-    EXPECT_THAT(errors, Contains(HasSubstr("transform.d: SQL transforms are not served yet")));
+    EXPECT_THAT(errors, Contains(HasSubstr("transform.d.sql: is required")));
     EXPECT_THAT(errors, Contains(HasSubstr("sinks: unknown; did you mean [sink]?")));
     EXPECT_THAT(errors, Contains(HasSubstr("broker.flash: unknown key")));
 }

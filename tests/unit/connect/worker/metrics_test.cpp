@@ -10,11 +10,11 @@ namespace weir::connect::worker {
 namespace {
 
 std::string page_of(bool source, const std::shared_ptr<task_metrics>& metrics) {
-    return base::metrics_page(
-        metric_families({{.name = "shop",
-                          .source = source,
-                          .status = "RUNNING",
-                          .tasks = {{.task = 0, .status = "RUNNING", .metrics = metrics}}}}));
+    return base::metrics_page(metric_families(
+        {{.name = "shop",
+          .kind = source ? pipeline::component_kind::source : pipeline::component_kind::sink,
+          .status = "RUNNING",
+          .tasks = {{.task = 0, .status = "RUNNING", .metrics = metrics}}}}));
 }
 
 TEST(worker_metrics, have_the_names_that_dashboards_query) {

@@ -1,0 +1,15 @@
+// topic_sample: the latest records of topics, from which SQL learns their columns.
+#pragma once
+
+#include "cli/pipeline_tools/topic_reader.hpp"
+#include "connect/data/arena.hpp"
+#include "connect/data/topic_record.hpp"
+
+namespace weir::cli::pipeline_tools {
+
+// Up to plan.number records from the end of a few partitions of each topic, newest first and
+// without tombstones. They live in `memory`.
+text_result<std::vector<connect::data::topic_record>> sample_topics(read_plan plan,
+                                                                    connect::data::arena& memory);
+
+}  // namespace weir::cli::pipeline_tools

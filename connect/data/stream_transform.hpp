@@ -1,0 +1,62 @@
+// stream_transform: what the worker knows of a [transform.NAME]: its definition, and an object that
+// turns one record of a topic into any number of records. transforms/streams implements it; the
+// program passes the factory to the worker.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "connect/data/arena.hpp"
+#include "connect/data/topic_record.hpp"
+
+namespace weir::connect::data {
+
+enum class stream_format : std::uint8_t { rows, debezium };
+
+struct stream_definition {
+    std::string sql;
+    std::string to = {};  // for statements that name no topic
+    stream_format format = stream_format::rows;
+    bool missing_is_null = false;  // a column that the topic lacks is no error
+};
+
+struct stream_problem {
+    int at = -1;  // the byte in the SQL text; -1: none
+    std::string reason;
+};
+
+struct stream_error {
+    stream_problem problem;
+    // The SQL does not fit the topic's schema, so every such record would fail.
+    bool is_of_statement = false;
+};
+
+// What one statement reads and writes.
+struct stream_route {
+    std::string from;  // a topic, or a pattern with * and ?
+    std::string to;    // empty: computed from the row
+    int at = -1;
+    // Why the statement cannot run on records without column types; empty reason: it can.
+    stream_problem needs_types = {};
+};
+
+class stream_transform {
+  public:
+    virtual ~stream_transform() = default;
+    virtual std::vector<stream_route> routes() const = 0;
+    // Appends the results to `out`, or nothing after an error. They view the record and `memory`.
+    virtual std::expected<void, stream_error> apply(const topic_record& record, std::int64_t now_us,
+                                                    arena& memory,
+                                                    std::vector<topic_record>& out) = 0;
+    // Columns that none of the records without a schema has had so far.
+    virtual std::vector<stream_problem> missing_columns() const = 0;
+};
+
+using made_stream = std::expected<std::unique_ptr<stream_transform>, std::vector<stream_problem>>;
+using stream_factory = std::function<made_stream(const stream_definition&)>;
+
+}  // namespace weir::connect::data

@@ -1,0 +1,137 @@
+// The [[test]] tables of a pipeline file.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "connect/pipeline/reader.hpp"
+
+namespace weir::connect::pipeline {
+namespace {
+
+using config::document_entry;
+using config::document_value;
+using config::value_kind;
+
+constexpr std::string_view case_keys[] = {"name", "component", "now", "input", "expect"};
+constexpr std::string_view record_keys[] = {"topic",     "key",     "value", "tombstone",
+                                            "timestamp", "headers", "error"};
+
+std::string json_string(std::string_view text) {
+    return fmt::format("\"{}\"", base::log_line_of(text, base::log_format::json));
+}
+
+std::string json_of(const document_value& of) {
+    std::vector<std::string> parts;
+    parts.reserve(of.items.size() + of.entries.size());
+    for (const auto& each : of.items)
+        parts.push_back(json_of(each));
+    for (const auto& each : of.entries)
+        parts.push_back(json_string(each.key) + ":" + json_of(each.value));
+    if (of.kind == value_kind::list) return fmt::format("[{}]", fmt::join(parts, ","));
+    if (of.kind == value_kind::table) return fmt::format("{{{}}}", fmt::join(parts, ","));
+    return of.kind == value_kind::text || of.kind == value_kind::date ? json_string(of.text)
+                                                                      : of.text;
+}
+
+std::string content_of(const document_value& of) {
+    return of.kind == value_kind::list || of.kind == value_kind::table ? json_of(of) : of.text;
+}
+
+class test_reader {
+  public:
+    explicit test_reader(reading& into) : into_(into) {}
+
+    void read_case(const document_value& from) {
+        test_case out{.name = fmt::format("test {}", into_.result.tests.size() + 1),
+                      .place = from.place};
+        for (const auto& each : from.entries) {
+            check_key(each, case_keys);
+            if (each.key == "name") out.name = content_of(each.value);
+            if (each.key == "now") out.now = content_of(each.value);
+            if (each.key == "component") out.component = component_named(each.value);
+            if (each.key == "input") out.input = read_records(each);
+            if (each.key == "expect") out.expected = read_records(each);
+        }
+        if (out.input.empty()) error(from.place, "input", "is required: at least one record");
+        if (config::find_entry(from, "expect") == nullptr)
+            error(from.place, "expect", "is required; write expect = [] for no output");
+        into_.result.tests.push_back(std::move(out));
+    }
+
+  private:
+    void error(const std::string& place, std::string_view key, std::string reason) {
+        into_.errors.push_back({place, fmt::format("test.{}", key), std::move(reason)});
+    }
+
+    void check_key(const document_entry& of, std::span<const std::string_view> known) {
+        if (std::ranges::count(known, of.key) > 0) return;
+        error(of.place, of.key,
+              fmt::format("unknown key; the keys are {}", fmt::join(known, ", ")));
+    }
+
+    // "errors" or "transform.errors"
+    std::string component_named(const document_value& written) {
+        std::vector<std::string_view> names;
+        for (const auto& each : into_.result.components) {
+            const auto whole = fmt::format("{}.{}", table_of(each.kind), each.name);
+            if (written.text == each.name || written.text == whole) return each.name;
+            names.push_back(each.name);
+        }
+        error(written.place, "component",
+              fmt::format("there is no component '{}'; the file has: {}", written.text,
+                          fmt::join(names, ", ")));
+        return {};
+    }
+
+    std::vector<test_record> read_records(const document_entry& from) {
+        const bool is_input = from.key == "input";
+        if (from.value.kind != value_kind::list) return {read_record(from.value, is_input)};
+        std::vector<test_record> out;
+        out.reserve(from.value.items.size());
+        for (const auto& each : from.value.items)
+            out.push_back(read_record(each, is_input));
+        return out;
+    }
+
+    // A text alone is the value.
+    test_record read_record(const document_value& from, bool is_input) {
+        test_record out{.place = from.place};
+        if (from.kind != value_kind::table) out.value = content_of(from);
+        for (const auto& each : from.entries) {
+            check_key(each,
+                      std::span(record_keys).first(std::size(record_keys) - (is_input ? 1 : 0)));
+            if (each.key == "topic") out.topic = content_of(each.value);
+            if (each.key == "key") out.key = content_of(each.value);
+            if (each.key == "value") out.value = content_of(each.value);
+            if (each.key == "timestamp") out.timestamp = content_of(each.value);
+            if (each.key == "error") out.error = content_of(each.value);
+            if (each.key == "tombstone") {
+                out.is_tombstone = each.value.text == "true";
+                if (!out.is_tombstone) error(each.place, each.key, "must be true, or be left out");
+            }
+            if (each.key != "headers") continue;
+            if (each.value.kind != value_kind::table)
+                error(each.place, each.key, "must be a table");
+            for (const auto& header : config::flattened(each.value))
+                out.headers.emplace_back(header.name, content_of(*header.value));
+        }
+        if (out.is_tombstone && out.value) error(from.place, "value", "a tombstone has no value");
+        if (is_input && !out.is_tombstone && !out.value)
+            error(from.place, "value", "is required, or tombstone = true");
+        return out;
+    }
+
+    reading& into_;
+};
+
+}  // namespace
+
+void read_tests(const document_entry& from, reading& into) {
+    if (from.value.kind != value_kind::list)
+        return into.errors.push_back({from.place, from.key, "write each case as [[test]]"});
+    for (const auto& each : from.value.items)
+        test_reader(into).read_case(each);
+}
+
+}  // namespace weir::connect::pipeline

@@ -1,0 +1,75 @@
+// The SQL of a [transform.NAME]: its errors at their places in the file, and its topics.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/nearest_name.hpp"
+#include "connect/pipeline/reader.hpp"
+#include "connect/pipeline/shared_options.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
+
+namespace weir::connect::pipeline {
+
+config::problem component::sql_problem(const data::stream_problem& what) const {
+    return {.place = sql_places.at(static_cast<std::size_t>(what.at)).text(),
+            .key = fmt::format("transform.{}.sql", name),
+            .reason = what.reason};
+}
+
+std::string component::describe(const data::stream_problem& what) const {
+    return what.at < 0 ? what.reason : fmt::format("{}: {}", sql_problem(what).place, what.reason);
+}
+
+std::string unknown_transform_key(std::string_view name) {
+    if (name == "from" || name == "topics" || name == "inputs")
+        return "unknown key; name the topic to read in the SQL: FROM \"logs.raw\"";
+    if (name == "topic") return "unknown key; did you mean to?";
+    if (name == "query") return "unknown key; did you mean sql?";
+    const bool is_of_others = name == "smt" || find_shared(component_kind::source, name) != nullptr;
+    if (is_of_others) return "does not apply to a transform";
+    std::vector<std::string_view> names;
+    for (const auto& each : shared_options()) {
+        const bool applies = find_shared(component_kind::transform, each.row.name) != nullptr;
+        if (applies && each.same_as.empty()) names.push_back(each.row.name);
+    }
+    const auto nearest = base::nearest_of(names, name);
+    if (nearest.empty()) return fmt::format("unknown key; the keys are {}", fmt::join(names, ", "));
+    return fmt::format("unknown key; did you mean {}?", nearest);
+}
+
+void read_sql(const config::document_entry& from, const component_context& context,
+              component& into) {
+    auto& errors = context.into.errors;
+    const auto key = fmt::format("transform.{}.", into.name);
+    into.type = "sql";
+    if (const auto* to = config::find_entry(from.value, "to");
+        to != nullptr && !into.topic.empty()) {
+        auto reason = check_output_topic(into.topic);
+        if (into.topic.contains('{')) reason += "; to compute the topic, select it AS _topic";
+        if (!reason.empty()) errors.push_back({to->value.place, key + "to", std::move(reason)});
+    }
+    const auto* sql = config::find_entry(from.value, "sql");
+    if (sql == nullptr)
+        return errors.push_back({from.place, key + "sql", "is required: a SELECT statement"});
+    const bool is_unread = std::ranges::count(errors, key + "sql", &config::problem::key) > 0;
+    if (is_unread || !context.options.streams) return;
+    const auto& sources = context.files.sources;
+    const auto source = sources.find(config::file_place::parse(sql->value.place).file);
+    into.sql_places = {sql->value, source == sources.end() ? std::string_view() : source->second};
+    const auto made = context.options.streams(into.stream);
+    if (!made) {
+        for (const auto& each : made.error())
+            errors.push_back(into.sql_problem(each));
+        return;
+    }
+    into.routes = (*made)->routes();
+    for (const auto& each : into.routes) {
+        std::string reason;
+        if (!each.to.empty() && each.to != into.topic) reason = check_output_topic(each.to);
+        if (!is_topic_pattern(each.from)) reason = check_output_topic(each.from);
+        if (!reason.empty()) errors.push_back(into.sql_problem({each.at, std::move(reason)}));
+        if (std::ranges::count(into.from, each.from) == 0) into.from.push_back(each.from);
+    }
+}
+
+}  // namespace weir::connect::pipeline

@@ -1,0 +1,43 @@
+#include "connect/worker/record_limits.hpp"
+
+#include <fmt/format.h>
+
+#include "base/utf8.hpp"
+#include "connect/errors/dead_letter.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+std::string too_large(const kafka::record& what, std::size_t size, std::size_t bytes_max) {
+    constexpr std::size_t shown_max = 100;
+    std::string key;
+    if (what.key && !what.key->empty()) {
+        key = " with the key " + base::to_valid_utf8(base::as_text(*what.key).substr(0, shown_max));
+    }
+    return fmt::format(
+        "the record{} has {} bytes, and the topic takes {}: raise record_bytes_max (and "
+        "max.message.bytes of a topic that is there already)",
+        key, size, bytes_max);
+}
+
+}  // namespace
+
+std::string refusal_of(const kafka::record& what, const record_limits& limits,
+                       std::int64_t now_ms) {
+    if (const auto size = errors::size_of(what); size > limits.bytes_max)
+        return too_large(what, size, limits.bytes_max);
+    if (limits.needs_key && !what.key) {
+        return "the record has no key, which a compacted topic needs: set cleanup.policy = delete "
+               "for the topic, or give records a key (smt ValueToKey, or AS _key in SQL)";
+    }
+    if (!what.timestamp_ms) return {};
+    const auto ahead = *what.timestamp_ms - now_ms;
+    if (ahead <= limits.ahead_ms_max && -ahead <= limits.behind_ms_max) return {};
+    return fmt::format(
+        "the record's time is {} s {} now, more than the topic takes "
+        "(message.timestamp.{}.max.ms)",
+        (ahead > 0 ? ahead : -ahead) / 1000, ahead > 0 ? "after" : "before",
+        ahead > 0 ? "after" : "before");
+}
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,276 @@
+#include "connect/worker/topic_writer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "base/log.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+constexpr milliseconds queue_wait{20};
+// Whatever takes longer is trouble, which the status of the task has to show.
+constexpr milliseconds silent_wait_max{2000};
+
+// The last one counts.
+std::string_view text_of(const kafka::client_options& options, std::string_view name) {
+    std::string_view out;
+    for (const auto& [key, value] : options.settings) {
+        if (key == name) out = value;
+    }
+    return out;
+}
+std::int64_t setting_of(const kafka::client_options& options, std::string_view name,
+                        std::int64_t otherwise) {
+    const auto text = text_of(options, name);
+    std::int64_t number = 0;
+    const auto* end = text.data() + text.size();
+    const bool fits = !text.empty() && std::from_chars(text.data(), end, number).ptr == end;
+    return fits ? number : otherwise;
+}
+bool compresses(const kafka::client_options& options) {
+    for (const auto* name : {"compression.codec", "compression.type"}) {
+        const auto codec = text_of(options, name);
+        if (!codec.empty() && codec != "none") return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+topic_writer::~topic_writer() {
+    if (producer_ && setup_.control->is_given_up()) producer_->abandon();
+}
+
+run_end topic_writer::end_of(const kafka::client_error& error) const {
+    constexpr std::int16_t message_too_large = 10;
+    if (error.code == message_too_large) setup_.metrics->was_too_large = true;
+    // Later calls say only that the client is of no more use.
+    const auto fatal = producer_ ? producer_->fatal_error() : std::nullopt;
+    // A transform shares its id with nobody: it is fenced only when a transaction has timed out.
+    const bool is_source = setup_.component->kind == pipeline::component_kind::source;
+    if (is_source && (error.fenced || (fatal && fatal->fenced))) {
+        return cannot_heal(
+            "another worker runs this source: it has begun later and this one is fenced (" +
+            error.text + ")");
+    }
+    if (error.kind == kafka::client_errc::bad_setting) return cannot_heal(error.text);
+    return may_heal(error.text);
+}
+
+void topic_writer::on_delivery(const kafka::delivery& what) {
+    if (what.error && !failed_) failed_ = what.error;
+    if (!what.error && plan_.on_delivered) plan_.on_delivered(what.tag);
+}
+
+kafka::client_result<void> topic_writer::make_producer(kafka::client_options options) {
+    auto made = setup_.options->make_producer(
+        std::move(options), [this](const auto& what) { on_delivery(what); },
+        is_transactional() ? kafka::reports::failures : kafka::reports::all);
+    if (!made) return std::unexpected(made.error());
+    producer_ = std::move(*made);
+    return {};
+}
+
+write_result topic_writer::open(plan wanted) {
+    plan_ = std::move(wanted);
+    const auto& component = *setup_.component;
+    auto options = client_options_of(setup_, "producer");
+    // The user's settings win over these, but for what the guarantees rest on.
+    const std::vector<std::pair<std::string, std::string>> defaults = {
+        {"queue.buffering.max.kbytes", "32768"},
+        {"queue.buffering.max.messages", "1000000"},
+        {"linger.ms", is_transactional() ? "1000" : "0.2"},
+        {"topic.metadata.refresh.interval.ms", "60000"},
+    };
+    options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
+    if (const auto most = component.record_bytes_max; most > 0) {
+        constexpr std::int64_t queue_kbytes = 32768;
+        options.settings.emplace_back("message.max.bytes", fmt::to_string(most));
+        // Two of them find room.
+        options.settings.emplace_back("queue.buffering.max.kbytes",
+                                      fmt::to_string(std::max(queue_kbytes, most / 512 + 1)));
+    }
+    options.settings.emplace_back("enable.idempotence", "true");
+    options.settings.emplace_back("acks", "all");
+    if (is_transactional()) {
+        options.settings.emplace_back("transactional.id", plan_.transactional_id);
+        options.settings.emplace_back("transaction.timeout.ms",
+                                      fmt::to_string(plan_.transaction_timeout.count()));
+    }
+    record_bytes_max_ = setting_of(options, "message.max.bytes", 1000000);
+    compresses_ = compresses(options);
+    if (auto made = make_producer(options); !made) return std::unexpected(end_of(made.error()));
+    const auto timeout = setup_.options->request_timeout;
+    // A template of topics is the name of none.
+    if (!component.topic.empty() && component.topic.find('{') == std::string::npos) {
+        component_topic_bytes_max_ = producer_->rules_of(component.topic, timeout)
+                                         .value_or(kafka::topic_rules{})
+                                         .batch_bytes_max;
+    }
+    // librdkafka has one size of batches for all topics, and makes none smaller that is refused.
+    const auto batch_bytes = setting_of(options, "batch.size", 1000000);
+    const bool is_smaller =
+        component_topic_bytes_max_ > 0 && component_topic_bytes_max_ < batch_bytes;
+    if (producer_->native() != nullptr && is_smaller) {
+        options.settings.emplace_back("batch.size", fmt::to_string(component_topic_bytes_max_));
+        if (auto made = make_producer(options); !made) return std::unexpected(end_of(made.error()));
+    }
+    if (!is_transactional()) return {};
+    const auto at_once = std::min(timeout, silent_wait_max);
+    auto begun = producer_->init_transactions(at_once);
+    while (!begun && begun.error().retriable && !setup_.control->is_ending()) {
+        tell_trouble(begun.error().text);
+        begun = producer_->init_transactions(at_once);
+    }
+    if (!begun) return std::unexpected(end_of(begun.error()));
+    tell_trouble({});
+    return {};
+}
+
+write_result topic_writer::make_topic(std::string_view name) {
+    if (topics_.is_known(name)) return {};
+    const bool dead = name == setup_.component->errors.dead_letter_topic;
+    kafka::topic_spec wanted{.name = std::string(name),
+                             .partitions = dead ? 1 : setup_.component->partitions};
+    if (const auto most = setup_.component->record_bytes_max; most > 0 && !dead)
+        wanted.configs = {{"max.message.bytes", fmt::to_string(most)}};
+    return create(std::move(wanted));
+}
+
+write_result topic_writer::create(kafka::topic_spec topic) {
+    auto made = topics_.ensure(*producer_, std::move(topic));
+    if (!made) return std::unexpected(end_of(made.error()));
+    return {};
+}
+
+write_result topic_writer::make_topics(std::span<const kafka::record> records) {
+    if (topic_failed_) return std::unexpected(*std::exchange(topic_failed_, {}));
+    for (const auto& each : records) {
+        if (each.topic == last_topic_) continue;
+        if (auto made = make_topic(each.topic); !made) return made;
+        last_topic_ = each.topic;
+    }
+    return {};
+}
+
+// What is compressed may be larger than the topic's batches, until one was refused.
+std::size_t topic_writer::fitting(std::int64_t batch_bytes_max) const {
+    const bool limited = batch_bytes_max > 0 && (!compresses_ || setup_.metrics->was_too_large);
+    return static_cast<std::size_t>(limited ? std::min(batch_bytes_max, record_bytes_max_)
+                                            : record_bytes_max_);
+}
+
+const record_limits& topic_writer::limits_of(std::string_view topic) {
+    if (topic == limited_topic_) return limits_;
+    limited_topic_ = topic;
+    // Sending this batch is what reports it.
+    if (auto made = make_topic(topic); !made) {
+        if (!topic_failed_) topic_failed_ = made.error();
+        limited_topic_.clear();
+    }
+    const auto rules = topics_.rules_of(topic);
+    limits_ = {.bytes_max = fitting(rules.batch_bytes_max),
+               .needs_key = rules.is_compacted,
+               .behind_ms_max = rules.behind_ms_max,
+               .ahead_ms_max = rules.ahead_ms_max};
+    return limits_;
+}
+
+std::int64_t topic_writer::content_bytes_max() const {
+    // Room for headers, and for what a transform adds.
+    constexpr std::int64_t others = 1024;
+    const auto most = static_cast<std::int64_t>(fitting(component_topic_bytes_max_));
+    return std::max<std::int64_t>(most - others, most / 2);
+}
+
+write_result topic_writer::begin() {
+    if (!is_transactional() || in_transaction_) return {};
+    auto begun = producer_->begin_transaction();
+    if (!begun) return std::unexpected(end_of(begun.error()));
+    in_transaction_ = true;
+    return {};
+}
+
+write_result topic_writer::send(std::span<const kafka::record> records, std::uint64_t tag) {
+    if (auto made = make_topics(records); !made) return made;
+    if (records.empty()) return {};
+    if (auto begun = begin(); !begun) return begun;
+    while (!records.empty()) {
+        std::optional<kafka::client_error> error;
+        const auto sent = producer_->send_all(records, tag, error);
+        records = records.subspan(sent);
+        if (error) return std::unexpected(end_of(*error));
+        // The queue is full: whoever is upstream waits, too.
+        if (records.empty()) break;
+        if (setup_.control->is_given_up()) return std::unexpected(asked());
+        if (auto served = serve(queue_wait); !served) return served;
+    }
+    return {};
+}
+
+write_result topic_writer::send_offsets(const kafka::membership& of,
+                                        const std::vector<kafka::group_offset>& offsets) {
+    if (auto begun = begin(); !begun) return begun;
+    const auto sent = producer_->send_offsets(of, offsets, setup_.options->request_timeout);
+    if (!sent) return std::unexpected(end_of(sent.error()));
+    return {};
+}
+
+write_result topic_writer::flush(milliseconds timeout) {
+    const bool flushed = producer_->flush(timeout);
+    if (failed_) return std::unexpected(end_of(*failed_));
+    if (!flushed) return std::unexpected(may_heal("not all records were delivered in time"));
+    return {};
+}
+
+// Shows in the task's status what it waits for.
+void topic_writer::tell_trouble(const std::string& what) {
+    if (what.empty() && !has_trouble_) return;
+    has_trouble_ = !what.empty();
+    setup_.control->set_trouble(what);
+}
+
+// Waits for the commit as long as the broker may need; only a run that was given up, or one that is
+// to end and has waited for the time of a request, does not.
+write_result topic_writer::commit() {
+    if (!in_transaction_) return {};
+    const auto patient_until = steady_ms() + setup_.options->request_timeout.count();
+    for (;;) {
+        auto done = producer_->commit_transaction(
+            std::min(setup_.options->request_timeout, silent_wait_max));
+        producer_->poll(milliseconds(0));
+        if (done) {
+            in_transaction_ = false;
+            tell_trouble({});
+            return {};
+        }
+        auto error = done.error();
+        if (failed_) error.text = failed_->text;
+        const bool may_wait = !setup_.control->is_ending() || steady_ms() < patient_until;
+        if (error.retriable && !error.needs_abort && may_wait) {
+            tell_trouble(error.text);
+            continue;
+        }
+        if (error.needs_abort) abort();
+        return std::unexpected(end_of(error));
+    }
+}
+
+write_result topic_writer::serve(milliseconds timeout) {
+    producer_->poll(timeout);
+    if (failed_) return std::unexpected(end_of(*failed_));
+    if (auto fatal = producer_->fatal_error()) return std::unexpected(end_of(*fatal));
+    return {};
+}
+
+void topic_writer::abort() {
+    if (!producer_ || !in_transaction_) return;
+    const auto done = producer_->abort_transaction(setup_.options->request_timeout);
+    if (!done) base::log_info("{}: abort: {}", task_name(setup_), done.error().text);
+    in_transaction_ = false;
+}
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,87 @@
+// topic_writer: the producer of a source or transform. It creates missing topics, knows their
+// limits, and begins a transaction with the first record. Belongs to the thread of its run.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "connect/kafka/producer.hpp"
+#include "connect/worker/record_limits.hpp"
+#include "connect/worker/task_setup.hpp"
+#include "connect/worker/topic_maker.hpp"
+
+namespace weir::connect::worker {
+
+using write_result = std::expected<void, run_end>;
+
+class topic_writer {
+  public:
+    struct plan {
+        std::string transactional_id;  // empty: idempotent, without transactions
+        milliseconds transaction_timeout{0};
+        // Without transactions: called for each acknowledged record.
+        std::function<void(std::uint64_t tag)> on_delivered = {};
+    };
+
+    explicit topic_writer(const task_setup& setup)
+        : setup_(setup), topics_(setup.options->request_timeout) {}
+    ~topic_writer();
+    topic_writer(const topic_writer&) = delete;
+    topic_writer& operator=(const topic_writer&) = delete;
+
+    // Fences earlier producers with the same transactional id and ends their transaction.
+    write_result open(plan wanted);
+    // Both leave an existing topic as it is; the first takes the settings of the component.
+    write_result make_topic(std::string_view name);
+    write_result create(kafka::topic_spec topic);
+
+    // Copies the records; waits while the queue is full.
+    write_result send(std::span<const kafka::record> records, std::uint64_t tag);
+    write_result send_offsets(const kafka::membership& of,
+                              const std::vector<kafka::group_offset>& offsets);
+    // Both do nothing when no transaction is open.
+    write_result commit();
+    void abort();
+    bool in_transaction() const { return in_transaction_; }
+
+    write_result flush(milliseconds timeout);
+    // Lets the client work and returns its errors.
+    write_result serve(milliseconds timeout);
+    // How soon the client needs the next call.
+    milliseconds patience() const { return producer_->patience(); }
+
+    // Creates the topic if it is missing; valid until the next call.
+    const record_limits& limits_of(std::string_view topic);
+    // Room for key and value in a record of the component's topic.
+    std::int64_t content_bytes_max() const;
+
+  private:
+    kafka::client_result<void> make_producer(kafka::client_options options);
+    write_result make_topics(std::span<const kafka::record> records);
+    std::size_t fitting(std::int64_t batch_bytes_max) const;
+    write_result begin();
+    void tell_trouble(const std::string& what);
+    run_end end_of(const kafka::client_error& error) const;
+    void on_delivery(const kafka::delivery& what);
+    bool is_transactional() const { return !plan_.transactional_id.empty(); }
+
+    const task_setup& setup_;
+    plan plan_;
+    topic_maker topics_;
+    std::unique_ptr<kafka::producer> producer_;
+    std::optional<kafka::client_error> failed_;  // of a delivery
+    std::string last_topic_;
+    bool in_transaction_ = false;
+    bool has_trouble_ = false;
+    std::int64_t record_bytes_max_ = 1000000;  // the client's
+    std::int64_t component_topic_bytes_max_ = 0;
+    bool compresses_ = false;
+    // Of limits_of().
+    std::string limited_topic_;
+    record_limits limits_;
+    std::optional<run_end> topic_failed_;
+};
+
+}  // namespace weir::connect::worker

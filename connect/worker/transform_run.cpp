@@ -1,0 +1,225 @@
+// One run of a task of a transform: reads, computes and writes until it is asked to end or fails.
+// Belongs to the thread of the run.
+//
+// Invariant: a transaction holds the results and dead letters of exactly those records that its
+// offsets cover. After a failed write nothing is committed; the next run reads the records again.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "connect/worker/group_reader.hpp"
+#include "connect/worker/transform_output.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+using clock = std::chrono::steady_clock;
+
+constexpr std::size_t poll_records_max = 4096;
+constexpr milliseconds idle_poll{100};
+// The least time between two commits while input trickles in.
+constexpr milliseconds commit_pace{5};
+// Beyond commit_interval. Readers wait this long for a worker that died and does not come back.
+constexpr milliseconds transaction_grace{20000};
+// Missing columns are reported after this many records, or this long after the first one.
+constexpr std::uint64_t sample_records = 1000;
+constexpr std::int64_t sample_ms = 2000;
+
+class transform_run {
+  public:
+    transform_run(const task_setup& setup, data::stream_transform& transform)
+        : setup_(setup),
+          component_(*setup.component),
+          control_(*setup.control),
+          metrics_(*setup.metrics),
+          transform_(transform),
+          writer_(setup),
+          output_(setup, transform, writer_),
+          reader_(setup, {.on_revoked = [this](const auto&, bool lost) { return release(lost); }}) {
+    }
+
+    run_end run() {
+        auto went = begin();
+        add(went ? metrics_.startups : metrics_.startup_failures);
+        if (went) control_.on_began();
+        while (went && !control_.is_ending())
+            went = control_.is_paused() ? rest() : step();
+        return end(went ? asked() : went.error());
+    }
+
+  private:
+    // The writer comes first: it aborts what a killed run left open, which would block the reader.
+    write_result begin() {
+        const auto& worker = setup_.options->worker_id;
+        auto opened = writer_.open(
+            {.transactional_id = fmt::format("connect-transform-{}-{}{}{}", component_.name,
+                                             setup_.task, worker.empty() ? "" : "-", worker),
+             .transaction_timeout = component_.commit_interval + transaction_grace});
+        if (!opened) return opened;
+        for (const auto& each : component_.routes) {
+            if (each.to.empty()) continue;
+            if (auto made = writer_.make_topic(each.to); !made) return made;
+        }
+        return reader_.open();
+    }
+
+    write_result step() {
+        if (messages_.size() == 0) {
+            const auto wait = writer_.in_transaction() ? milliseconds(1) : idle_poll;
+            if (auto read = reader_.poll({.wait = wait}, poll_records_max, messages_); !read)
+                return read;
+        }
+        if (auto done = process(); !done) return done;
+        reader_.pass_ends();
+        report_missing_columns();
+        const auto age = clock::now() - committed_at_;
+        const bool results_wait = writer_.in_transaction() && age >= commit_pace;
+        const bool is_due = age >= component_.commit_interval;
+        if (is_due || (results_wait && reader_.is_caught_up())) return commit();
+        return writer_.serve(milliseconds(0));
+    }
+
+    // Stays a member of the group while paused; records that still arrive are kept.
+    write_result rest() {
+        if (auto done = commit(); !done) return done;
+        const auto began = clock::now();
+        while (control_.is_paused() && !control_.is_ending()) {
+            reader_.pause();
+            if (auto read = reader_.poll({.wait = idle_poll}, 1, messages_); !read) return read;
+            reader_.count_lags();
+        }
+        reader_.resume();
+        add(metrics_.paused_us, microseconds_since(began));
+        return {};
+    }
+
+    write_result process() {
+        if (messages_.size() == 0) return {};
+        const auto began = clock::now();
+        write_result done;
+        for_runs(messages_, [&](const auto& partition, std::size_t begin, std::size_t end, auto) {
+            if (done) done = process_run(partition, begin, end);
+        });
+        if (auto sent = send(); !sent) return sent;
+        metrics_.count_batch(messages_.size(), microseconds_since(began));
+        if (records_seen_ == 0) first_record_ms_ = steady_ms();
+        records_seen_ += messages_.size();
+        messages_.clear();
+        return done;
+    }
+
+    // After an error the progress stands before the record that failed.
+    write_result process_run(const core::partition_name& partition, std::size_t begin,
+                             std::size_t end) {
+        const auto wanted = reader_.progress().wanted_from(partition);
+        if (!wanted) return {};
+        const auto now_ms = wall_ms();
+        std::optional<std::int64_t> last;
+        write_result done;
+        for (auto index = begin; index < end && done; ++index) {
+            const auto& input = messages_.at(index);
+            if (input.offset < *wanted) continue;
+            done = output_.take(input, now_ms);
+            if (!done) break;
+            last = input.offset;
+            add(metrics_.records_in);
+            if (output_.is_full()) done = send();
+        }
+        if (last) reader_.progress().give(partition, *last);
+        return done;
+    }
+
+    write_result send() {
+        if (is_broken_) return {};
+        auto sent = output_.send();
+        is_broken_ = !sent;
+        return sent;
+    }
+
+    write_result commit() {
+        if (is_broken_) return {};
+        const auto began = clock::now();
+        std::vector<kafka::group_offset> offsets;
+        for (const auto& [partition, offset] : reader_.progress().committable())
+            offsets.push_back(
+                {.topic = partition.first, .partition = partition.second, .offset = offset});
+        if (!offsets.empty() || writer_.in_transaction()) {
+            auto done = offsets.empty() ? write_result()
+                                        : writer_.send_offsets(reader_.membership(), offsets);
+            if (done) done = writer_.commit();
+            is_broken_ = !done;
+            add(done ? metrics_.commits : metrics_.commit_failures);
+            if (!done) return done;
+            metrics_.failing_since_ms = 0;
+            add(metrics_.commit_us, microseconds_since(began));
+        }
+        for (const auto& each : offsets)
+            reader_.progress().committed({each.topic, each.partition}, each.offset);
+        reader_.count_lags();
+        committed_at_ = clock::now();
+        return {};
+    }
+
+    write_result release(bool lost) {
+        if (!lost) return commit();
+        if (!writer_.in_transaction()) return {};
+        is_broken_ = true;
+        return std::unexpected(may_heal("the group gave this task's partitions to another member"));
+    }
+
+    void report_missing_columns() {
+        if (has_reported_ || records_seen_ == 0) return;
+        if (records_seen_ < sample_records && steady_ms() - first_record_ms_ < sample_ms) return;
+        has_reported_ = true;
+        for (const auto& each : transform_.missing_columns())
+            base::log_warn("{}: {}", task_name(setup_), component_.describe(each));
+    }
+
+    // The records before a bad one are committed, too.
+    run_end end(run_end how) {
+        if (control_.is_given_up()) return how;
+        const auto done = commit();
+        if (!done && how.how == core::end_kind::asked) how = done.error();
+        is_broken_ = true;
+        writer_.abort();
+        messages_.clear();
+        (void)reader_.close();  // nothing is left to commit
+        metrics_.partitions = 0;
+        return how;
+    }
+
+    const task_setup& setup_;
+    const pipeline::component& component_;
+    run_control& control_;
+    task_metrics& metrics_;
+    data::stream_transform& transform_;
+    topic_writer writer_;
+    transform_output output_;
+    group_reader reader_;
+    kafka::message_batch messages_;
+    clock::time_point committed_at_;
+    bool is_broken_ = false;  // the open transaction must be aborted
+    std::uint64_t records_seen_ = 0;
+    std::int64_t first_record_ms_ = 0;
+    bool has_reported_ = false;
+};
+
+}  // namespace
+
+run_end run_transform(const task_setup& setup) {
+    if (!setup.options->streams) return cannot_heal("this worker has no SQL engine");
+    const auto transform = setup.options->streams(setup.component->stream);
+    if (!transform) return cannot_heal(setup.component->describe(transform.error().front()));
+    auto ended = transform_run(setup, **transform).run();
+    if (ended.how != core::end_kind::may_heal) return ended;
+    auto& metrics = *setup.metrics;
+    ++metrics.errors.retries;
+    if (metrics.failing_since_ms == 0) metrics.failing_since_ms = steady_ms();
+    const auto limit_ms = setup.component->errors.retry_for.count();
+    if (limit_ms == 0 || steady_ms() - metrics.failing_since_ms < limit_ms) return ended;
+    metrics.failing_since_ms = 0;
+    return cannot_heal(ended.reason + "; retry.for has passed");
+}
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,100 @@
+// Goal: a statement over a captured table is a view: rows that leave it are removed, hidden values
+// are never written, and columns have their types. Method: events by hand, results as text.
+#include "connect/data/column_types.hpp"
+#include "tests/unit/transforms/streams/transformed.hpp"
+
+namespace weir::transforms::streams {
+namespace {
+
+constexpr auto view = "SELECT id, v FROM t WHERE v < 10";
+constexpr auto key = R"({"id":1})";
+constexpr auto tombstone = R"(out {"id":1} -)";
+
+std::string row(std::string_view v) {
+    return v.empty() ? "null" : fmt::format(R"({{"id":1,"v":{}}})", v);
+}
+std::string event(char op, std::string_view before, std::string_view after) {
+    return fmt::format(R"({{"before":{},"after":{},"source":{{}},"op":"{}"}})", row(before),
+                       row(after), op);
+}
+std::string written(const std::string& value) {
+    return R"(out {"id":1} )" + value;
+}
+lines as_rows(const std::string& value, const char* sql = view) {
+    return transformed({sql}, {{.key = key, .value = value}});
+}
+lines as_events(const std::string& value) {
+    return transformed({.sql = view, .format = data::stream_format::debezium},
+                       {{.key = key, .value = value}});
+}
+
+TEST(changes, remove_a_row_that_may_have_been_in_the_view) {
+    EXPECT_THAT(as_rows(event('u', "1", "2")), ElementsAre(written(row("2"))));
+    EXPECT_THAT(as_rows(event('u', "1", "20")), ElementsAre(tombstone));
+    EXPECT_THAT(as_rows(event('u', "", "20")), ElementsAre(tombstone));
+    EXPECT_THAT(as_rows(event('d', "null", "")), ElementsAre(tombstone));
+    EXPECT_THAT(as_rows(event('u', "30", "20")), IsEmpty());
+    EXPECT_THAT(as_rows(event('d', "30", "")), IsEmpty());
+    EXPECT_THAT(as_rows(event('c', "", "30")), IsEmpty());
+    EXPECT_THAT(as_rows(event('t', "", "")), IsEmpty());
+    // 30 may be the column's default, filled in by Debezium.
+    EXPECT_THAT(as_rows(R"({"before":{"id":1,"v":30},"op":"d","source":{"version":"3.Final"}})"),
+                ElementsAre(tombstone));
+}
+
+TEST(changes, yield_one_tombstone_for_a_delete_and_its_tombstone) {
+    const auto gone = event('d', "1", "");
+    EXPECT_THAT(transformed({view}, {{.key = key, .value = gone}, {.key = key}}),
+                ElementsAre(tombstone));
+    EXPECT_THAT(transformed({view}, {{.key = key}}), ElementsAre(tombstone));
+    EXPECT_THAT(transformed({"SELECT _op, v FROM t"}, {{.key = key, .value = gone}, {.key = key}}),
+                ElementsAre(written(R"({"_op":"d","v":1})")));
+}
+
+TEST(changes, follow_a_computed_key) {
+    const auto* sql = "SELECT id, v AS _key FROM t";
+    EXPECT_THAT(as_rows(event('u', "1", "2"), sql), ElementsAre("out 1 -", R"(out 2 {"id":1})"));
+    EXPECT_THAT(as_rows(event('d', "2", ""), sql), ElementsAre("out 2 -"));
+    EXPECT_THAT(as_rows(event('d', "null", ""), sql),
+                ElementsAre(HasSubstr("REPLICA IDENTITY FULL")));
+    EXPECT_THAT(as_rows(event('d', "null", ""), "SELECT v, id AS _key FROM t"),
+                ElementsAre("out 1 -"));
+    EXPECT_THAT(as_rows(event('u', "[5,6]", "[6]"), "SELECT id, unnest(v) AS _key FROM t"),
+                ElementsAre("out 5 -", R"(out 6 {"id":1})"));
+}
+
+TEST(changes, enter_and_leave_the_view_as_events) {
+    EXPECT_THAT(as_events(event('u', "1", "2")), ElementsAre(written(event('u', "1", "2"))));
+    EXPECT_THAT(as_events(event('u', "", "2")), ElementsAre(written(event('u', "", "2"))));
+    EXPECT_THAT(as_events(event('u', "20", "2")), ElementsAre(written(event('c', "", "2"))));
+    EXPECT_THAT(as_events(event('u', "2", "20")),
+                ElementsAre(written(event('d', "2", "")), tombstone));
+    EXPECT_THAT(as_events(event('u', "", "20")),
+                ElementsAre(written(event('d', "null", "")), tombstone));
+    EXPECT_THAT(as_events(event('t', "", "")), ElementsAre(written(event('t', "", ""))));
+    EXPECT_THAT(as_events(row("1")), ElementsAre(HasSubstr("needs Debezium events")));
+}
+
+TEST(changes, have_the_types_of_their_header) {
+    const auto types = data::write_types_header(
+        {{"id", {data::encoding::int32}}, {"v", {data::encoding::decimal, 2}}});
+    const data::record_header headers[] = {{data::types_header, types}};
+    const auto typed = [&](const data::stream_definition& definition, const std::string& value) {
+        return transformed(definition, {{.value = value, .headers = headers}});
+    };
+    const auto value = event('c', "", "\"C7c=\"");
+    EXPECT_THAT(typed({"SELECT id / 2 AS h, v FROM t"}, value),
+                ElementsAre(R"(out - {"h":0,"v":29.99})"));
+    EXPECT_THAT(typed({"SELECT idd FROM t"}, value),
+                ElementsAre(HasSubstr("7! column \"idd\" does not exist; did you mean \"id\"?")));
+    EXPECT_THAT(typed({"SELECT upper(v) FROM t"}, value),
+                ElementsAre(HasSubstr("7! function does not exist: upper(numeric)")));
+    EXPECT_THAT(typed({.sql = "SELECT x FROM t", .missing_is_null = true}, value),
+                ElementsAre(R"(out - {"x":null})"));
+    // Somebody changed the value and kept the header.
+    EXPECT_THAT(typed({"SELECT * FROM t"}, R"({"id":1,"w":"C7c="})"),
+                ElementsAre(R"(out - {"id":1,"w":"C7c="})"));
+}
+
+}  // namespace
+}  // namespace weir::transforms::streams

@@ -1,0 +1,184 @@
+#include "transforms/sql/column_decoder.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+
+#include "connect/data/base64.hpp"
+#include "connect/data/decimal.hpp"
+#include "transforms/sql/decimal.hpp"
+#include "transforms/sql/decoded_record.hpp"
+#include "transforms/sql/function_table.hpp"
+#include "transforms/sql/moment.hpp"
+
+namespace weir::transforms::sql {
+namespace {
+
+namespace data = connect::data;
+using data::encoding;
+
+struct encoding_row {
+    encoding is;
+    type_id result;
+    std::int64_t unit_ns = 0;
+};
+constexpr std::int64_t in_us = 1000;
+constexpr std::int64_t in_ms = 1000 * in_us;
+constexpr encoding_row encodings[] = {
+    {encoding::boolean, type_id::boolean},
+    {encoding::int16, type_id::int2},
+    {encoding::int32, type_id::int4},
+    {encoding::int64, type_id::int8},
+    {encoding::float32, type_id::float4},
+    {encoding::float64, type_id::float8},
+    {encoding::text, type_id::text},
+    {encoding::base64, type_id::bytea},
+    {encoding::decimal, type_id::numeric},
+    {encoding::variable_decimal, type_id::numeric},
+    {encoding::json_text, type_id::jsonb},
+    {encoding::uuid, type_id::uuid},
+    {encoding::date, type_id::date, in_us* day_us},
+    {encoding::time_ms, type_id::time, in_ms},
+    {encoding::time_us, type_id::time, in_us},
+    {encoding::time_ns, type_id::time, 1},
+    {encoding::timestamp_ms, type_id::timestamp, in_ms},
+    {encoding::timestamp_us, type_id::timestamp, in_us},
+    {encoding::timestamp_ns, type_id::timestamp, 1},
+    {encoding::zoned_timestamp, type_id::timestamptz},
+    {encoding::interval, type_id::interval, in_us},
+};
+
+template <class Number>
+bool read_whole(std::string_view text, Number& into) {
+    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), into);
+    return parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
+}
+
+bool decode_decimal(call_context& in, const json& from, std::int16_t scale, datum& into) {
+    constexpr std::int16_t plain_scale_max = 1000;
+    if (from.kind == WEIR_JSON && read_decimal(data::text(from), in.memory, into)) return true;
+    const auto bytes =
+        from.kind == WEIR_STRING ? data::read_base64(data::text(from), in.memory) : std::nullopt;
+    if (!bytes || bytes->empty()) return in.fail("invalid encoding of a decimal");
+    if (bytes->size() <= sizeof(std::int64_t) && scale >= 0 && scale <= plain_scale_max) {
+        std::uint64_t bits = (bytes->front() & 0x80) != 0 ? UINT64_MAX : 0;
+        for (const char each : *bytes)
+            bits = bits << 8 | static_cast<unsigned char>(each);
+        into = decimal_of(static_cast<std::int64_t>(bits));
+        into.scale = scale;
+        return true;
+    }
+    const auto text = data::decimal_text(data::make_decimal(*bytes, scale));
+    return (text && read_decimal(*text, in.memory, into)) || in.fail("the decimal is too large");
+}
+
+bool decode_variable_decimal(call_context& in, const json& from, datum& into) {
+    const auto* digits = json_member(from, "scale");
+    const auto* value = json_member(from, "value");
+    std::int16_t scale = 0;
+    const bool has_scale =
+        digits != nullptr && digits->kind == WEIR_JSON && read_whole(data::text(*digits), scale);
+    if (!has_scale || value == nullptr) return in.fail("invalid encoding of a decimal");
+    return decode_decimal(in, *value, scale, into);
+}
+
+// Debezium writes years as ISO 8601 does: +10000, and 0000 for 1 BC.
+std::string_view with_plain_year(std::string_view text, data::arena& memory) {
+    if (text.starts_with('+')) return text.substr(1);
+    const auto end = text.find('-', 1);
+    std::int32_t year = 0;
+    if (end == text.npos || !read_whole(text.substr(0, end), year) || year > 0) return text;
+    return memory.copy(fmt::format("{:04}{} BC", std::int64_t{1} - year, text.substr(end)));
+}
+
+}  // namespace
+
+column_decoder::column_decoder(data::column_type of) : of_(of) {
+    const auto* row = std::ranges::find(encodings, of.is, &encoding_row::is);
+    if (row == std::end(encodings)) return;
+    result_ = {row->result, of.is_array};
+    unit_ns_ = row->unit_ns;
+    if (row->result != type_id::text) from_text_ = find_cast(type_id::text, row->result)->run;
+}
+
+bool column_decoder::decode_time(call_context& in, std::string_view digits, datum& into) const {
+    constexpr std::int64_t endless_from = 9'223'372'036'825'200'000;  // Debezium's least infinity
+    std::int64_t number = 0;
+    if (!read_whole(digits, number)) return in.fail("invalid encoding of a time");
+    if (result_.id == type_id::interval) {
+        into = interval_datum(0, static_cast<std::int32_t>(number / day_us), number % day_us);
+        return true;
+    }
+    const bool is_date = result_.id == type_id::date;
+    const auto limit = is_date ? INT32_MAX : endless_from;
+    if (result_.id != type_id::time && (number >= limit || number <= -limit)) {
+        into = integer_datum(number > 0 ? infinity : minus_infinity);
+        return true;
+    }
+    const auto us = static_cast<__int128>(number) * unit_ns_ / in_us;
+    const bool fits = is_date ? number >= first_day && number < end_of_days
+                      : result_.id == type_id::time
+                          ? us >= 0 && us <= day_us
+                          : us / day_us >= first_day && us < end_of_timestamps;
+    into = integer_datum(is_date ? number : static_cast<std::int64_t>(us));
+    return fits || in.fail(name_of(result_.element()) + " out of range");
+}
+
+bool column_decoder::decode_item(call_context& in, const json& from, datum& into) const {
+    into = integer_datum(0);
+    if (of_.is == encoding::decimal) return decode_decimal(in, from, of_.scale, into);
+    if (of_.is == encoding::variable_decimal) return decode_variable_decimal(in, from, into);
+    if (unit_ns_ != 0 && from.kind == WEIR_JSON) return decode_time(in, data::text(from), into);
+    auto text =
+        from.kind == WEIR_JSON ? data::text(from) : text_of_json(from, in.memory).value_or("");
+    if (of_.is == encoding::base64) {
+        const auto bytes = data::read_base64(text, in.memory);
+        into = text_datum(bytes.value_or(""));
+        return bytes || in.fail("invalid base64");
+    }
+    if (from_text_ == nullptr) {
+        into = text_datum(text);
+        return true;
+    }
+    if (category_of(result_.element()) == type_category::datetime)
+        text = with_plain_year(text, in.memory);
+    const auto argument = text_datum(text);
+    if (from_text_(in, &argument, into)) return true;
+    // The placeholder of an unchanged TOAST value is not JSON; it stays a string.
+    into = json_datum(from);
+    return of_.is == encoding::json_text;
+}
+
+bool column_decoder::decode(call_context& in, const json& from, datum& into) const {
+    if (result_.id == type_id::dynamic) {
+        into = json_datum(from);
+        return true;
+    }
+    in.types = {&text_type, 1};
+    in.result = result_.element();
+    if (!result_.is_array) return decode_item(in, from, into);
+    if (from.kind != WEIR_ARRAY) return in.fail("the value is not an array");
+    const auto items = in.memory.take_array<datum>(from.count);
+    for (std::size_t index = 0; index < items.size(); ++index) {
+        const auto& item = from.of.items[index];
+        items[index] = null_datum();
+        if (item.kind != WEIR_NULL && !decode_item(in, item, items[index])) return false;
+    }
+    into = array_datum(items);
+    return true;
+}
+
+bool column_decoder::decode_as(call_context& in, const json& from, type wanted, datum& into) const {
+    datum own;
+    json plain;
+    if (!decode(in, from, own) || !to_json(in, result_, own, plain)) return false;
+    const auto& kept = *kept_json(plain, in.memory);
+    column_decoder by_text;
+    by_text.result_ = wanted;
+    if (const auto* by = find_cast(type_id::text, wanted.id)) by_text.from_text_ = by->run;
+    return by_text.decode(in, kept, into);
+}
+
+}  // namespace weir::transforms::sql

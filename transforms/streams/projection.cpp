@@ -1,0 +1,247 @@
+#include "transforms/streams/projection.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include "transforms/sql/moment.hpp"
+
+namespace weir::transforms::streams {
+namespace {
+
+using sql::type_id;
+
+constexpr std::string_view part_names[] = {"_key", "_topic", "_timestamp", "_headers", "_value"};
+
+result<json> json_of(sql::row_expression& of, row_cells row, const sql::evaluation& in) {
+    const auto value = of.run(row, in);
+    if (!value) return std::unexpected(value.error());
+    sql::call_context context{.memory = in.memory};
+    json out;
+    if (!sql::to_json(context, of.is, *value, out)) return refuse(of.at, context.error);
+    return out;
+}
+
+// Logs count from 1970 in seconds, milli-, micro- or nanoseconds; the size of the number decides.
+std::optional<std::int64_t> epoch_us(std::string_view text) {
+    double number = 0;
+    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
+    if (!(number >= 0 && number < 1e20)) return -1;
+    const double unit_us = number < 1e11 ? 1e6 : number < 1e14 ? 1e3 : number < 1e17 ? 1 : 1e-3;
+    return std::llround(number * unit_us);
+}
+
+// `of` is a timestamptz or a text. Null keeps the time of the input.
+result<void> set_timestamp(sql::row_expression& of, row_cells row, const sql::evaluation& in,
+                           topic_record& into) {
+    static const sql::column_decoder by_text({.is = data::encoding::zoned_timestamp});
+    auto time = of.run(row, in);
+    if (!time) return std::unexpected(time.error());
+    if (time->is_null) return {};
+    if (of.is == sql::text_type) {
+        sql::call_context context{.memory = in.memory, .now_us = in.now_us};
+        if (const auto counted = epoch_us(time->text())) {
+            time->integer = *counted;
+        } else if (!by_text.decode(context, data::make_string(time->text()), *time)) {
+            return refuse(of.at, context.error);
+        }
+    }
+    if (time->integer < 0 || sql::is_endless(time->integer))
+        return refuse(of.at, "_timestamp must be finite and not before 1970");
+    into.timestamp_ms = time->integer / 1000;
+    return {};
+}
+
+}  // namespace
+
+result<projection> projection::bind(const sql::select_statement& statement,
+                                    sql::row_source& source) {
+    projection out(source.row());
+    out.default_topic_ = statement.into;
+    sql::binder with(source.row(), source.constants());
+    for (const auto& each : statement.outputs) {
+        auto bound = with.bind(each.value);
+        if (!bound) return std::unexpected(bound.error());
+        if (each.name == "_partition" || each.name == "_offset")
+            return refuse(each.value.at,
+                          each.name + " cannot be set; the key decides the partition");
+        const auto which = static_cast<part>(std::ranges::find(part_names, each.name) - part_names);
+        const auto added = which == part::count ? out.add_column(each, *bound)
+                                                : out.add_part(which, std::move(*bound), with);
+        if (!added) return std::unexpected(added.error());
+    }
+    if (out.has_raw_value() && !out.columns_.empty())
+        return refuse(out.columns_.front().value.at,
+                      "AS _value sets the whole value; remove the other columns");
+    if (!out.has_raw_value() && out.columns_.empty())
+        return refuse(statement.at, "the statement selects no value: add columns or *");
+    return out;
+}
+
+result<void> projection::add_part(part which, sql::expression bound, sql::binder& with) {
+    const auto name = part_names[which];
+    if (parts_[which]) return refuse(bound.at, fmt::format("{} is specified more than once", name));
+    const auto category = sql::category_of(bound.type);
+    auto wanted = bound.type;
+    if (which == part::headers) wanted = {type_id::jsonb};
+    if (which == part::timestamp) {
+        const bool is_read = category == sql::type_category::number ||
+                             category == sql::type_category::text || wanted.id == type_id::dynamic;
+        wanted = {is_read ? type_id::text : type_id::timestamptz};
+    }
+    const auto fitting = with.coerce(std::move(bound), wanted, sql::cast_context::written);
+    if (!fitting)
+        return refuse(fitting.error().at, fmt::format("{}: {}", name, fitting.error().text));
+    parts_[which].emplace(*fitting);
+    return {};
+}
+
+// A column that is named replaces the one of that name that * stands for.
+result<void> projection::add_column(const sql::select_output& written,
+                                    const sql::expression& bound) {
+    output_column made{.name = sql::output_name(written),
+                       .value = sql::row_expression(bound),
+                       .is_all = written.is_all,
+                       .is_from_star = written.is_from_star};
+    if (auto fits = sql::check_star(written, made.value.is); !fits) return fits;
+    if (made.name == "?column?")
+        return refuse(written.value.at, "this column needs a name: add AS name");
+    const auto same = std::ranges::find(columns_, made.name, &output_column::name);
+    if (made.is_all || same == columns_.end()) {
+        columns_.push_back(std::move(made));
+    } else if (same->is_from_star) {
+        *same = std::move(made);
+    } else if (!made.is_from_star) {
+        return refuse(written.value.at,
+                      fmt::format("two columns are named \"{}\"; rename one with AS", made.name));
+    }
+    return {};
+}
+
+bool projection::target_reads_null(row_cells row) const {
+    return (parts_[part::key] && parts_[part::key]->reads_null(row)) ||
+           (parts_[part::topic] && parts_[part::topic]->reads_null(row));
+}
+
+// A string is its text, anything else is JSON.
+projection::optional_text projection::text_of(const json& of, data::arena& memory) {
+    if (of.kind == WEIR_NULL) return std::nullopt;
+    if (of.kind == WEIR_STRING) return memory.copy(data::text(of));
+    text_.clear();
+    sql::append_json(of, text_, sql::json_blanks::none);
+    return memory.copy(text_);
+}
+
+result<projection::optional_text> projection::bytes_of(part which, row_cells row,
+                                                       const sql::evaluation& in) {
+    auto& expression = *parts_[which];
+    if (expression.is == sql::type{type_id::bytea}) {
+        const auto bytes = expression.run(row, in);
+        if (!bytes) return std::unexpected(bytes.error());
+        return bytes->is_null ? optional_text() : in.memory.copy(bytes->text());
+    }
+    const auto made = json_of(expression, row, in);
+    if (!made) return std::unexpected(made.error());
+    return text_of(*made, in.memory);
+}
+
+result<void> projection::set_target(row_cells row, const sql::evaluation& in, topic_record& into) {
+    into.topic = {};
+    if (parts_[part::topic]) {
+        const auto name = bytes_of(part::topic, row, in);
+        if (!name) return std::unexpected(name.error());
+        if (*name != default_topic_) into.topic = name->value_or("");
+        if (into.topic.empty() && default_topic_.empty())
+            return refuse(parts_[part::topic]->at,
+                          "_topic is null or empty; set `to` for such rows");
+    }
+    if (!parts_[part::key]) return {};
+    const auto bytes = bytes_of(part::key, row, in);
+    if (!bytes) return std::unexpected(bytes.error());
+    into.key = *bytes;
+    return {};
+}
+
+result<void> projection::set_details(row_cells row, const sql::evaluation& in, topic_record& into) {
+    if (parts_[part::timestamp]) {
+        if (auto set = set_timestamp(*parts_[part::timestamp], row, in, into); !set) return set;
+    }
+    if (!parts_[part::headers]) return {};
+    const auto made = json_of(*parts_[part::headers], row, in);
+    if (!made) return std::unexpected(made.error());
+    if (made->kind != WEIR_MAP && made->kind != WEIR_NULL)
+        return refuse(parts_[part::headers]->at, "_headers must be a JSON object");
+    const auto list = in.memory.take_array<data::record_header>(made->count);
+    for (std::size_t index = 0; index < list.size(); ++index) {
+        const auto* pair = made->of.items + index * 2;
+        list[index] = {in.memory.copy(data::text(pair[0])), text_of(pair[1], in.memory)};
+    }
+    into.headers = list;
+    return {};
+}
+
+result<void> projection::set_value(row_cells row, const sql::evaluation& in, topic_record& into) {
+    if (has_raw_value()) {
+        const auto bytes = bytes_of(part::value, row, in);
+        if (!bytes) return std::unexpected(bytes.error());
+        into.value = *bytes;
+        return {};
+    }
+    const auto made = object(row, in, false);
+    if (!made) return std::unexpected(made.error());
+    into.value = text_of(*made, in.memory);
+    return {};
+}
+
+// Of members with one name, a named column wins, else the last; it takes the place of the first.
+void projection::drop_repeated_members() {
+    std::ranges::sort(members_, {}, [](const member& each) {
+        return std::tuple(each.name.count, data::text(each.name), each.position);
+    });
+    std::size_t kept = 0;
+    for (const auto& each : members_) {
+        if (kept == 0 || data::text(members_[kept - 1].name) != data::text(each.name)) {
+            members_[kept++] = each;
+        } else if (auto& first = members_[kept - 1]; !first.is_named) {
+            first.value = each.value;
+            first.is_named = each.is_named;
+        }
+    }
+    members_.resize(kept);
+    std::ranges::sort(members_, {}, &member::position);
+}
+
+result<json> projection::object(row_cells row, const sql::evaluation& in, bool errors_are_null) {
+    members_.clear();
+    bool may_repeat = false;
+    for (auto& each : columns_) {
+        const auto* copied = each.is_copied ? row_->member(each.value.columns.front()) : nullptr;
+        auto made = copied != nullptr ? *copied : json_of(each.value, row, in);
+        if (made && each.is_all && made->kind != WEIR_MAP && made->kind != WEIR_NULL)
+            made = refuse(each.value.at, ".* needs a JSON object");
+        if (!made && !errors_are_null) return made;
+        auto cell = made.value_or(data::make_null());
+        if (each.is_string && cell.kind != WEIR_NULL)
+            cell = data::make_string(*text_of(cell, in.memory));
+        if (!each.is_all) {
+            members_.push_back({data::make_string(each.name), cell, members_.size(), true});
+            continue;
+        }
+        may_repeat = columns_.size() > 1;
+        const auto pairs = data::items(cell);
+        for (std::size_t index = 0; index < pairs.size(); index += 2)
+            members_.push_back({pairs[index], pairs[index + 1], members_.size(), false});
+    }
+    if (may_repeat) drop_repeated_members();
+    const auto pairs = in.memory.take_array<json>(members_.size() * 2);
+    for (std::size_t index = 0; index < members_.size(); ++index) {
+        pairs[index * 2] = members_[index].name;
+        pairs[index * 2 + 1] = members_[index].value;
+    }
+    return data::make_map(pairs);
+}
+
+}  // namespace weir::transforms::streams

@@ -1,0 +1,202 @@
+#include "transforms/streams/statement_plan.hpp"
+
+#include <algorithm>
+
+namespace weir::transforms::streams {
+namespace {
+
+using sql::row_trust;
+
+constexpr std::size_t result_bytes_max = std::size_t{1} << 30;
+
+auto target_of(const topic_record& of) {
+    return std::pair(of.topic, of.key);
+}
+
+// Key, time and headers pass through; the types header describes the input only.
+topic_record inherited_from(const topic_record& input, data::arena& memory) {
+    auto out = input;
+    out.value.reset();
+    if (input.headers.empty()) return out;
+    const auto headers = memory.take_array<data::record_header>(input.headers.size());
+    const auto end = std::ranges::remove_copy(input.headers, headers.begin(), data::types_header,
+                                              &data::record_header::key)
+                         .out;
+    out.headers = {headers.begin(), end};
+    return out;
+}
+
+// Whether the old row of a delete may hold defaults in place of unknown values. Debezium's
+// versions are "3.0.1.Final" and the like; Weir's are numbers.
+bool may_hold_defaults(const sql::decoded_record& of) {
+    if (of.change != "d") return false;
+    if (of.event == nullptr) return !of.schema || !of.schema->text.empty();
+    const auto* version = sql::json_member(*sql::json_member(*of.event, "source"), "version");
+    return version != nullptr && version->kind == WEIR_STRING &&
+           data::text(*version).find_first_not_of("0123456789.") != std::string_view::npos;
+}
+
+bool has_more_than_key(const json* row, const json* key) {
+    const auto pairs = row == nullptr || row == key ? std::span<const json>() : data::items(*row);
+    for (std::size_t index = 0; index < pairs.size(); index += 2) {
+        const auto name = data::text(pairs[index]);
+        if (pairs[index + 1].kind == WEIR_NULL || name.starts_with("__")) continue;
+        if (key == nullptr || sql::json_member(*key, name) == nullptr) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+result<std::unique_ptr<statement_plan>> statement_plan::bind(sql::select_statement syntax,
+                                                             sql::topic_shape shape,
+                                                             data::stream_format format) {
+    auto source = sql::row_source::bind(syntax, std::move(shape));
+    if (!source) return std::unexpected(source.error());
+    auto columns = projection::bind(syntax, **source);
+    if (!columns) return std::unexpected(columns.error());
+    std::unique_ptr<statement_plan> out(
+        new statement_plan(std::move(*source), std::move(*columns)));
+    out->is_log_ = out->source_->row().uses("_op");
+    if (format == data::stream_format::rows) return out;
+    if (syntax.from.size() > 1)
+        return refuse(syntax.from[1].at,
+                      "format = \"debezium\" does not support unnest() or functions in FROM");
+    if (out->projection_.has_raw_value())
+        return refuse(syntax.at, "format = \"debezium\" does not support AS _value");
+    auto events = event_format::bind(out->projection_.columns(), out->source_->row());
+    if (!events) return std::unexpected(events.error());
+    out->events_ = std::move(*events);
+    return out;
+}
+
+result<void> statement_plan::apply(const plan_input& input) {
+    const auto& record = input.record;
+    inherited_ = inherited_from(*record.record, input.in.memory);
+    former_.clear();
+    target_is_unknown_ = false;
+    if (record.is_tombstone() && is_log_) return {};
+    if (events_ && record.event == nullptr && !record.is_tombstone())
+        return refuse(-1, "format = \"debezium\" needs Debezium events as input");
+    const bool removes = record.is_tombstone() || record.change == "d";
+    const bool is_truncate = !removes && record.row == nullptr;
+    if (events_ && (is_log_ || is_truncate)) return write_logged_event(input);
+    if (is_truncate && !is_log_) return {};
+    if (is_log_ || (!removes && record.change != "u")) return write_rows(input);
+
+    key_row_ = input.decoder.key_columns(*record.record, input.in.memory);
+    const auto first = input.out.size();
+    auto done =
+        find_former_rows(input, record.before != nullptr ? record.before : key_row_,
+                         may_hold_defaults(record) ? row_trust::none : row_trust::nulls_unknown);
+    if (done && !removes) done = write_rows(input);
+    if (done && target_is_unknown_ && record.change == "d") {
+        return refuse(-1,
+                      "the delete lacks the columns that _key or _topic is computed from; set "
+                      "REPLICA IDENTITY FULL on the table");
+    }
+    // The row has left the view. It was most likely written where it would be written now.
+    if (done && target_is_unknown_ && !removes && input.out.size() == first)
+        done = find_former_rows(input, record.row, row_trust::none);
+    if (done) retract(input, first);
+    return done;
+}
+
+result<void> statement_plan::write_rows(const plan_input& input) {
+    const auto write = [&](row_cells row, bool) -> result<void> {
+        auto& made = input.out.emplace_back(inherited_);
+        if (auto set = projection_.set_target(row, input.in, made); !set) return set;
+        if (auto set = projection_.set_details(row, input.in, made); !set) return set;
+        if (input.in.memory.size_bytes() > result_bytes_max)
+            return refuse(-1, "the results of one record need more than 1 GiB");
+        return events_ ? write_event(input, row, made) : projection_.set_value(row, input.in, made);
+    };
+    return source_->for_each(input.record, input.record.row, row_trust::complete, input.in,
+                             std::ref(write));
+}
+
+result<void> statement_plan::write_event(const plan_input& input, row_cells row,
+                                         topic_record& into) {
+    const auto& record = input.record;
+    const auto after = projection_.object(row, input.in, false);
+    if (!after) return std::unexpected(after.error());
+    row_change change{.op = record.change, .after = *after};
+    const bool stays = !former_.empty() && target_of(former_.front().record) == target_of(into);
+    if (stays && former_.front().is_certain && record.before != nullptr)
+        change.before = former_.front().columns;
+    if (change.op == "u" && !stays && !target_is_unknown_) change.op = "c";
+    events_->write(*record.event, change, input.in.memory, into);
+    return {};
+}
+
+// An event that passes or not as a whole, and keeps its op.
+result<void> statement_plan::write_logged_event(const plan_input& input) {
+    const auto& record = input.record;
+    const auto write = [&](row_cells row, bool) -> result<void> {
+        auto made = inherited_;
+        auto set = projection_.set_target(row, input.in, made);
+        // A truncate has no row to compute a topic from.
+        if (!set) return record.row == nullptr ? result<void>() : set;
+        if (set = projection_.set_details(row, input.in, made); !set) return set;
+        row_change change{.op = record.change};
+        if (record.row != record.before) {
+            const auto after = projection_.object(row, input.in, false);
+            if (!after) return std::unexpected(after.error());
+            change.after = *after;
+        }
+        if (record.before != nullptr) change.before = columns_of(input, record.before);
+        events_->write(*record.event, change, input.in.memory, input.out.emplace_back(made));
+        if (record.change == "d" && made.key) input.out.push_back(made);
+        return {};
+    };
+    const auto trust = record.row == nullptr ? row_trust::nulls_unknown : row_trust::complete;
+    return source_->for_each(record, record.row, trust, input.in, std::ref(write));
+}
+
+// The select list over an old row. A bad old value must not hold up the change that mends it.
+json statement_plan::columns_of(const plan_input& input, const json* object) {
+    if (!source_->row().load(input.record, object, input.in.memory)) return data::make_null();
+    return *projection_.object(source_->row().cells(), input.in, true);
+}
+
+result<void> statement_plan::find_former_rows(const plan_input& input, const json* object,
+                                              row_trust trust) {
+    const bool is_whole = has_more_than_key(object, key_row_);
+    const auto note = [&](row_cells row, bool is_certain) -> result<void> {
+        former_row found{.record = inherited_, .is_certain = is_certain};
+        if (!is_whole && projection_.target_reads_null(row)) {
+            target_is_unknown_ = true;
+            return {};
+        }
+        // A row whose target cannot be computed was never written.
+        if (!projection_.set_target(row, input.in, found.record)) return {};
+        if (projection_.replaces_headers()) found.record.headers = {};
+        if (events_) found.columns = columns_of(input, is_certain ? object : key_row_);
+        former_.push_back(found);
+        return {};
+    };
+    return source_->for_each(input.record, object, trust, input.in, std::ref(note));
+}
+
+// Removes the former rows that no result from `first` on replaces. The removals come first.
+void statement_plan::retract(const plan_input& input, std::size_t first) {
+    auto& out = input.out;
+    const auto written = out.size();
+    targets_.clear();
+    std::ranges::transform(std::span(out).subspan(first), std::back_inserter(targets_), target_of);
+    std::ranges::sort(targets_);
+    const auto target = [](const former_row& of) { return target_of(of.record); };
+    std::ranges::sort(former_, {}, target);
+    former_.erase(std::ranges::unique(former_, {}, target).begin(), former_.end());
+    for (const auto& each : former_) {
+        if (std::ranges::binary_search(targets_, target(each))) continue;
+        if (events_ && input.record.event != nullptr && (each.is_certain || each.record.key)) {
+            events_->write(*input.record.event, {.op = "d", .before = each.columns},
+                           input.in.memory, out.emplace_back(each.record));
+        }
+        if (each.record.key) out.push_back(each.record);
+    }
+    std::rotate(out.data() + first, out.data() + written, out.data() + out.size());
+}
+
+}  // namespace weir::transforms::streams

@@ -1,0 +1,57 @@
+// statement_plan: one statement of a transform, bound to one schema. It decides which records a
+// row, a change or a tombstone yields; README.md has the rules. Pure.
+#pragma once
+
+#include "connect/data/stream_transform.hpp"
+#include "transforms/streams/event_format.hpp"
+
+namespace weir::transforms::streams {
+
+struct plan_input {
+    const sql::decoded_record& record;
+    sql::value_decoder& decoder;
+    sql::evaluation in;
+    std::vector<topic_record>& out;
+};
+
+class statement_plan {
+  public:
+    static result<std::unique_ptr<statement_plan>> bind(sql::select_statement syntax,
+                                                        sql::topic_shape shape,
+                                                        data::stream_format format);
+
+    // Results for the statement's own topic have an empty one.
+    result<void> apply(const plan_input& input);
+    std::vector<sql::problem> missing_columns() const { return source_->row().missing(); }
+
+  private:
+    // Where an old row was written.
+    struct former_row {
+        topic_record record;
+        bool is_certain = false;
+        json columns = data::make_null();  // for events
+    };
+
+    statement_plan(std::unique_ptr<sql::row_source> source, projection columns)
+        : source_(std::move(source)), projection_(std::move(columns)) {}
+    result<void> write_rows(const plan_input& input);
+    result<void> write_event(const plan_input& input, row_cells row, topic_record& into);
+    result<void> write_logged_event(const plan_input& input);
+    result<void> find_former_rows(const plan_input& input, const json* object,
+                                  sql::row_trust trust);
+    void retract(const plan_input& input, std::size_t first);
+    json columns_of(const plan_input& input, const json* object);
+
+    std::unique_ptr<sql::row_source> source_;
+    projection projection_;
+    std::optional<event_format> events_;
+    bool is_log_ = false;  // it reads _op: each change is a row
+    // Of the record at hand.
+    topic_record inherited_;
+    const json* key_row_ = nullptr;
+    bool target_is_unknown_ = false;
+    std::vector<former_row> former_;
+    std::vector<std::pair<std::string_view, std::optional<std::string_view>>> targets_;
+};
+
+}  // namespace weir::transforms::streams
