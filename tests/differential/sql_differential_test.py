@@ -1,6 +1,8 @@
 """Goal: an expression of SQL is the same in our engine and in PostgreSQL.
 Method: random expressions over all functions that we have; both evaluate them, and the texts are
 compared. Where one fails the other has to fail, too. What differs on purpose is in MEANT.
+Values are columns on both sides, so that neither side folds constants and hides an error. Our
+engine also evaluates each expression over constants, which must give the same value.
 
 sql_differential_test.py [COUNT [SEED]]; --only NAME: expressions with that function."""
 import os
@@ -10,25 +12,27 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../integration"))
 from postgres_server import Postgres
-from sql_expressions import Maker
+from sql_expressions import Maker, with_columns, with_constants
 
 EVALUATE = os.environ["WEIR_SQL_EVALUATE"]
 COUNT, SEED = 20000, 1
 SHOWN = 25
-# Expression, why it differs.
+# A pattern for "EXPRESSION => OUR RESULT", and why PostgreSQL differs.
 MEANT = [
-    (r"right\(.*'-2147483648'", "Postgres negates the least integer"),
-    (r"age\(.*infinity", "Postgres 15 takes infinity for a date"),
+    (r"right.\(.*'-2147483648'", "Postgres negates the least integer"),
+    (r"age.\(.* => ! cannot subtract infinite", "Postgres 15 takes infinity for a date"),
     (r"(\^|pow).*1e10|1e10.*(\^|pow)", "digits of powers of ten: Postgres estimates their number"),
+    (r" => ! requested length too large", "our limit for a text is 256 MiB"),
 ]
-SIZE_MAX = 1 << 20  # of a text that both make; ours has a lower bound
 ATTEMPT = """
-CREATE FUNCTION attempt(expression text) RETURNS text LANGUAGE plpgsql AS $$
+CREATE FUNCTION attempt(query text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE found text;
 BEGIN
-  EXECUTE 'SELECT (' || expression || ')::text' INTO found;
+  EXECUTE query INTO found;
   RETURN coalesce('= ' || found, 'null');
-EXCEPTION WHEN OTHERS THEN RETURN '! ' || SQLERRM;
+EXCEPTION
+  WHEN syntax_error OR undefined_function OR ambiguous_function THEN RETURN '? ' || SQLERRM;
+  WHEN OTHERS THEN RETURN '! ' || SQLERRM;
 END $$
 """
 
@@ -39,6 +43,13 @@ def ours(expressions):
     return done.stdout.decode(errors="backslashreplace").split("\n")[:-1]
 
 
+def query_of(expression):
+    """OFFSET 0 keeps the planner from replacing the columns with their values."""
+    text, *values = with_columns(expression)
+    columns = ", ".join(f"{value} AS c{index}" for index, value in enumerate(values))
+    return f"SELECT ({text})::text FROM (SELECT {columns} OFFSET 0) AS t"
+
+
 def theirs(expressions):
     server = Postgres().start()
     try:
@@ -47,7 +58,7 @@ def theirs(expressions):
         session = server.connect()
         with session.cursor() as cursor:
             cursor.execute("SELECT attempt(e) FROM unnest(%s) WITH ORDINALITY AS t(e, n) "
-                           "ORDER BY n", (expressions,))
+                           "ORDER BY n", ([query_of(each) for each in expressions],))
             rows = [row[0].replace("\n", " ") for row in cursor.fetchall()]
         session.close()
         return rows
@@ -55,17 +66,18 @@ def theirs(expressions):
         server.close()
 
 
-def is_same(expression, left, right):
-    if left == right or len(right) > SIZE_MAX:
+def is_same(left, right):
+    """Both give the same value, or both fail at run time. Neither may reject the expression."""
+    if left.startswith("? "):
+        return False
+    return left == right or left[:2] == right[:2] == "! "
+
+
+def is_folded_same(folded, over_columns):
+    """Folding may skip an argument that fails, and it checks patterns that are never reached."""
+    if folded.startswith("? invalid regular expression"):
         return True
-    kinds = (left[:2], right[:2])
-    # What is constant is worked out before the rest, by each in an order of its own: so a null
-    # may come before a failure, and a branch that is never taken may fail; Postgres calls some
-    # functions only when it runs.
-    has_null = set(kinds) == {"! ", "nu"}
-    has_branch = re.search("COALESCE|CASE", expression) and kinds[1] == "! "
-    has_later = re.search(r"to_date\(|to_timestamp\(|concat", expression) and "! " in kinds
-    return kinds == ("! ", "! ") or has_null or bool(has_branch or has_later)
+    return folded == over_columns or over_columns.startswith("! ")
 
 
 def main():
@@ -79,19 +91,23 @@ def main():
     if only:
         maker.all = [row for row in maker.all if row[0] == only]
     expressions = [maker.next() for _ in range(count)]
-    found, expected = ours(expressions), theirs(expressions)
-    assert len(found) == len(expected) == count, (len(found), len(expected))
+    found = ours(["\t".join(with_columns(each)) for each in expressions])
+    expected = theirs(expressions)
+    expressions = [with_constants(each) for each in expressions]
     different = []
-    for expression, left, right in zip(expressions, found, expected):
-        is_meant = any(re.search(each, expression) for each, _ in MEANT)
-        if is_meant or is_same(expression, left, right):
-            continue
-        different.append((expression, left, right))
+    for expression, left, folded, right in zip(expressions, found, ours(expressions), expected,
+                                               strict=True):
+        if not is_folded_same(folded, left):
+            different.append((expression, f"{folded} (over constants)", right))
+        elif not is_same(left, right):
+            case = f"{expression} => {left[:200]}"
+            if not any(re.search(each, case) for each, _ in MEANT):
+                different.append((expression, left, right))
     values = sum(not each.startswith("! ") for each in expected)
     print(f"{count} expressions, {values} with a value: {len(different)} differ")
     kinds = {}
     for expression, left, right in sorted(different, key=lambda each: len(each[0])):
-        function = re.search(r"^\(?(\w+)\(| ([^\w\s(')]+) ", expression)
+        function = re.search(r"^\W*(\w+).?\(| ([^\w\s(')]+) ", expression)
         kind = left if left.startswith("! ") else function and function.group()
         kinds.setdefault(kind, (expression, left, right))
     for expression, left, right in list(kinds.values())[:SHOWN]:

@@ -1,6 +1,7 @@
 """Random expressions of SQL: calls of every function that our engine has, over values at the edges
 of their types. The same seed makes the same expressions."""
 import random
+import re
 
 LITERALS = {
     "boolean": ["true", "false"],
@@ -42,7 +43,7 @@ MOMENTS = ["YYYY-MM-DD HH24:MI:SS.US", "YYYYMMDD\"T\"HH24MISS.MS", "Dy, DD Mon Y
            "FMDay FMMonth FMDD, YYYY", "IYYY-IW-ID", "DDD Q YY", "MONTH|Month|month|MON|mon",
            "HH:MI pm", "SSSS WW J", "FMHH24:FMMI", "DDth"]
 NUMBERS = ["999.99", "FM999990.00", "000", "9,999,999.9", "S999", "999MI", "FM9999", "999PR",
-           "0000.0", "SG99.9"]
+           "0000.0", "SG99.9", "FM999.99", "FM9G990D09%"]
 PATTERNS = ["a", "^a", "[a-c]+", "(b)(c)?", "x=(\\d)", "\\s+", "", ".", "O$", "(unclosed", "ü|Ü",
             "l*"]
 FLAGS = ["", "g", "i", "gi"]
@@ -62,12 +63,26 @@ ARGUMENTS = {
     ("date_trunc", 0): FIELDS, ("date_trunc", 2): ZONES,
     ("to_char", 1): MOMENTS, ("to_timestamp", 0): TIMES, ("to_timestamp", 1): READABLE,
     ("to_date", 0): TIMES, ("to_date", 1): READABLE, ("encode", 1): ["hex", "base64", "escape"],
-    ("decode", 1): ["hex", "base64", "escape"],
+    ("decode", 1): ["hex", "base64", "escape"], ("regexp_like", 2): FLAGS,
+    ("regexp_substr", 1): PATTERNS, ("substring", 1): PATTERNS, ("jsonb_set", 1): PATHS,
+    ("#-", 1): PATHS, ("convert_to", 1): ["UTF8"], ("convert_from", 1): ["UTF8"],
+    ("format", 0): ["%s", "%s and %L", "%2$s %1$s %s", "%5s|%-5s|", "100%%", "%d", "%"],
 }
+VALUE = re.compile("«(.*?)»")
+
+
+def with_constants(expression):
+    return VALUE.sub(r"\1", expression)
+
+
+def with_columns(expression):
+    """The expression over the columns c0, c1, ..., followed by the value of each column."""
+    values = list(dict.fromkeys(VALUE.findall(expression)))
+    return [VALUE.sub(lambda found: f"c{values.index(found[1])}", expression), *values]
 
 
 class Maker:
-    """`signatures`: what `sql_evaluate --functions` prints."""
+    """`signatures`: what `sql_evaluate --functions` prints. Values are marked «so»."""
 
     def __init__(self, seed, signatures):
         self.random = random.Random(seed)
@@ -80,8 +95,11 @@ class Maker:
             self.by_result.setdefault(result, []).append(row)
 
     def literal(self, of):
+        return f"«{self.value(of)}»"
+
+    def value(self, of):
         if of.endswith("[]"):
-            items = [self.literal(of[:-2]) for _ in range(self.random.randrange(4))]
+            items = [self.value(of[:-2]) for _ in range(self.random.randrange(4))]
             return f"ARRAY[{', '.join(items)}]::{of}"
         if self.random.random() < 0.05:
             return f"NULL::{of}"
@@ -95,12 +113,13 @@ class Maker:
         element = self.random.choice(["integer", "text", "numeric", "timestamp without time zone"])
         wanted = [self.concrete(each, element) for each in arguments]
         if "variadic" in kind:
-            wanted += [wanted[-1]] * self.random.randrange(3)
+            wanted += [self.concrete(arguments[-1], self.random.choice([*LITERALS, "text[]"]))
+                       for _ in range(self.random.randrange(4))]
         made = [self.argument(name, place, wanted, depth) for place in range(len(wanted))]
         if name == "extract":
-            return f"extract({made[0][1:].partition(chr(39))[0]} FROM {made[1]})"
+            return f"extract({made[0].split(chr(39))[1]} FROM {made[1]})"
         if name[0].isalpha():
-            return f"{name}({', '.join(made)})"
+            return f"\"{name}\"({', '.join(made)})"
         return f"({name} {made[0]})" if len(made) == 1 else f"({made[0]} {name} {made[1]})"
 
     def argument(self, name, place, types, depth):
@@ -111,7 +130,7 @@ class Maker:
             values = NUMBERS
         if not values:
             return self.expression(types[place], depth - 1)
-        return f"'{self.random.choice(values)}'"
+        return f"«'{self.random.choice(values)}'::{types[place]}»"
 
     def expression(self, of, depth):
         kind = self.random.random()

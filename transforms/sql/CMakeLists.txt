@@ -8,6 +8,6 @@ weir_library(weir_sql
   functions/array.cpp functions/array_text.cpp functions/bytes.cpp functions/json.cpp
   functions/logic.cpp functions/number.cpp functions/numeric.cpp functions/pattern.cpp
   functions/real.cpp functions/text.cpp functions/time.cpp functions/time_parts.cpp
-  functions/time_text.cpp
-  column_decoder.cpp decoded_record.cpp row_source.cpp
-  LINK weir_data weir_converters ${PG_QUERY_LIBRARY} re2 OpenSSL::Crypto)
+  functions/time_text.cpp functions/log_line.cpp functions/number_text.cpp
+  call_binding.cpp column_decoder.cpp decoded_record.cpp row_source.cpp
+  LINK weir_base weir_data weir_converters ${PG_QUERY_LIBRARY} re2 OpenSSL::Crypto)

@@ -194,6 +194,10 @@ std::unique_ptr<accumulator> make_plain(const aggregate_call& of) {
 
 }  // namespace
 
+std::span<const std::string_view> aggregate_names() {
+    return names;
+}
+
 bool is_aggregate(std::string_view name) {
     return std::ranges::find(names, name) != names.end();
 }

@@ -11,6 +11,7 @@
 namespace weir::transforms::sql {
 
 bool is_aggregate(std::string_view name);
+std::span<const std::string_view> aggregate_names();
 
 struct aggregate_call {
     std::string name;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/nearest_name.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/resolution.hpp"
@@ -34,11 +35,30 @@ expression over(expression_kind kind, type of, int at, std::vector<expression> a
     return out;
 }
 
-std::vector<type> types_of(std::span<const expression> of) {
-    std::vector<type> out;
-    for (const auto& each : of)
-        out.push_back(each.type);
+// Sizes in nodes. They are doubles because the expanded size can exceed every integer type.
+struct tree_size {
+    double written = 0;
+    double expanded = 0;
+};
+
+// BETWEEN, NULLIF and CASE x WHEN repeat their first argument, so nesting them is exponential.
+tree_size size_of(const node& of) {
+    const auto own = 1 + static_cast<double>(of.text.size()) / sizeof(expression);
+    tree_size out{.written = own, .expanded = own};
+    const bool is_between = of.kind == node_kind::between;
+    double copies = is_between || of.kind == node_kind::null_if ? 2 : 1;
+    if (of.has_value) copies = static_cast<double>((of.arguments.size() - 1) / 2);
+    for (const auto& each : of.arguments) {
+        const auto inner = size_of(each);
+        out.written += inner.written;
+        out.expanded += inner.expanded * std::exchange(copies, 1);
+    }
+    if (is_between && of.text.ends_with("SYMMETRIC")) out.expanded *= 2;
     return out;
+}
+
+bool is_quoted_literal(const expression& of) {
+    return of.type == unknown_type && !of.constant.is_null;
 }
 
 }  // namespace
@@ -46,8 +66,11 @@ std::vector<type> types_of(std::span<const expression> of) {
 result<type> type_of(const written_type& written) {
     const auto name = written.names.empty() ? std::string() : written.names.back();
     const auto found = type_named(name);
-    if (!found) return refuse(written.at, fmt::format("type \"{}\" does not exist here", name));
-    return type{*found, written.is_array};
+    if (found) return type{*found, written.is_array};
+    auto text = fmt::format("type \"{}\" does not exist here", name);
+    const auto nearest = name == "bpchar" ? "text" : base::nearest_of(type_names(), name);
+    if (!nearest.empty()) text += fmt::format("; did you mean {}?", nearest);
+    return refuse(written.at, std::move(text));
 }
 
 std::optional<result<expression>> binder::replaced(const node&) {
@@ -55,6 +78,18 @@ std::optional<result<expression>> binder::replaced(const node&) {
 }
 
 result<expression> binder::bind(const node& of) {
+    if (is_binding_) return bind_node(of);
+    constexpr double growth_max = 20;
+    constexpr double always_allowed = 10'000;
+    if (const auto size = size_of(of); size.expanded > size.written * growth_max + always_allowed)
+        return refuse(of.at, "the expression is too complex; nest fewer BETWEEN, CASE and NULLIF");
+    is_binding_ = true;
+    auto out = bind_node(of);
+    is_binding_ = false;
+    return out;
+}
+
+result<expression> binder::bind_node(const node& of) {
     if (auto other = replaced(of)) return std::move(*other);
     switch (of.kind) {
         case node_kind::null:
@@ -120,9 +155,13 @@ result<std::vector<expression>> binder::bind_all(std::span<const node> of) {
 result<expression> binder::bind_as(const node& of, type wanted, std::string_view what) {
     auto made = bind(of);
     if (!made) return made;
-    if (!is_coercible(made->type, wanted))
-        return refuse(of.at, fmt::format("{} must be type {}, not type {}", what, name_of(wanted),
-                                         name_of(made->type)));
+    if (!is_coercible(made->type, wanted)) {
+        auto text = fmt::format("{} must be type {}, not type {}", what, name_of(wanted),
+                                name_of(made->type));
+        // No overloaded function returns a boolean for some arguments only.
+        return refuse_types({of.at, std::move(text)},
+                            made->has_open_type() && wanted != boolean_type);
+    }
     return coerce(std::move(*made), wanted, cast_context::implicit);
 }
 
@@ -167,48 +206,33 @@ result<expression> binder::bind_member(expression of, const std::string& name, i
     expressions arguments;
     arguments.push_back(std::move(of));
     arguments.push_back(constant(text_type, at, text_datum(memory_.copy(name))));
-    auto out = bind_call_of("(member)", at, std::move(arguments), false);
-    if (out) out->type = {type_id::dynamic};
-    return out;
+    return bind_call_of("(member)", at, std::move(arguments), false);
 }
 
 result<expression> binder::bind_subscript(const node& of) {
     auto arguments = bind_all(of.arguments);
     if (!arguments) return std::unexpected(arguments.error());
     const bool is_slice = of.kind == node_kind::slice;
-    const auto& value = arguments->front();
-    if (!value.type.is_array && !is_slice && value.type.id != type_id::unknown)
-        return bind_call_of("(element)", of.at, std::move(*arguments), false);
-    if (!value.type.is_array)
-        return refuse(of.at, fmt::format("a value of type {} has no parts", name_of(value.type)));
-    return bind_call_of(is_slice ? "(slice)" : "(element)", of.at, std::move(*arguments), false);
-}
-
-// ---- calls -------------------------------------------------------------------------------------
-
-result<expression> binder::bind_call(std::string_view name, const node& of) {
-    if (of.is_star || of.is_distinct)
-        return refuse(of.at, fmt::format("{} is an aggregate, which is not possible here", name));
-    auto arguments = bind_all(of.arguments);
-    if (!arguments) return std::unexpected(arguments.error());
-    return bind_call_of(name, of.at, std::move(*arguments), of.kind == node_kind::operation);
-}
-
-result<expression> binder::bind_call_of(std::string_view name, int at, expressions arguments,
-                                        bool is_operator) {
-    if (name == "!=") name = "<>";
-    auto found = resolve_call(name, types_of(arguments), is_operator);
-    if (!found) return refuse(at, found.error());
-    for (std::size_t index = 0; index < arguments.size(); ++index) {
-        auto fitting =
-            coerce(std::move(arguments[index]), found->arguments[index], cast_context::implicit);
-        if (!fitting) return fitting;
-        arguments[index] = std::move(*fitting);
+    const auto value = arguments->front().type;
+    const bool is_jsonb = value == type{type_id::jsonb} && !is_slice;
+    if (!value.is_array && !value.is_dynamic() && !is_jsonb)
+        return refuse_types({of.at, fmt::format("a value of type {} has no parts", name_of(value))},
+                            arguments->front().has_open_type());
+    for (auto& each : std::span(*arguments).subspan(1)) {
+        const bool is_number = category_of(each.type) == type_category::number;
+        if (!is_number && !is_slice && !value.is_array) continue;
+        auto index = coerce(std::move(each), {type_id::int4}, cast_context::assignment);
+        if (!index) return index;
+        each = std::move(*index);
     }
-    auto out = over(expression_kind::call, found->result, at, std::move(arguments));
-    out.function = found->of;
-    return folded(std::move(out));
+    const auto* name = is_slice         ? "(slice)"
+                       : value.is_array ? "(element)"
+                       : is_jsonb       ? "->"
+                                        : "(subscript)";
+    return bind_call_of(name, of.at, std::move(*arguments), is_jsonb);
 }
+
+// ---- conditions --------------------------------------------------------------------------------
 
 result<expression> binder::bind_logic(const node& of) {
     const auto kind = of.kind == node_kind::logic_and  ? expression_kind::logic_and
@@ -284,18 +308,21 @@ result<expression> binder::bind_in_list(const node& of) {
     auto arguments = bind_all(of.arguments);
     if (!arguments) return std::unexpected(arguments.error());
     const auto types = types_of(*arguments);
-    const auto common = common_type(types);
+    auto common = common_type(types);
+    const bool is_open = std::ranges::any_of(*arguments, &expression::has_open_type);
     if (!common)
-        return refuse(of.at,
-                      "the items of IN are of types that cannot be compared with each other");
-    // Values of records are compared with what stands in the list.
+        return refuse_types(
+            {of.at, "the items of IN are of types that cannot be compared with each other"},
+            common_type(open_types_of(*arguments)).has_value());
+    if (common->is_dynamic() && std::ranges::any_of(*arguments, is_quoted_literal))
+        common = text_type;
     const type both[] = {*common, *common};
     auto equal = resolve_call("=", both, true);
     if (!equal) return refuse(of.at, equal.error());
     for (std::size_t index = 0; index < arguments->size(); ++index) {
         auto fitting = coerce(std::move((*arguments)[index]), equal->arguments.front(),
                               cast_context::implicit);
-        if (!fitting) return fitting;
+        if (!fitting) return refuse_types(fitting.error(), is_open);
         (*arguments)[index] = std::move(*fitting);
     }
     auto out = over(expression_kind::in_list, boolean_type, of.at, std::move(*arguments));
@@ -312,18 +339,21 @@ result<expression> binder::bind_any_of(const node& of) {
     if (!arguments) return std::unexpected(arguments.error());
     auto& value = (*arguments)[0];
     auto& array = (*arguments)[1];
-    if (!array.type.is_array) {
-        // A quoted array, or one of a record.
+    const bool is_open = value.is_type_guessed || array.is_type_guessed;
+    if (!array.type.is_array && !array.type.is_dynamic()) {
+        // A quoted array.
         const auto item = common_type(std::span(&value.type, 1)).value_or(text_type);
         const bool is_dynamic = item.id == type_id::dynamic;
         auto made = coerce(std::move(array), (is_dynamic ? text_type : item).array(),
                            cast_context::implicit);
-        if (!made) return refuse(of.at, "op ANY/ALL needs an array on its right side");
+        if (!made)
+            return refuse_types({of.at, "op ANY/ALL needs an array on its right side"}, is_open);
         array = std::move(*made);
     }
     const type both[] = {value.type, array.type.element()};
     auto found = resolve_call(of.text == "!=" ? "<>" : of.text, both, true);
-    if (!found) return refuse(of.at, found.error());
+    if (!found) return refuse_types({of.at, found.error()}, is_open);
+    if (found->arguments[1].is_array) return refuse(of.at, "arrays have one dimension");
     if (found->result != boolean_type)
         return refuse(of.at, "op ANY/ALL needs an operator that gives a boolean");
     auto left = coerce(std::move(value), found->arguments[0], cast_context::implicit);
@@ -347,6 +377,7 @@ result<expression> binder::bind_equality(const node& of) {
     auto equal = bind_call_of("=", of.at, *arguments, true);
     if (!equal) return equal;
     auto found = resolve_call("=", types_of(*arguments), true);
+    if (!found) return refuse(of.at, found.error());
     expressions sides;
     const bool is_null_if = of.kind == node_kind::null_if;
     if (is_null_if) {
@@ -366,6 +397,7 @@ result<expression> binder::bind_equality(const node& of) {
     const auto type = is_null_if ? sides.front().type : boolean_type;
     auto out = over(is_null_if ? expression_kind::null_if : expression_kind::is_distinct, type,
                     of.at, std::move(sides));
+    out.is_type_guessed = is_null_if && out.arguments.front().has_open_type();
     out.function = found->of;
     return folded(std::move(out));
 }
@@ -379,16 +411,20 @@ result<expression> binder::with_common_type(expression_kind kind, int at, expres
         const auto other = std::ranges::find_if(of, [&](const auto& each) {
             return each.type != unknown_type && each.type != of.front().type;
         });
-        return refuse(
-            at, fmt::format("{} types {} and {} cannot be matched", what, name_of(of.front().type),
-                            name_of(other == of.end() ? text_type : other->type)));
+        auto text =
+            fmt::format("{} types {} and {} cannot be matched", what, name_of(of.front().type),
+                        name_of(other == of.end() ? text_type : other->type));
+        return refuse_types({at, std::move(text)}, common_type(open_types_of(of)).has_value());
     }
+    const bool is_open = std::ranges::any_of(of, &expression::has_open_type);
     for (auto& each : of) {
         auto fitting = coerce(std::move(each), *common, cast_context::implicit);
-        if (!fitting) return fitting;
+        if (!fitting) return refuse_types(fitting.error(), is_open);
         each = std::move(*fitting);
     }
-    return over(kind, *common, at, std::move(of));
+    auto out = over(kind, *common, at, std::move(of));
+    out.is_type_guessed = is_open;
+    return out;
 }
 
 result<expression> binder::bind_same_type(const node& of) {

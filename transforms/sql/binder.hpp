@@ -31,11 +31,18 @@ class binder {
 
   private:
     using expressions = std::vector<expression>;
+    static std::vector<type> types_of(std::span<const expression> of);
+    // The same, with `dynamic` for every type that could change with the types of the columns.
+    static std::vector<type> open_types_of(std::span<const expression> of);
+
+    result<expression> bind_node(const syntax_node& of);
     result<expression> bind_constant(const syntax_node& of);
     result<expression> bind_column(const syntax_node& of);
     result<expression> bind_call(std::string_view name, const syntax_node& of);
     result<expression> bind_call_of(std::string_view name, int at, expressions arguments,
                                     bool is_operator);
+    void use_guessed_integers(std::string_view name, expressions& arguments, bool is_operator);
+    result<expression> finish_call(expression call);
     result<expression> bind_logic(const syntax_node& of);
     result<expression> bind_truth(const syntax_node& of);
     result<expression> bind_between(const syntax_node& of);
@@ -55,6 +62,7 @@ class binder {
 
     scope& names_;
     connect::data::arena& memory_;
+    bool is_binding_ = false;  // bind() is on the stack
 };
 
 // The type that is written, with its modifiers checked.

@@ -5,6 +5,7 @@
 
 #include "transforms/sql/binder.hpp"
 #include "transforms/sql/function_table.hpp"
+#include "transforms/sql/moment.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/resolution.hpp"
 
@@ -36,6 +37,29 @@ expression cast_to(expression of, type to, call_function run) {
     return out;
 }
 
+// Casts of 'now' and 'today' look constant, but have to run for every batch.
+bool reads_clock(const expression& of, const datum& value, connect::data::arena& memory) {
+    if (of.kind != expression_kind::cast || category_of(of.type) != type_category::datetime)
+        return false;
+    const auto later = program(of).run({}, {.memory = memory, .now_us = day_us + 1});
+    return later && later->integer != value.integer;
+}
+
+// The unit in INTERVAL '5' MINUTE, which the grammar passes as a bit. Empty for any other cast.
+std::string_view interval_unit(const syntax_node& cast, type to) {
+    const auto& count = cast.arguments.front();
+    if (to != type{type_id::interval} || cast.into.modifiers.size() != 1) return {};
+    if (count.kind != node_kind::string ||
+        count.text.find_first_not_of("-0123456789") != count.text.npos)
+        return {};
+    constexpr std::pair<int, std::string_view> units[] = {
+        {1, "month"}, {2, "year"}, {3, "day"}, {10, "hour"}, {11, "minute"}, {12, "second"}};
+    for (const auto& [bit, name] : units) {
+        if (cast.into.modifiers.front() == 1 << bit) return name;
+    }
+    return {};
+}
+
 }  // namespace
 
 expression binder::folded(expression of) {
@@ -61,6 +85,7 @@ expression binder::folded(expression of) {
         of.fails = true;
         return of;
     }
+    if (reads_clock(of, *value, memory_)) return of;
     expression out;
     out.type = of.type;
     out.at = of.at;
@@ -79,11 +104,11 @@ result<expression> binder::coerce(expression of, type to, cast_context context) 
     const bool is_array = of.type.is_array || to.is_array;
     const bool is_allowed =
         is_literal || is_coercible(of.type, to, context) ||
-        (is_array && context == cast_context::written &&
-         (of.type.id == to.id || found != nullptr || to == text_type || of.type == text_type));
+        (is_array && context == cast_context::written && (to == text_type || of.type == text_type));
     if (!is_allowed || (found == nullptr && !is_array)) {
-        return refuse(of.at,
-                      fmt::format("cannot cast type {} to {}", name_of(of.type), name_of(to)));
+        return refuse_types(
+            {of.at, fmt::format("cannot cast type {} to {}", name_of(of.type), name_of(to))},
+            of.has_open_type());
     }
     const auto run = is_array ? array_cast(of.type, to) : found->run;
     auto made = cast_to(std::move(of), to, run);
@@ -91,6 +116,7 @@ result<expression> binder::coerce(expression of, type to, cast_context context) 
     // A literal that is none of that type is an error of the statement.
     const auto value = program(made).run({}, {.memory = memory_});
     if (!value) return refuse(made.at, value.error());
+    if (reads_clock(made, *value, memory_)) return made;
     expression out;
     out.type = to;
     out.at = made.at;
@@ -102,6 +128,11 @@ result<expression> binder::bind_cast(const syntax_node& of) {
     const auto to = type_of(of.into);
     if (!to) return std::unexpected(to.error());
     const auto& argument = of.arguments.front();
+    if (const auto unit = interval_unit(of, *to); !unit.empty()) {
+        auto literal = argument;
+        literal.text.append(" ").append(unit);
+        return bind_as(literal, *to, "INTERVAL");
+    }
     const bool is_empty_array = argument.kind == node_kind::array && argument.arguments.empty();
     if (is_empty_array && to->is_array) {
         expression out;
@@ -112,7 +143,10 @@ result<expression> binder::bind_cast(const syntax_node& of) {
     }
     auto value = bind(argument);
     if (!value) return value;
+    if (value->type.is_dynamic() && *to == type{type_id::jsonb})
+        value = folded(cast_to(std::move(*value), *to, functions_named("(document)").front().run));
     auto out = coerce(std::move(*value), *to, cast_context::written);
+    if (out) out->is_type_guessed = false;
     if (!out || of.into.modifiers.empty()) return out;
     const auto* modifier = find_modifier(to->id, of.into.modifiers.size());
     if (modifier == nullptr || to->is_array)

@@ -6,6 +6,8 @@
 #include <array>
 #include <cmath>
 
+#include "transforms/sql/reused.hpp"
+
 namespace weir::transforms::sql {
 namespace {
 
@@ -302,8 +304,9 @@ std::string written(const format_node& by, const shown_time& of) {
     }
 }
 
-std::string formatted(const std::vector<format_node>& by, const shown_time& of) {
-    std::string out;
+std::string_view formatted(const std::vector<format_node>& by, const shown_time& of,
+                           connect::data::arena& memory) {
+    reused<std::string> out;
     for (const auto& each : by) {
         const auto part = written(each, of);
         out += part;
@@ -312,17 +315,20 @@ std::string formatted(const std::vector<format_node>& by, const shown_time& of) 
             out += each.ending_is_lower ? std::string(ending) : cased(ending, letters::upper);
         }
     }
-    return out;
+    return memory.copy(out);
 }
 
 }  // namespace
 
-std::string format_moment(const std::vector<format_node>& by, std::int64_t moment_us) {
+std::string_view format_moment(const std::vector<format_node>& by, std::int64_t moment_us,
+                               connect::data::arena& memory) {
     const auto parts = split_moment(moment_us);
-    return formatted(by, {.date = date_of(parts.days),
-                          .days = parts.days,
-                          .hours = parts.time_us / (3600 * second_us),
-                          .time_us = parts.time_us});
+    return formatted(by,
+                     {.date = date_of(parts.days),
+                      .days = parts.days,
+                      .hours = parts.time_us / (3600 * second_us),
+                      .time_us = parts.time_us},
+                     memory);
 }
 
 // ---- read --------------------------------------------------------------------------------------
@@ -334,7 +340,8 @@ class formatted_reader {
     explicit formatted_reader(std::string_view text) : text_(text), rest_(text) {}
 
     std::expected<std::int64_t, std::string> read(const std::vector<format_node>& by) {
-        for (std::size_t index = 0; index < by.size() && wrong_.empty(); ++index) {
+        for (std::size_t index = 0; index < by.size() && wrong_.empty() && !rest_.empty();
+             ++index) {
             const auto& each = by[index];
             if (each.part == date_part::text) {
                 skip_literal(each.text);
@@ -505,8 +512,10 @@ class formatted_reader {
                     fmt::format("hour \"{}\" is invalid for the 12-hour clock", hour));
             hour = hour % 12 + (is_afternoon_ ? 12 : 0);
         }
+        constexpr std::int64_t year_max = 300'000;
+        if (std::abs(year_) > year_max) return range();
         const auto year = is_before_ ? 1 - year_ : year_ == 0 ? 0 : year_;
-        const bool fits = month_ >= 1 && month_ <= 12 && day_ >= 1 && hour >= 0 && hour <= 24 &&
+        const bool fits = month_ >= 1 && month_ <= 12 && day_ >= 1 && hour >= 0 && hour < 24 &&
                           minute_ >= 0 && minute_ < 60 && second_ >= 0 && second_ < 60 &&
                           seconds_of_day_ >= 0 && seconds_of_day_ <= 86'400 &&
                           day_ <= days_in_month(year, static_cast<int>(month_)) &&

@@ -63,7 +63,8 @@ struct format_node {
 std::vector<format_node> read_date_format(std::string_view text);
 
 // In UTC.
-std::string format_moment(const std::vector<format_node>& by, std::int64_t moment_us);
+std::string_view format_moment(const std::vector<format_node>& by, std::int64_t moment_us,
+                               connect::data::arena& memory);
 
 // The moment in microseconds, UTC where the text has no zone. The error is a sentence.
 std::expected<std::int64_t, std::string> read_formatted(const std::vector<format_node>& by,

@@ -1,6 +1,9 @@
 #include "transforms/sql/decimal.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <cstring>
@@ -8,6 +11,7 @@
 #include <vector>
 
 #include "transforms/sql/number_reader.hpp"
+#include "transforms/sql/reused.hpp"
 #include "transforms/sql/whole_number.hpp"
 
 namespace weir::transforms::sql {
@@ -36,8 +40,6 @@ datum special_decimal(decimal_form form) {
     out.form = static_cast<std::uint8_t>(form);
     return out;
 }
-
-namespace {}  // namespace
 
 whole whole_of(const datum& of) {
     if (is_small(of)) {
@@ -80,22 +82,43 @@ datum make(const whole& value, int scale, arena& memory) {
     return out;
 }
 
-small small_power(int of) {
-    small out = 1;
-    while (of-- > 0)
-        out *= 10;
-    return out;
-}
 // 10^38 is the highest that fits.
 constexpr int small_power_max = 38;
+// Bounds the digits, and so the time, that a few bytes of a record can ask for.
+constexpr int exponent_max = 2000;
+
+small small_power(int of) {
+    static constexpr auto powers = [] {
+        std::array<small, small_power_max + 1> out = {1};
+        for (std::size_t index = 1; index < out.size(); ++index)
+            out[index] = out[index - 1] * 10;
+        return out;
+    }();
+    return powers[static_cast<std::size_t>(of)];
+}
+
+// The digits followed by `zeros` zeros. False if that needs more than 37 digits.
+bool shift_small(const datum& of, int zeros, small& into) {
+    if (!is_small(of) || zeros < 0 || zeros >= small_power_max) return false;
+    const auto bound = small_power(small_power_max - 1 - zeros);
+    if (small_of(of) >= bound || small_of(of) <= -bound) return false;
+    into = small_of(of) * small_power(zeros);
+    return true;
+}
+
+// Both have at most 37 digits. Rounds half away from zero.
+small small_quotient(small value, small by) {
+    const auto quotient = value / by;
+    const auto rest = value - quotient * by;
+    if (2 * (rest < 0 ? -rest : rest) < (by < 0 ? -by : by)) return quotient;
+    return quotient + ((value < 0) != (by < 0) ? -1 : 1);
+}
 
 }  // namespace
 
 whole power_of_ten(int of) {
     return pow(whole(10), static_cast<unsigned>(std::max(of, 0)));
 }
-
-namespace {}  // namespace
 
 whole rounded_quotient(const whole& value, const whole& by) {
     whole quotient;
@@ -111,10 +134,23 @@ whole scaled(const datum& of, int scale) {
     return whole_of(of) * power_of_ten(scale - of.scale);
 }
 
-std::string digits_of(const datum& of) {
-    return is_small(of) && of.high == 0 && of.integer >= 0 ? std::to_string(of.integer)
-                                                           : whole(abs(whole_of(of))).str();
-}
+// The digits without sign and point.
+struct digits_of : reused<std::string> {
+    explicit digits_of(const datum& of) {
+        if (!is_small(of)) {
+            append(whole(abs(whole_of(of))).str());
+            return;
+        }
+        const auto bits = static_cast<unsigned __int128>(small_of(of));
+        const auto value = of.high < 0 ? -bits : bits;
+        char text[small_power_max + 2];
+        const auto* last =
+            value >> 64 == 0
+                ? std::to_chars(text, std::end(text), static_cast<std::uint64_t>(value)).ptr
+                : fmt::format_to(text, "{}", value);
+        append(text, static_cast<std::size_t>(last - text));
+    }
+};
 
 }  // namespace
 
@@ -129,8 +165,6 @@ bool give_decimal(call_context& in, const whole& value, int scale, datum& result
         return in.fail("value overflows numeric format");
     return true;
 }
-
-namespace {}  // namespace
 
 leading_group leading_of(const datum& of) {
     const auto digits = digits_of(of);
@@ -220,6 +254,9 @@ int order_of_decimals(const datum& left, const datum& right) {
         return one < two ? -1 : one > two ? 1 : 0;
     }
     const auto scale = std::max(left.scale, right.scale);
+    if (small one = 0, two = 0;
+        shift_small(left, scale - left.scale, one) && shift_small(right, scale - right.scale, two))
+        return one < two ? -1 : one > two ? 1 : 0;
     const auto order = scaled(left, scale).compare(scaled(right, scale));
     return std::clamp(order, -1, 1);
 }
@@ -287,6 +324,10 @@ bool divide_decimals(call_context& in, const datum& left, const datum& right, da
     auto scale = significant_digits - weight * group;
     scale = std::clamp(std::max({scale, int{left.scale}, int{right.scale}}), 0, result_scale_max);
     const auto shift = scale + right.scale - left.scale;
+    if (small value = 0, by = 0; shift_small(left, shift, value) && shift_small(right, 0, by)) {
+        result = make_small(small_quotient(value, by), scale);
+        return true;
+    }
     auto value = whole_of(left);
     auto by = whole_of(right);
     if (shift >= 0) {
@@ -317,6 +358,12 @@ bool round_decimal(call_context& in, const datum& of, int scale, datum& result) 
         return true;
     }
     scale = std::clamp(scale, -digits_before_max, scale_max);
+    const int dropped = std::max(of.scale - scale, 0);
+    if (small value = 0; scale >= 0 && dropped < small_power_max &&
+                         shift_small(of, std::max(scale - of.scale, 0), value)) {
+        result = make_small(small_quotient(value, small_power(dropped)), scale);
+        return true;
+    }
     if (scale > of.scale) return give_decimal(in, scaled(of, scale), scale, result);
     auto value = rounded_quotient(whole_of(of), power_of_ten(of.scale - scale));
     if (scale < 0) value *= power_of_ten(-scale);
@@ -341,6 +388,12 @@ bool floor_decimal(call_context& in, const datum& of, bool up, datum& result) {
 
 bool integer_of_decimal(const datum& of, std::int64_t& into) {
     if (!is_finite(of)) return false;
+    if (small value = 0; of.scale < small_power_max && shift_small(of, 0, value)) {
+        if (of.scale > 0) value = small_quotient(value, small_power(of.scale));
+        if (value != static_cast<std::int64_t>(value)) return false;
+        into = static_cast<std::int64_t>(value);
+        return true;
+    }
     const auto value = rounded_quotient(whole_of(of), power_of_ten(of.scale));
     if (value > std::numeric_limits<std::int64_t>::max() ||
         value < std::numeric_limits<std::int64_t>::min())
@@ -365,6 +418,7 @@ datum trimmed_decimal(const datum& of, arena& memory) {
 namespace {
 
 std::optional<datum> special_of(std::string_view text) {
+    if (text.size() > std::string_view("-infinity").size()) return std::nullopt;
     std::string lower(text);
     std::ranges::transform(lower, lower.begin(), [](char each) {
         return each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
@@ -376,16 +430,14 @@ std::optional<datum> special_of(std::string_view text) {
     return std::nullopt;
 }
 
-}  // namespace
-
-bool read_decimal(std::string_view text, arena& memory, datum& into) {
+[[gnu::noinline]] bool read_any_decimal(std::string_view text, arena& memory, datum& into) {
     if (const auto special = special_of(text)) {
         into = *special;
         return true;
     }
     const bool is_negative = text.starts_with('-');
     if (is_negative || text.starts_with('+')) text.remove_prefix(1);
-    std::string digits;
+    reused<std::string> digits;
     int scale = 0;
     bool has_point = false;
     std::size_t at = 0;
@@ -405,7 +457,7 @@ bool read_decimal(std::string_view text, arena& memory, datum& into) {
     if (at < text.size()) {
         if (text[at] != 'e' && text[at] != 'E') return false;
         if (read_number(text.substr(at + 1), exponent) != number_error::none) return false;
-        if (exponent > digits_before_max || exponent < -scale_max) return false;
+        if (exponent > exponent_max || exponent < -exponent_max) return false;
     }
     scale -= exponent;
     if (scale < 0) {
@@ -423,8 +475,31 @@ bool read_decimal(std::string_view text, arena& memory, datum& into) {
     }
     // A zero in front would make it octal.
     digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
-    const whole value(digits);
+    const whole value(digits.c_str());
     into = make(is_negative ? whole(-value) : value, scale, memory);
+    return true;
+}
+
+}  // namespace
+
+// Most numbers are a few digits with at most a minus sign and a point.
+bool read_decimal(std::string_view text, arena& memory, datum& into) {
+    const bool is_negative = text.starts_with('-');
+    const auto digits = text.substr(is_negative ? 1 : 0);
+    if (digits.empty() || digits.size() > std::numeric_limits<std::uint64_t>::digits10)
+        return read_any_decimal(text, memory, into);
+    std::uint64_t value = 0;
+    std::size_t scale = 0;
+    for (std::size_t at = 0; at < digits.size(); ++at) {
+        if (digits[at] >= '0' && digits[at] <= '9') {
+            value = value * 10 + static_cast<std::uint64_t>(digits[at] - '0');
+        } else if (digits[at] == '.' && scale == 0 && at + 1 < digits.size()) {
+            scale = digits.size() - at - 1;
+        } else {
+            return read_any_decimal(text, memory, into);
+        }
+    }
+    into = make_small(is_negative ? -small{value} : small{value}, static_cast<int>(scale));
     return true;
 }
 
@@ -464,7 +539,8 @@ double real_of_decimal(const datum& of) {
     const bool is_exact = is_small(of) && of.integer <= exact && of.integer >= -exact &&
                           of.high == (of.integer < 0 ? -1 : 0) && of.scale <= exact_power;
     if (is_exact) return static_cast<double>(of.integer) / std::pow(10.0, of.scale);
-    const auto text = digits_of(of) + "e-" + std::to_string(of.scale);
+    auto text = digits_of(of);
+    text.append("e-").append(std::to_string(of.scale));
     double out = 0;
     const auto parsed = std::from_chars(text.data(), text.data() + text.size(), out);
     if (parsed.ec == std::errc::result_out_of_range)

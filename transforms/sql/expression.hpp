@@ -41,8 +41,11 @@ struct expression {
     call_function run = nullptr;
     bool is_all = false;
     bool fails = false;  // whatever the row is
+    // The type follows from a guess about a dynamic value, as numeric does in `a - b`.
+    bool is_type_guessed = false;
     std::vector<expression> arguments;
 
+    bool has_open_type() const { return is_type_guessed || type.id == type_id::dynamic; }
     bool is_constant() const { return kind == expression_kind::constant; }
 };
 

@@ -54,6 +54,12 @@ struct function {
     bool is_variadic = false;
     // The result is the same for the same arguments.
     bool is_immutable = true;
+    // Each `any` argument keeps its own type, as in concat('a', 1).
+    bool mixes_types = false;
+    // The function only looks into its first argument, a jsonb, whose members need not be sorted.
+    bool accepts_unsorted = false;
+    // Validates the second argument at bind time. Arguments that are not constant are null.
+    call_function check = nullptr;
 };
 
 enum class cast_context : std::uint8_t {

@@ -2,24 +2,26 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 
 #include "transforms/sql/functions/functions.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
+constexpr std::size_t type_count = std::to_underlying(type_id::scalar) + 1;
+
 // Made once, of constant tables.
 struct all_functions {
     std::vector<function> by_name;
     std::vector<std::string_view> names;
-    std::map<std::pair<type_id, type_id>, const cast*> casts;
+    std::array<std::array<const cast*, type_count>, type_count> casts = {};  // from, to
 
     all_functions() {
         for (const auto table :
              {logic_functions, number_functions, real_functions, numeric_functions, text_functions,
               bytes_functions, pattern_functions, time_functions, time_parts_functions,
-              time_text_functions, json_functions, array_functions}) {
+              time_text_functions, json_functions, array_functions, log_line_functions,
+              number_text_functions}) {
             const auto rows = table();
             by_name.insert(by_name.end(), rows.begin(), rows.end());
         }
@@ -27,11 +29,12 @@ struct all_functions {
         for (const auto& each : by_name) {
             if (names.empty() || names.back() != each.name) names.push_back(each.name);
         }
-        for (const auto table : {logic_casts, number_casts, real_casts, numeric_casts, text_casts,
-                                 bytes_casts, pattern_casts, time_casts, time_parts_casts,
-                                 time_text_casts, json_casts, array_casts}) {
+        for (const auto table :
+             {logic_casts, number_casts, real_casts, numeric_casts, text_casts, bytes_casts,
+              pattern_casts, time_casts, time_parts_casts, time_text_casts, json_casts, array_casts,
+              log_line_casts, number_text_casts}) {
             for (const auto& each : table())
-                casts.emplace(std::pair(each.from, each.to), &each);
+                casts[std::to_underlying(each.from)][std::to_underlying(each.to)] = &each;
         }
     }
 };
@@ -53,8 +56,7 @@ const std::vector<std::string_view>& function_names() {
 }
 
 const cast* find_cast(type_id from, type_id to) {
-    const auto found = all().casts.find({from, to});
-    return found == all().casts.end() ? nullptr : found->second;
+    return all().casts[std::to_underlying(from)][std::to_underlying(to)];
 }
 
 const function* find_modifier(type_id of, std::size_t count) {

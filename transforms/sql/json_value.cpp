@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <numeric>
 
 #include "connect/converters/json_reader.hpp"
 #include "connect/converters/json_text.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/sql/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -29,8 +31,50 @@ datum number_of(const json& of, data::arena& memory) {
     datum out;
     if (of.kind == WEIR_INT64) return decimal_of(of.of.integer);
     if (of.kind == WEIR_FLOAT64) return decimal_of_real(of.of.real, 17, memory);
-    (void)read_decimal(data::text(of), memory, out);
-    return out;
+    const auto text = data::text(of);
+    if (read_decimal(text, memory, out)) return out;
+    // The exponent is out of range.
+    if (text.find('-', 1) != text.npos) return decimal_of(0);
+    return decimal_of_real(text.starts_with('-') ? -HUGE_VAL : HUGE_VAL, 17, memory);
+}
+
+bool has_leading_zero(std::string_view digits) {
+    return digits.size() > 1 && digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9';
+}
+
+// Whether Postgres certainly prints the number as it is written.
+bool is_plain_number(std::string_view text) {
+    if (has_leading_zero(text) || text.starts_with("-0")) return false;
+    return std::ranges::none_of(text, [](char each) { return each == 'e' || each == 'E'; });
+}
+
+void append_number(const json& of, std::string& to, json_blanks with) {
+    char buffer[32];
+    std::string_view text;
+    if (of.kind == WEIR_INT64) {
+        text = {buffer, std::to_chars(buffer, std::end(buffer), of.of.integer).ptr};
+    } else if (of.kind != WEIR_FLOAT64) {
+        text = data::text(of);
+    } else if (std::isfinite(of.of.real)) {
+        text = {buffer, std::to_chars(buffer, std::end(buffer), of.of.real).ptr};
+    } else {
+        to += std::isnan(of.of.real) ? R"("NaN")"
+              : of.of.real > 0       ? R"("Infinity")"
+                                     : R"("-Infinity")";
+        return;
+    }
+    if (with == json_blanks::postgres && !is_plain_number(text)) {
+        thread_local data::arena memory;
+        memory.clear();
+        if (datum exact; read_decimal(text, memory, exact)) text = text_of_decimal(exact, memory);
+    }
+    if (text.starts_with('-')) {
+        to += '-';
+        text.remove_prefix(1);
+    }
+    while (has_leading_zero(text))
+        text.remove_prefix(1);
+    to += text;
 }
 
 void append_string(std::string_view text, std::string& to) {
@@ -99,17 +143,20 @@ int order(const json& left, const json& right, data::arena& memory) {
 
 }  // namespace
 
+std::expected<json, std::string> parse_json(std::string_view text, data::arena& memory) {
+    if (text.find_first_not_of(" \t\n\r") == text.npos) return std::unexpected("it is empty");
+    auto read = reader().read(text, memory, connect::converters::json_numbers::raw);
+    if (read) return sorted_json(*read, memory);
+    // The reason follows a general sentence.
+    auto& why = read.error();
+    if (const auto colon = why.find(": "); colon != why.npos) why.erase(0, colon + 2);
+    return read;
+}
+
 const json* read_json(call_context& in, std::string_view text) {
-    const auto blank = text.find_first_not_of(" \t\n\r") == text.npos;
-    auto read = blank ? std::unexpected(std::string("it is empty"))
-                      : reader().read(text, in.memory, connect::converters::json_numbers::raw);
-    if (!read) {
-        (void)in.fail("invalid input syntax for type json");
-        return nullptr;
-    }
-    const auto kept = in.memory.take_array<json>(1);
-    kept[0] = sorted_json(*read, in.memory);
-    return kept.data();
+    if (const auto read = parse_json(text, in.memory)) return stored_json(*read, in.memory).json;
+    (void)in.fail("invalid input syntax for type json");
+    return nullptr;
 }
 
 json sorted_json(const json& of, data::arena& memory) {
@@ -129,6 +176,27 @@ json sorted_json(const json& of, data::arena& memory) {
         return is_before(data::text(left.name), data::text(right.name));
     });
     return data::make_map(kept);
+}
+
+json json_object(std::span<const json> pairs, data::arena& memory) {
+    const auto name = [&](std::size_t pair) { return data::text(pairs[pair * 2]); };
+    const auto places = memory.take_array<std::size_t>(pairs.size() / 2);
+    std::iota(places.begin(), places.end(), std::size_t{0});
+    std::ranges::sort(places, [&](std::size_t left, std::size_t right) {
+        return name(left) == name(right) ? left > right : is_before(name(left), name(right));
+    });
+    const auto kept = memory.take_array<json>(pairs.size());
+    std::size_t size = 0;
+    for (const auto each : places) {
+        if (size > 0 && data::text(kept[size - 2]) == name(each)) continue;
+        kept[size++] = pairs[each * 2];
+        kept[size++] = pairs[each * 2 + 1];
+    }
+    return data::make_map(kept.first(size));
+}
+
+datum stored_json(const json& of, data::arena& memory) {
+    return json_datum(memory.take_array<json>(1)[0] = of);
 }
 
 void append_json(const json& of, std::string& to, json_blanks with) {
@@ -154,10 +222,8 @@ void append_json(const json& of, std::string& to, json_blanks with) {
             to += is_map ? '}' : ']';
             return;
         }
-        default: {
-            data::arena memory;
-            to += text_of_decimal(number_of(of, memory), memory);
-        }
+        default:
+            return append_number(of, to, with);
     }
 }
 
@@ -175,7 +241,8 @@ int order_of_json(const json& left, const json& right, data::arena& memory) {
 std::optional<std::string_view> text_of_json(const json& of, data::arena& memory) {
     if (of.kind == WEIR_NULL) return std::nullopt;
     if (of.kind == WEIR_STRING) return data::text(of);
-    std::string out;
+    if (of.kind == WEIR_JSON && is_plain_number(data::text(of))) return data::text(of);
+    reused<std::string> out;
     append_json(of, out);
     return memory.copy(out);
 }
@@ -212,22 +279,24 @@ bool to_json(call_context& in, type is, const datum& of, json& into) {
         into = data::make_integer(WEIR_BOOLEAN, of.integer);
         return true;
     }
+    if (is == text_type) {
+        into = data::make_string(of.text());
+        return true;
+    }
+    if (is.id == type_id::timestamp || is.id == type_id::timestamptz) {
+        const timestamp_style iso = {.separator = 'T',
+                                     .zone = is.id == type_id::timestamptz ? "+00:00" : ""};
+        into = data::make_string(text_of_timestamp(of.integer, iso, in.memory));
+        return true;
+    }
     datum text = of;
-    if (const auto* by = find_cast(is.id, type_id::text); is != text_type && by != nullptr) {
+    if (const auto* by = find_cast(is.id, type_id::text); by != nullptr) {
         if (!by->run(in, &of, text)) return false;
     }
-    auto shown = text.text();
+    const auto shown = text.text();
     const bool is_number = category_of(is) == type_category::number;
     // NaN and infinities are strings, as is what is no number.
     const bool is_plain = is_number && (shown.back() >= '0' && shown.back() <= '9');
-    const bool is_moment = is.id == type_id::timestamp || is.id == type_id::timestamptz;
-    if (is_moment && !is_endless(of.integer)) {
-        // ISO 8601
-        std::string iso(shown);
-        iso[iso.find(' ')] = 'T';
-        if (is.id == type_id::timestamptz) iso += ":00";
-        shown = in.memory.copy(iso);
-    }
     into = is_plain ? data::make_text(WEIR_JSON, shown) : data::make_string(shown);
     return true;
 }

@@ -2,6 +2,7 @@
 // written as Postgres's jsonb. Pure.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,12 +13,19 @@ namespace weir::transforms::sql {
 
 using json = connect::data::value;
 
+// A sorted value, or the reason why the text is not JSON.
+std::expected<json, std::string> parse_json(std::string_view text, connect::data::arena& memory);
 // Null: `in` has the error.
 const json* read_json(call_context& in, std::string_view text);
 
 // As jsonb keeps it: members by length and bytes of their names.
 json sorted_json(const json& of, connect::data::arena& memory);
-// Postgres's text of a jsonb has blanks behind , and :.
+// An object of names and values in turn, sorted one level deep. The last value of a name counts.
+json json_object(std::span<const json> pairs, connect::data::arena& memory);
+// Copies the top of the value into `memory`.
+datum stored_json(const json& of, connect::data::arena& memory);
+// `postgres` writes a blank after , and : and expands exponents. `none` writes numbers as they were
+// read, without leading zeros.
 enum class json_blanks : std::uint8_t { postgres, none };
 void append_json(const json& of, std::string& to, json_blanks with = json_blanks::postgres);
 // Objects above arrays above booleans, numbers, strings and null. Both are sorted.

@@ -82,12 +82,35 @@ std::string text_of_time(std::int64_t time_us) {
                        fraction_of(time_us));
 }
 
-std::string text_of_timestamp(std::int64_t moment_us) {
+std::string_view text_of_timestamp(std::int64_t moment_us, timestamp_style style,
+                                   connect::data::arena& memory) {
     if (is_endless(moment_us)) return moment_us > 0 ? "infinity" : "-infinity";
     const auto parts = split_moment(moment_us);
     const auto date = date_of(parts.days);
-    return fmt::format("{}-{:02}-{:02} {}{}", year_text(date.year), date.month, date.day,
-                       text_of_time(parts.time_us), date.year > 0 ? "" : " BC");
+    const auto room =
+        memory.take_array<char>(sizeof "294247-01-01 00:00:00.000001 BC" + style.zone.size());
+    auto* end = room.data();
+    const auto put = [&end](std::int64_t value, int width, char after) {
+        for (int index = width - 1; index >= 0; --index, value /= 10)
+            end[index] = static_cast<char>('0' + value % 10);
+        end += width;
+        *end++ = after;
+    };
+    const auto year = date.year > 0 ? date.year : 1 - date.year;
+    const auto seconds = parts.time_us / second_us;
+    put(year, year > 99'999 ? 6 : year > 9999 ? 5 : 4, '-');
+    put(date.month, 2, '-');
+    put(date.day, 2, style.separator);
+    put(seconds / 3600, 2, ':');
+    put(seconds / 60 % 60, 2, ':');
+    put(seconds % 60, 2, '.');
+    put(parts.time_us % second_us, 6, '0');
+    while (end[-1] == '0')
+        --end;
+    if (end[-1] == '.') --end;
+    end = std::ranges::copy(style.zone, end).out;
+    if (date.year <= 0) end = std::copy_n(" BC", 3, end);
+    return {room.data(), end};
 }
 
 std::string text_of_interval(const datum& of) {
@@ -204,7 +227,7 @@ class moment_reader {
         } else if ((first == '+' || first == '-') && rest_.size() > 1 && is_letter(rest_[1])) {
             const bool is_negative = first == '-';
             rest_.remove_prefix(1);
-            if (!lower(rest_).starts_with("inf")) return fail();
+            if (lower(rest_.substr(0, 3)) != "inf") return fail();
             read_word();
             if (is_negative) out_.days = minus_infinity;
         } else if ((first == '+' || first == '-') && out_.has_time) {
@@ -302,8 +325,11 @@ class moment_reader {
         }
         if (rest_.starts_with('.')) {
             rest_.remove_prefix(1);
-            const auto digits = std::string(take(is_digit));
-            fraction = std::llround(std::strtod(("0." + digits + "0").c_str(), nullptr) * 1e6);
+            const auto digits = take(is_digit).substr(0, 15);
+            double unit = 1;
+            for (std::size_t index = 0; index < digits.size(); ++index)
+                unit *= 10;
+            fraction = std::llrint(static_cast<double>(number(digits)) / unit * 1e6);
         }
         if (parts[0] > 24 || parts[1] > 59 || parts[2] > 60) return fail(moment_error::range);
         out_.time_us = ((parts[0] * 60 + parts[1]) * 60 + parts[2]) * second_us + fraction;
@@ -323,6 +349,10 @@ class moment_reader {
         if (word == "am" || word == "pm") return read_half(word == "pm");
         if (word == "ad" || word == "bc") {
             is_before_ = word == "bc";
+            return;
+        }
+        if (word == "z" && out_.has_time && rest_.empty()) {
+            out_.offset = 0;
             return;
         }
         if (const int month = place_of(month_names, word); month > 0 && month_ == 0) {
@@ -502,7 +532,7 @@ class interval_reader {
         if (rest_.starts_with('@')) rest_.remove_prefix(1);
         bool has_any = false;
         for (skip_blanks(); !rest_.empty(); skip_blanks()) {
-            if (lower(rest_) == "ago" && has_any) {
+            if (lower(rest_.substr(0, 4)) == "ago" && has_any) {
                 months_ = -months_;
                 days_ = -days_;
                 time_us_ = -time_us_;

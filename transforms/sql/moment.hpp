@@ -61,7 +61,12 @@ std::expected<moment_text, moment_error> read_moment(std::string_view text, std:
 
 std::string text_of_date(std::int64_t days);
 std::string text_of_time(std::int64_t time_us);
-std::string text_of_timestamp(std::int64_t moment_us);
+struct timestamp_style {
+    char separator = ' ';  // between date and time
+    std::string_view zone = {};
+};
+std::string_view text_of_timestamp(std::int64_t moment_us, timestamp_style style,
+                                   connect::data::arena& memory);
 std::string text_of_interval(const datum& of);
 // "1 year 2 days 03:04:05", "P1DT2H", "@ 1 hour ago"; nothing for what is none.
 std::optional<datum> read_interval(std::string_view text);

@@ -20,4 +20,9 @@ inline std::unexpected<problem> refuse(int at, std::string text) {
     return std::unexpected(problem{.at = at, .text = std::move(text)});
 }
 
+inline std::unexpected<problem> refuse_types(problem what, bool depends_on_columns) {
+    what.depends_on_columns = depends_on_columns;
+    return std::unexpected(std::move(what));
+}
+
 }  // namespace weir::transforms::sql

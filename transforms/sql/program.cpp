@@ -90,7 +90,7 @@ void program::compile_call(const expression& of, std::uint32_t into) {
             return;
         case kind::array:
             add(step_kind::make_array, into).count =
-                static_cast<std::uint16_t>(of.arguments.size());
+                static_cast<std::uint32_t>(of.arguments.size());
             return;
         case kind::null_if: {
             // The value in `into`, both sides of the comparison behind it.
@@ -110,7 +110,7 @@ void program::compile_call(const expression& of, std::uint32_t into) {
 
 void program::call_step(const expression& of, std::uint32_t into, std::size_t count) {
     auto& made = add(step_kind::call, into);
-    made.count = static_cast<std::uint16_t>(count);
+    made.count = static_cast<std::uint32_t>(count);
     made.other = static_cast<std::uint32_t>(kept_.size());
     kept_.emplace_back();
     made.types = static_cast<std::uint32_t>(types_.size());
@@ -189,7 +189,7 @@ void program::compile_in_list(const expression& of, std::uint32_t into) {
         land(each);
 }
 
-bool program::call(const step& of, call_context& in, datum* slots) {
+[[gnu::always_inline]] inline bool program::call(const step& of, call_context& in, datum* slots) {
     const auto* arguments = slots + of.into;
     auto& result = slots[of.into];
     const auto has_null = [&] {
@@ -246,7 +246,7 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
     return true;
 }
 
-bool program::is_taken(const step& jump) const {
+[[gnu::always_inline]] inline bool program::is_taken(const step& jump) const {
     const auto& on = slots_[jump.into];
     switch (jump.kind) {
         case step_kind::jump_if_false:
@@ -263,7 +263,8 @@ bool program::is_taken(const step& jump) const {
 }
 
 // False: `in` has the error.
-bool program::carry_out(const step& of, call_context& in, std::span<const datum> row) {
+[[gnu::always_inline]] inline bool program::carry_out(const step& of, call_context& in,
+                                                      std::span<const datum> row) {
     auto* slots = slots_.data();
     auto& into = slots[of.into];
     switch (of.kind) {

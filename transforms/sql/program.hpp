@@ -56,7 +56,7 @@ class program {
         step_kind kind = step_kind::copy;
         bool is_strict = false;
         bool is_all = false;
-        std::uint16_t count = 0;  // of arguments: slots from `into` on
+        std::uint32_t count = 0;  // of arguments: slots from `into` on
         std::uint32_t into = 0;
         std::uint32_t other = 0;  // constant, column, slot, step, or what a call keeps
         call_function run = nullptr;

@@ -28,30 +28,28 @@ struct candidate {
 
 // What `any` stands for: the type of the arguments that are there; nothing when they disagree.
 std::optional<type> element_of(const function& of, std::span<const type> given) {
-    std::optional<type> out;
+    std::vector<type> found;
+    bool has_array = false;
     for (std::size_t index = 0; index < given.size(); ++index) {
         const auto& wanted = of.arguments[std::min<std::size_t>(index, of.count - std::size_t{1})];
-        const bool is_any = wanted.id == type_id::any || wanted.id == type_id::scalar;
-        if (!is_any || is_undecided(given[index])) continue;
+        if (wanted.id != type_id::any && wanted.id != type_id::scalar) continue;
         if (wanted.id == type_id::scalar && given[index].is_array) return std::nullopt;
-        if (wanted.is_array && !given[index].is_array) return std::nullopt;
-        const auto found = wanted.is_array ? given[index].element() : given[index];
-        if (!out) {
-            out = found;
-        } else if (*out != found) {
-            const type both[] = {*out, found};
-            out = common_type(both);
-            if (!out) return std::nullopt;
-        }
+        if (wanted.is_array && !given[index].is_array && !is_undecided(given[index]))
+            return std::nullopt;
+        has_array = has_array || wanted.is_array;
+        found.push_back(wanted.is_array ? given[index].element() : given[index]);
     }
-    return out ? out : text_type;
+    const auto out = common_type(found);
+    if (!out || (has_array && out->is_array)) return std::nullopt;
+    const bool has_literal = std::ranges::count(found, unknown_type) > 0;
+    return out->is_dynamic() && has_literal ? text_type : out;
 }
 
 std::optional<candidate> fitted(const function& of, std::span<const type> given) {
     const bool fits = of.is_variadic ? given.size() >= of.count : given.size() == of.count;
     if (!fits) return std::nullopt;
     candidate out{.of = &of, .arguments = {}, .result = of.result};
-    const auto element = of.count == 0 ? std::optional(text_type) : element_of(of, given);
+    const auto element = of.mixes_types ? std::optional(text_type) : element_of(of, given);
     if (!element) return std::nullopt;
     const auto replaced = [&](type each) {
         const bool is_any = each.id == type_id::any || each.id == type_id::scalar;
@@ -60,6 +58,8 @@ std::optional<candidate> fitted(const function& of, std::span<const type> given)
     for (std::size_t index = 0; index < given.size(); ++index) {
         out.arguments.push_back(
             replaced(of.arguments[std::min<std::size_t>(index, of.count - std::size_t{1})]));
+        const bool keeps_type = of.mixes_types && out.declared(index).id == type_id::any;
+        if (keeps_type && given[index] != unknown_type) out.arguments.back() = given[index];
         if (!is_coercible(given[index], out.arguments.back())) return std::nullopt;
     }
     out.result = replaced(of.result);
@@ -166,25 +166,32 @@ std::string signature(std::string_view name, std::span<const type> given, bool i
                              : fmt::format("{} {} {}", names[0], name, names[1]);
 }
 
-// What values of records are taken for where the others do not say it: numbers for arithmetic,
-// where a whole number beside them changes nothing, since they may have a fraction.
-std::vector<type> with_decided_values(std::string_view sign, std::span<const type> given) {
-    constexpr type dynamic = {type_id::dynamic};
+// The cases in which preference_for() would give a dynamic argument the wrong type.
+std::vector<type> with_decided_values(std::string_view name, std::span<const type> given) {
+    constexpr type jsonb = {type_id::jsonb};
     std::vector<type> out(given.begin(), given.end());
-    const auto is_exact = [](type each) {
-        return !each.is_array && (each.id == type_id::int2 || each.id == type_id::int4 ||
-                                  each.id == type_id::int8 || each.id == type_id::numeric);
-    };
-    const bool all = std::ranges::count(given, dynamic) == std::ssize(given);
-    const bool is_comparison = sign.find_first_not_of("<>=") == sign.npos;
-    const bool is_arithmetic = sign.size() == 1 && std::string_view("+-*/%^").contains(sign);
-    auto taken_for = dynamic;
-    if (all && is_comparison) taken_for = {type_id::jsonb};
-    if ((all && is_arithmetic) || std::ranges::any_of(given, is_exact))
-        taken_for = {type_id::numeric};
-    const bool reaches_in = sign.starts_with("->") || sign.starts_with("#>");
-    if (!reaches_in) std::ranges::replace(out, dynamic, taken_for);
+    if (given.size() != 2 || std::ranges::none_of(given, &type::is_dynamic)) return out;
+    const auto other = given[0].is_dynamic() ? given[1] : given[0];
+    const auto decide = [&](type as) { std::ranges::replace_if(out, &type::is_dynamic, as); };
+    const bool is_comparison =
+        name == "=" || name == "<>" || name == "<" || name == "<=" || name == ">" || name == ">=";
+    if (is_comparison && other.is_dynamic()) decide(jsonb);
+    if (name == "||" && (other == jsonb || other.is_array)) decide(other);
+    if (name == "-" && given[1] == unknown_type) decide(jsonb);
+    if (name == "-" && other == type{type_id::date}) decide(other);
+    if (name == "substring" && given[1].is_dynamic()) out[1] = {type_id::int4};
     return out;
+}
+
+// Higher is better. A number may have a fraction and a time may have a zone, so the types that
+// keep them come before the types that lose them.
+std::size_t preference_for(type wanted) {
+    constexpr type_id rising[] = {type_id::int4,  type_id::int8,        type_id::float8,
+                                  type_id::jsonb, type_id::timestamptz, type_id::numeric,
+                                  type_id::text};
+    const auto* found = std::ranges::find(rising, wanted.id);
+    if (wanted.is_array || found == std::end(rising)) return 0;
+    return static_cast<std::size_t>(found - rising) + 1;
 }
 
 }  // namespace
@@ -211,14 +218,25 @@ std::optional<type> common_type(std::span<const type> of) {
         if (!out || is_wider) out = each;
     }
     if (!out) return has_dynamic ? type{type_id::dynamic} : text_type;
+    const bool is_integer =
+        out->id == type_id::int2 || out->id == type_id::int4 || out->id == type_id::int8;
+    if (has_dynamic && is_integer) out->id = type_id::numeric;
+    return out;
+}
+
+std::vector<type> possible_results(std::string_view name, std::span<const type> arguments) {
+    std::vector<type> out;
+    for (const auto& each : functions_named(name)) {
+        const auto made = fitted(each, arguments);
+        if (made && std::ranges::count(out, made->result) == 0) out.push_back(made->result);
+    }
     return out;
 }
 
 std::expected<resolved_call, std::string> resolve_call(std::string_view name,
                                                        std::span<const type> arguments,
                                                        bool is_operator) {
-    const auto given = is_operator ? with_decided_values(name, arguments)
-                                   : std::vector<type>(arguments.begin(), arguments.end());
+    const auto given = with_decided_values(name, arguments);
     std::vector<candidate> fitting;
     for (const auto& each : functions_named(name)) {
         if (auto made = fitted(each, given)) fitting.push_back(std::move(*made));
@@ -227,6 +245,11 @@ std::expected<resolved_call, std::string> resolve_call(std::string_view name,
     if (fitting.empty()) {
         return std::unexpected(
             fmt::format("{} does not exist: {}", what, signature(name, arguments, is_operator)));
+    }
+    for (std::size_t index = 0; index < given.size(); ++index) {
+        if (!given[index].is_dynamic()) continue;
+        keep_best(fitting,
+                  [&](const candidate& each) { return preference_for(each.declared(index)); });
     }
     if (const auto* same = is_operator ? same_types(fitting, given) : nullptr)
         return resolved_call{same->of, same->arguments, same->result};

@@ -26,6 +26,9 @@ std::expected<resolved_call, std::string> resolve_call(std::string_view name,
                                                        std::span<const type> arguments,
                                                        bool is_operator);
 
+// The result types of all overloads that accept the arguments, each type once.
+std::vector<type> possible_results(std::string_view name, std::span<const type> arguments);
+
 // Whether a value of one type stands where another is needed, without a cast being written.
 bool is_coercible(type from, type to, cast_context context = cast_context::implicit);
 

@@ -1,6 +1,7 @@
 #include "transforms/sql/type.hpp"
 
 #include <array>
+#include <ranges>
 
 namespace weir::transforms::sql {
 namespace {
@@ -65,6 +66,16 @@ std::optional<type_id> type_named(std::string_view name) {
         if (has_name(rows[index], name)) return static_cast<type_id>(index);
     }
     return std::nullopt;
+}
+
+std::vector<std::string_view> type_names() {
+    std::vector<std::string_view> out;
+    for (std::size_t index = 1; index < static_cast<std::size_t>(type_id::dynamic); ++index) {
+        out.push_back(rows[index].name);
+        for (const auto each : std::views::split(rows[index].others, ','))
+            out.emplace_back(each.begin(), each.end());
+    }
+    return out;
 }
 
 type_category category_of(type of) {

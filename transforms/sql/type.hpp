@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir::transforms::sql {
 
@@ -30,6 +31,7 @@ struct type {
     bool is_array = false;  // of one dimension
 
     bool operator==(const type&) const = default;
+    bool is_dynamic() const { return id == type_id::dynamic && !is_array; }
     type element() const { return {id, false}; }
     type array() const { return {id, true}; }
 };
@@ -42,6 +44,8 @@ inline constexpr type text_type = {type_id::text};
 std::string name_of(type of);
 // By any of its names, without [].
 std::optional<type_id> type_named(std::string_view name);
+// Every name that type_named() accepts.
+std::vector<std::string_view> type_names();
 type_category category_of(type of);
 // The one that Postgres prefers among those of its category.
 bool is_preferred(type of);

@@ -5,28 +5,15 @@
 
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/reused.hpp"
+#include "transforms/sql/stored_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
-// How two items are compared for being the same: the function of =.
-const function* equality_of(type of) {
-    for (const auto& each : functions_named("=")) {
-        if (each.arguments[0] == of) return &each;
-    }
-    return nullptr;
-}
-
-// Nulls are equal here.
-bool same(call_context& in, const function& equal, const datum& left, const datum& right,
-          bool& is_same) {
-    is_same = left.is_null && right.is_null;
-    if (left.is_null || right.is_null) return true;
-    const datum both[] = {left, right};
-    datum found;
-    if (!equal.run(in, both, found)) return false;
-    is_same = found.integer != 0;
-    return true;
+// Compares two items of the first argument's type. Nulls are equal here.
+int order_of_items(call_context& in, const datum& left, const datum& right) {
+    return order_of(left, right, in.types[0].element(), in.memory);
 }
 
 bool give(call_context& in, const std::vector<datum>& of, datum& result) {
@@ -38,13 +25,7 @@ bool give(call_context& in, const std::vector<datum>& of, datum& result) {
 
 template <bool Wanted>
 bool equal(call_context& in, const datum* of, datum& result) {
-    const auto* by = equality_of(in.types[0].element());
-    if (by == nullptr) return in.fail("arrays of this type cannot be compared");
-    bool is_equal = of[0].size == of[1].size;
-    for (std::size_t index = 0; is_equal && index < of[0].size; ++index) {
-        if (!same(in, *by, of[0].items[index], of[1].items[index], is_equal)) return false;
-    }
-    result = boolean_datum(is_equal == Wanted);
+    result = boolean_datum((order_of(of[0], of[1], in.types[0], in.memory) == 0) == Wanted);
     return true;
 }
 
@@ -88,18 +69,20 @@ bool join(call_context& in, const datum* of, datum& result) {
         result = of[0].is_null ? of[1] : of[0];
         return true;
     }
-    std::vector<datum> all(of[0].array().begin(), of[0].array().end());
+    reused<std::vector<datum>> all;
+    all.assign(of[0].array().begin(), of[0].array().end());
     all.insert(all.end(), of[1].array().begin(), of[1].array().end());
     return give(in, all, result);
 }
 bool append(call_context& in, const datum* of, datum& result) {
-    std::vector<datum> all;
+    reused<std::vector<datum>> all;
     if (!of[0].is_null) all.assign(of[0].array().begin(), of[0].array().end());
     all.push_back(of[1]);
     return give(in, all, result);
 }
 bool prepend(call_context& in, const datum* of, datum& result) {
-    std::vector<datum> all = {of[0]};
+    reused<std::vector<datum>> all;
+    all.push_back(of[0]);
     if (!of[1].is_null) all.insert(all.end(), of[1].array().begin(), of[1].array().end());
     return give(in, all, result);
 }
@@ -107,12 +90,8 @@ bool prepend(call_context& in, const datum* of, datum& result) {
 bool find(call_context& in, const datum* of, datum& result) {
     result = null_datum();
     if (of[0].is_null) return true;
-    const auto* by = equality_of(in.types[1]);
-    if (by == nullptr) return in.fail("values of this type cannot be compared");
     for (std::size_t index = 0; index < of[0].size; ++index) {
-        bool is_it = false;
-        if (!same(in, *by, of[0].items[index], of[1], is_it)) return false;
-        if (!is_it) continue;
+        if (order_of_items(in, of[0].items[index], of[1]) != 0) continue;
         result = integer_datum(static_cast<std::int64_t>(index) + 1);
         break;
     }
@@ -122,66 +101,53 @@ bool find(call_context& in, const datum* of, datum& result) {
 bool remove(call_context& in, const datum* of, datum& result) {
     result = null_datum();
     if (of[0].is_null) return true;
-    const auto* by = equality_of(in.types[1]);
-    if (by == nullptr) return in.fail("values of this type cannot be compared");
-    std::vector<datum> left;
+    reused<std::vector<datum>> left;
     for (const auto& each : of[0].array()) {
-        bool is_it = false;
-        if (!same(in, *by, each, of[1], is_it)) return false;
-        if (!is_it) left.push_back(each);
+        if (order_of_items(in, each, of[1]) != 0) left.push_back(each);
     }
     return give(in, left, result);
 }
 
-// Each item of the second is in the first; a null is in none.
-bool has_all(call_context& in, const datum& whole, const datum& part, bool any, bool& found) {
-    const auto* by = equality_of(in.types[0].element());
-    if (by == nullptr) return in.fail("arrays of this type cannot be compared");
-    found = !any;
-    for (const auto& wanted : part.array()) {
-        bool is_there = false;
-        for (const auto& each : whole.array()) {
-            if (each.is_null || wanted.is_null || is_there) continue;
-            if (!same(in, *by, each, wanted, is_there)) return false;
-        }
-        if (is_there == any) {
-            found = any;
-            return true;
-        }
-    }
-    return true;
+// The number of items of `part` that are in `whole`. A null is in no array.
+std::int64_t count_shared(call_context& in, const datum& whole, const datum& part) {
+    const auto is_less = [&](const datum& left, const datum& right) {
+        return order_of_items(in, left, right) < 0;
+    };
+    const auto ordered = in.memory.take_array<datum>(whole.size);
+    std::ranges::copy(whole.array(), ordered.begin());
+    std::ranges::sort(ordered, is_less);
+    return std::ranges::count_if(part.array(), [&](const datum& each) {
+        return !each.is_null && std::ranges::binary_search(ordered, each, is_less);
+    });
 }
 template <bool Turned>
 bool contains(call_context& in, const datum* of, datum& result) {
-    bool found = false;
-    if (!has_all(in, of[Turned ? 1 : 0], of[Turned ? 0 : 1], false, found)) return false;
-    result = boolean_datum(found);
+    const auto& part = of[Turned ? 0 : 1];
+    result = boolean_datum(count_shared(in, of[Turned ? 1 : 0], part) == part.size);
     return true;
 }
 bool overlaps(call_context& in, const datum* of, datum& result) {
-    bool found = false;
-    if (!has_all(in, of[0], of[1], true, found)) return false;
-    result = boolean_datum(found);
+    result = boolean_datum(count_shared(in, of[1], of[0]) > 0);
     return true;
 }
 
 // ---- texts -------------------------------------------------------------------------------------
 
 bool to_text(call_context& in, const datum* of, datum& result) {
-    std::string out;
+    reused<std::string> out;
     if (!append_array(in, in.types[0].element(), of[0], out)) return false;
     result = text_datum(in.memory.copy(out));
     return true;
 }
 bool of_text(call_context& in, const datum* of, datum& result) {
-    std::vector<datum> items;
+    reused<std::vector<datum>> items;
     return read_array(in, of[0].text(), in.result.element(), items) && give(in, items, result);
 }
 bool convert(call_context& in, const datum* of, datum& result) {
     const auto from = in.types[0].element();
     const auto to = in.result.element();
     const auto* by = from == to ? nullptr : find_cast(from.id, to.id);
-    std::vector<datum> items;
+    reused<std::vector<datum>> items;
     for (const auto& each : of[0].array()) {
         items.push_back(each);
         if (each.is_null || by == nullptr || by->run == nullptr) continue;
@@ -199,14 +165,15 @@ bool to_string(call_context& in, const datum* of, datum& result) {
     }
     const auto* by = find_cast(in.types[0].id, type_id::text);
     const bool has_null_text = in.types.size() > 2 && !of[2].is_null;
-    std::string out;
+    reused<std::string> out;
     bool is_first = true;
     for (const auto& each : of[0].array()) {
         if (each.is_null && !has_null_text) continue;
         if (!std::exchange(is_first, false)) out += of[1].text();
         datum text = each.is_null ? of[2] : each;
         if (!each.is_null && by != nullptr && !by->run(in, &each, text)) return false;
-        out += text.text();
+        const bool is_boolean = !each.is_null && in.types[0].id == type_id::boolean;
+        out += is_boolean ? text.text().substr(0, 1) : text.text();
     }
     result = text_datum(in.memory.copy(out));
     return true;
@@ -218,7 +185,7 @@ bool of_string(call_context& in, const datum* of, datum& result) {
     }
     const auto text = of[0].text();
     const bool has_null_text = in.types.size() > 2 && !of[2].is_null;
-    std::vector<datum> items;
+    reused<std::vector<datum>> items;
     const auto add = [&](std::string_view part) {
         items.push_back(has_null_text && part == of[2].text() ? null_datum() : text_datum(part));
     };

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "connect/converters/json_reader.hpp"
 #include "transforms/sql/functions/functions.hpp"
 
 namespace weir::transforms::sql {
@@ -226,6 +227,17 @@ bool to_hex(call_context& in, const datum* of, datum& result) {
     return give(in, out, result);
 }
 
+// convert_to and convert_from. Text is UTF-8 already, so both only validate.
+bool convert(call_context& in, const datum* of, datum& result) {
+    const auto name = of[1].text();
+    if (name != "UTF8" && name != "utf8" && name != "UTF-8" && name != "utf-8")
+        return in.fail("encoding \"" + std::string(name) + "\" is not supported; use UTF8");
+    result = of[0];
+    const bool is_valid =
+        connect::converters::is_utf8(result.text()) && !result.text().contains('\0');
+    return is_valid || in.fail("invalid byte sequence for encoding \"UTF8\"");
+}
+
 // ---- hashes ------------------------------------------------------------------------------------
 
 using hash_function = const EVP_MD* (*)();
@@ -280,6 +292,8 @@ std::span<const function> bytes_functions() {
         make_function("substring", {is, whole}, is, part),
         make_function("substr", {is, whole, whole}, is, part),
         make_function("substr", {is, whole}, is, part),
+        make_function("convert_to", {text_type, text_type}, is, convert),
+        make_function("convert_from", {is, text_type}, text_type, convert),
         make_function("encode", {is, text_type}, text_type, encode),
         make_function("decode", {text_type, text_type}, is, decode),
         make_function("to_hex", {{type_id::int4}}, text_type, to_hex<std::int32_t>),

@@ -1,11 +1,14 @@
 // jsonb, and values of records: members, texts, casts. json's functions are jsonb's.
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/json_value.hpp"
+#include "transforms/sql/number_reader.hpp"
+#include "transforms/sql/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -13,16 +16,28 @@ namespace {
 namespace data = connect::data;
 
 bool give(call_context& in, const json& made, datum& result) {
-    const auto kept = in.memory.take_array<json>(1);
-    kept[0] = made;
-    result = json_datum(kept[0]);
+    result = stored_json(made, in.memory);
     return true;
+}
+bool is_container(const json& of) {
+    return of.kind == WEIR_MAP || of.kind == WEIR_ARRAY;
+}
+// JSON's null in a record is NULL.
+datum found_value(const json* found) {
+    return found == nullptr || found->kind == WEIR_NULL ? null_datum() : json_datum(*found);
+}
+std::optional<std::int32_t> index_of(std::string_view text) {
+    std::int32_t out = 0;
+    text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
+    if (read_number(text, out) != number_error::none) return std::nullopt;
+    return out;
 }
 datum found_datum(const json* found) {
     return found == nullptr ? null_datum() : json_datum(*found);
 }
 datum found_text(call_context& in, const json* found) {
-    const auto text = found == nullptr ? std::nullopt : text_of_json(*found, in.memory);
+    const auto text =
+        found == nullptr ? std::nullopt : text_of_json(sorted_json(*found, in.memory), in.memory);
     return text ? text_datum(*text) : null_datum();
 }
 
@@ -32,11 +47,20 @@ bool member(call_context&, const datum* of, datum& result) {
     result = found_datum(json_member(*of[0].json, of[1].text()));
     return true;
 }
-// Of a record: what is null there is null here.
 bool value_within(call_context&, const datum* of, datum& result) {
-    const auto* found = json_member(*of[0].json, of[1].text());
-    result = found == nullptr || found->kind == WEIR_NULL ? null_datum() : json_datum(*found);
+    result = found_value(json_member(*of[0].json, of[1].text()));
     return true;
+}
+// An array in a record counts from 1, as the same column does in Postgres.
+bool value_at(call_context&, const datum* of, datum& result) {
+    const bool is_valid = of[0].json->kind == WEIR_ARRAY && of[1].integer > 0;
+    result = found_value(is_valid ? json_item(*of[0].json, of[1].integer - 1) : nullptr);
+    return true;
+}
+bool value_by_text(call_context& in, const datum* of, datum& result) {
+    if (of[0].json->kind != WEIR_ARRAY) return value_within(in, of, result);
+    const datum both[] = {of[0], integer_datum(index_of(of[1].text()).value_or(0))};
+    return value_at(in, both, result);
 }
 bool member_text(call_context& in, const datum* of, datum& result) {
     result = found_text(in, json_member(*of[0].json, of[1].text()));
@@ -51,7 +75,7 @@ bool item_text(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
-const json* at_path(call_context& in, const json* of, std::span<const datum> path) {
+const json* at_path(const json* of, std::span<const datum> path) {
     for (const auto& each : path) {
         if (of == nullptr || each.is_null) return nullptr;
         if (of->kind == WEIR_MAP) {
@@ -59,27 +83,25 @@ const json* at_path(call_context& in, const json* of, std::span<const datum> pat
             continue;
         }
         if (of->kind != WEIR_ARRAY) return nullptr;
-        const auto* to_number = find_cast(type_id::text, type_id::int4);
-        datum index;
-        if (!to_number->run(in, &each, index)) return nullptr;
-        of = json_item(*of, index.integer);
+        const auto index = index_of(each.text());
+        of = index ? json_item(*of, *index) : nullptr;
     }
     return of;
 }
-bool path(call_context& in, const datum* of, datum& result) {
-    result = found_datum(at_path(in, of[0].json, of[1].array()));
+bool path(call_context&, const datum* of, datum& result) {
+    result = found_datum(at_path(of[0].json, of[1].array()));
     return true;
 }
 bool path_text(call_context& in, const datum* of, datum& result) {
-    result = found_text(in, at_path(in, of[0].json, of[1].array()));
+    result = found_text(in, at_path(of[0].json, of[1].array()));
     return true;
 }
 bool names_path(call_context& in, const datum* of, datum& result) {
-    result = found_datum(at_path(in, of[0].json, {of + 1, in.types.size() - 1}));
+    result = found_datum(at_path(of[0].json, {of + 1, in.types.size() - 1}));
     return true;
 }
 bool names_path_text(call_context& in, const datum* of, datum& result) {
-    result = found_text(in, at_path(in, of[0].json, {of + 1, in.types.size() - 1}));
+    result = found_text(in, at_path(of[0].json, {of + 1, in.types.size() - 1}));
     return true;
 }
 
@@ -94,17 +116,43 @@ bool compare(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
+// Above this size, searching item by item for every item of another value takes too long.
+constexpr std::size_t linear_search_max = 16;
+
+const json* sorted_member(const json& of, std::string_view name) {
+    const auto key = [&](std::size_t pair) {
+        const auto text = data::text(of.of.items[pair * 2]);
+        return std::pair(text.size(), text);
+    };
+    const auto pairs = std::views::iota(std::uint32_t{0}, of.count);
+    const auto found = std::ranges::lower_bound(pairs, std::pair(name.size(), name), {}, key);
+    if (found == pairs.end() || key(*found).second != name) return nullptr;
+    return &of.of.items[std::size_t{*found} * 2 + 1];
+}
+
 bool holds(const json& whole, const json& part, data::arena& memory, bool is_top) {
     if (whole.kind == WEIR_MAP && part.kind == WEIR_MAP) {
         const auto pairs = data::items(part);
         for (std::size_t index = 0; index < pairs.size(); index += 2) {
-            const auto* found = json_member(whole, data::text(pairs[index]));
+            const auto name = data::text(pairs[index]);
+            const auto* found = part.count > linear_search_max ? sorted_member(whole, name)
+                                                               : json_member(whole, name);
             if (found == nullptr || !holds(*found, pairs[index + 1], memory, false)) return false;
         }
         return true;
     }
     if (whole.kind == WEIR_ARRAY) {
+        const auto is_less = [&](const json& left, const json& right) {
+            return order_of_json(left, right, memory) < 0;
+        };
+        std::span<json> ordered;
+        if (part.kind == WEIR_ARRAY && part.count > linear_search_max) {
+            ordered = memory.take_array<json>(whole.count);
+            std::ranges::copy(data::items(whole), ordered.begin());
+            std::ranges::sort(ordered, is_less);
+        }
         const auto has = [&](const json& wanted) {
+            if (std::ranges::binary_search(ordered, wanted, is_less)) return true;
             return std::ranges::any_of(data::items(whole), [&](const json& each) {
                 return holds(each, wanted, memory, false);
             });
@@ -179,35 +227,23 @@ bool build_array(call_context& in, const datum* of, datum& result) {
     return give(in, sorted_json(data::make_array(items), in.memory), result);
 }
 
-// The last one of a name counts.
-json without_repeated(std::vector<json> pairs, data::arena& memory) {
-    std::vector<json> kept;
-    for (std::size_t index = 0; index < pairs.size(); index += 2) {
-        bool is_last = true;
-        for (auto later = index + 2; later < pairs.size(); later += 2)
-            is_last = is_last && data::text(pairs[later]) != data::text(pairs[index]);
-        if (is_last) kept.insert(kept.end(), {pairs[index], pairs[index + 1]});
-    }
-    const auto items = memory.take_array<json>(kept.size());
-    std::ranges::copy(kept, items.begin());
-    return sorted_json(data::make_map(items), memory);
-}
-
 bool build_object(call_context& in, const datum* of, datum& result) {
     if (in.types.size() % 2 != 0) return in.fail("argument list must have even number of elements");
-    std::vector<json> pairs;
+    reused<std::vector<json>> pairs;
     for (std::size_t index = 0; index < in.types.size(); ++index) {
         json made;
         if (!to_json(in, in.types[index], of[index], made)) return false;
         if (index % 2 == 0) {
+            if (is_container(made))
+                return in.fail("key value must be scalar, not array, composite, or json");
             const auto name = text_of_json(made, in.memory);
             if (!name)
                 return in.fail("argument " + std::to_string(index + 1) + ": key must not be null");
             made = data::make_string(*name);
         }
-        pairs.push_back(made);
+        pairs.push_back(sorted_json(made, in.memory));
     }
-    return give(in, without_repeated(std::move(pairs), in.memory), result);
+    return give(in, json_object(pairs, in.memory), result);
 }
 
 bool join(call_context& in, const datum* of, datum& result) {
@@ -217,11 +253,11 @@ bool join(call_context& in, const datum* of, datum& result) {
         const auto items = data::items(from);
         to.insert(to.end(), items.begin(), items.end());
     };
-    std::vector<json> all;
+    reused<std::vector<json>> all;
     if (left.kind == WEIR_MAP && right.kind == WEIR_MAP) {
         add(left, all);
         add(right, all);
-        return give(in, without_repeated(std::move(all), in.memory), result);
+        return give(in, json_object(all, in.memory), result);
     }
     for (const auto* each : {&left, &right}) {
         if (each->kind == WEIR_ARRAY) {
@@ -236,15 +272,20 @@ bool join(call_context& in, const datum* of, datum& result) {
 }
 
 bool without_name(call_context& in, const datum* of, datum& result) {
+    reused<std::vector<std::string_view>> names;
+    for (const auto& each : in.types[1].is_array ? of[1].array() : std::span(of + 1, 1)) {
+        if (!each.is_null) names.push_back(each.text());
+    }
+    std::ranges::sort(names);
     const auto& from = *of[0].json;
     if (from.kind != WEIR_MAP && from.kind != WEIR_ARRAY)
         return in.fail("cannot delete from scalar");
     const auto items = data::items(from);
     const std::size_t step = from.kind == WEIR_MAP ? 2 : 1;
-    std::vector<json> kept;
+    reused<std::vector<json>> kept;
     for (std::size_t index = 0; index < items.size(); index += step) {
-        const bool is_it =
-            items[index].kind == WEIR_STRING && data::text(items[index]) == of[1].text();
+        const bool is_it = items[index].kind == WEIR_STRING &&
+                           std::ranges::binary_search(names, data::text(items[index]));
         if (!is_it) kept.insert(kept.end(), items.begin() + index, items.begin() + index + step);
     }
     const auto made = in.memory.take_array<json>(kept.size());
@@ -264,10 +305,61 @@ bool without_item(call_context& in, const datum* of, datum& result) {
     return give(in, data::make_array(made), result);
 }
 
+struct path_change {
+    std::span<const datum> path;
+    const json* value = nullptr;  // null: delete
+    bool creates = false;
+};
+
+// Replaces `of` with a changed copy. Only the containers along the path are copied.
+bool change_path(call_context& in, const path_change& change, std::size_t level, json& of) {
+    const auto wrong = [&](const std::string& why) {
+        return in.fail("path element at position " + std::to_string(level + 1) + why);
+    };
+    if (change.path[level].is_null) return wrong(" is null");
+    if (!is_container(of)) return true;
+    const auto name = change.path[level].text();
+    const bool is_map = of.kind == WEIR_MAP;
+    const auto index = is_map ? 0 : index_of(name);
+    if (!index) return wrong(" is not an integer: \"" + std::string(name) + "\"");
+    const auto* found = is_map ? json_member(of, name) : json_item(of, *index);
+    const bool is_last = level + 1 == change.path.size();
+    reused<std::vector<json>> items;
+    items.assign(data::items(of).begin(), data::items(of).end());
+    if (found == nullptr) {
+        if (!is_last || !change.creates) return true;
+        if (is_map) items.push_back(data::make_string(name));
+        items.insert(*index < 0 ? items.begin() : items.end(), *change.value);
+    } else if (const auto at = items.begin() + (found - of.of.items); !is_last) {
+        if (!change_path(in, change, level + 1, *at)) return false;
+    } else if (change.value != nullptr) {
+        *at = *change.value;
+    } else {
+        items.erase(is_map ? at - 1 : at, at + 1);
+    }
+    const auto kept = in.memory.take_array<json>(items.size());
+    std::ranges::copy(items, kept.begin());
+    of = is_map ? json_object(kept, in.memory) : data::make_array(kept);
+    return true;
+}
+
+// jsonb_set with three or four arguments, #- with two.
+bool with_changed_path(call_context& in, const datum* of, datum& result) {
+    const bool sets = in.types.size() > 2;
+    auto made = *of[0].json;
+    if (!is_container(made))
+        return in.fail(sets ? "cannot set path in scalar" : "cannot delete path in scalar");
+    const path_change change = {.path = of[1].array(),
+                                .value = sets ? of[2].json : nullptr,
+                                .creates = sets && (in.types.size() == 3 || of[3].is_true())};
+    const bool stays = change.path.empty() || (made.count == 0 && !change.creates);
+    return (stays || change_path(in, change, 0, made)) && give(in, made, result);
+}
+
 json without_nulls(const json& of, data::arena& memory) {
     if (of.kind != WEIR_MAP && of.kind != WEIR_ARRAY) return of;
     const auto items = data::items(of);
-    std::vector<json> kept;
+    reused<std::vector<json>> kept;
     for (std::size_t index = 0; index < items.size(); ++index) {
         if (of.kind == WEIR_ARRAY) {
             kept.push_back(without_nulls(items[index], memory));
@@ -295,7 +387,7 @@ bool json_of_text(call_context& in, const datum* of, datum& result) {
     return true;
 }
 bool text_of(call_context& in, const datum* of, datum& result) {
-    std::string out;
+    reused<std::string> out;
     append_json(*of[0].json, out);
     result = text_datum(in.memory.copy(out));
     return true;
@@ -303,17 +395,41 @@ bool text_of(call_context& in, const datum* of, datum& result) {
 
 // A value of a record as text: a string is itself.
 bool text_of_value(call_context& in, const datum* of, datum& result) {
-    result = found_text(in, of[0].json);
+    const auto& value = *of[0].json;
+    const auto text =
+        value.kind == WEIR_STRING ? data::text(value) : text_of_json(value, in.memory);
+    result = text ? text_datum(*text) : null_datum();
     return true;
 }
 bool sorted(call_context& in, const datum* of, datum& result) {
-    return give(in, sorted_json(*of[0].json, in.memory), result);
+    result = of[0];
+    return !is_container(*of[0].json) || give(in, sorted_json(*of[0].json, in.memory), result);
+}
+// A written cast to jsonb parses a string, as it does for a text column.
+bool document_of_value(call_context& in, const datum* of, datum& result) {
+    if (of[0].json->kind != WEIR_STRING) return sorted(in, of, result);
+    const auto text = text_datum(data::text(*of[0].json));
+    return json_of_text(in, &text, result);
+}
+// The literal in COALESCE(name, 'nobody') is a string; in COALESCE(tags, '[]') it is an array.
+bool value_of_literal(call_context& in, const datum* of, datum& result) {
+    const auto read = parse_json(of[0].text(), in.memory);
+    return give(in, read && is_container(*read) ? *read : data::make_string(of[0].text()), result);
 }
 
 // By the text of what it is; a jsonb has to be of that kind.
 template <type_id To, bool Strict>
 bool value_as(call_context& in, const datum* of, datum& result) {
     const auto& value = *of[0].json;
+    if (To == type_id::numeric && value.kind == WEIR_JSON &&
+        read_decimal(data::text(value), in.memory, result))
+        return true;
+    if (To == type_id::boolean && value.kind == WEIR_BOOLEAN) {
+        result = boolean_datum(value.of.integer != 0);
+        return true;
+    }
+    if ((To == type_id::timestamp || To == type_id::timestamptz) && is_json_number(value))
+        return in.fail("cannot read a number as a timestamp; use to_timestamp(seconds)");
     if (Strict) {
         const bool fits =
             To == type_id::boolean ? value.kind == WEIR_BOOLEAN : is_json_number(value);
@@ -362,7 +478,14 @@ bool array_of_value(call_context& in, const datum* of, datum& result) {
 constexpr function variadic(function of, bool is_strict = false) {
     of.is_strict = is_strict;
     of.is_variadic = true;
+    of.mixes_types = true;
     return of;
+}
+constexpr function look_up(std::string_view name, std::initializer_list<type> arguments,
+                           type result, call_function run) {
+    auto out = make_function(name, arguments, result, run);
+    out.accepts_unsorted = true;
+    return out;
 }
 
 }  // namespace
@@ -375,12 +498,12 @@ std::span<const function> json_functions() {
     constexpr type any = {type_id::any};
     constexpr type yes = boolean_type;
     static constexpr function rows[] = {
-        make_function("->", {is, text}, is, member),
-        make_function("->", {is, whole}, is, item),
-        make_function("->>", {is, text}, text, member_text),
-        make_function("->>", {is, whole}, text, item_text),
-        make_function("#>", {is, texts}, is, path),
-        make_function("#>>", {is, texts}, text, path_text),
+        look_up("->", {is, text}, is, member),
+        look_up("->", {is, whole}, is, item),
+        look_up("->>", {is, text}, text, member_text),
+        look_up("->>", {is, whole}, text, item_text),
+        look_up("#>", {is, texts}, is, path),
+        look_up("#>>", {is, texts}, text, path_text),
         make_function("=", {is, is}, yes, compare<wanted::equal>),
         make_function("<>", {is, is}, yes, compare<wanted::unequal>),
         make_function("<", {is, is}, yes, compare<wanted::less>),
@@ -389,21 +512,30 @@ std::span<const function> json_functions() {
         make_function(">=", {is, is}, yes, compare<wanted::greater_or_equal>),
         make_function("@>", {is, is}, yes, contains<false>),
         make_function("<@", {is, is}, yes, contains<true>),
-        make_function("?", {is, text}, yes, has),
-        make_function("?|", {is, texts}, yes, has_some<false>),
-        make_function("?&", {is, texts}, yes, has_some<true>),
+        look_up("?", {is, text}, yes, has),
+        look_up("?|", {is, texts}, yes, has_some<false>),
+        look_up("?&", {is, texts}, yes, has_some<true>),
         make_function("||", {is, is}, is, join),
         make_function("-", {is, text}, is, without_name),
         make_function("-", {is, whole}, is, without_item),
-        make_function("jsonb_typeof", {is}, text, type_name),
-        make_function("jsonb_array_length", {is}, whole, length),
+        make_function("-", {is, texts}, is, without_name),
+        make_function("#-", {is, texts}, is, with_changed_path),
+        make_function("jsonb_set", {is, texts, is}, is, with_changed_path),
+        make_function("jsonb_set", {is, texts, is, yes}, is, with_changed_path),
+        make_function("jsonb_build_array", {}, is, build_array),
+        make_function("jsonb_build_object", {}, is, build_object),
+        look_up("jsonb_typeof", {is}, text, type_name),
+        look_up("jsonb_array_length", {is}, whole, length),
         make_function("jsonb_strip_nulls", {is}, is, strip_nulls),
         make_function("to_jsonb", {any}, is, from_value),
         variadic(make_function("jsonb_build_array", {any}, is, build_array)),
         variadic(make_function("jsonb_build_object", {any}, is, build_object)),
-        variadic(make_function("jsonb_extract_path", {is, text}, is, names_path), true),
-        variadic(make_function("jsonb_extract_path_text", {is, text}, text, names_path_text), true),
-        make_function("(member)", {is, text}, is, value_within),
+        variadic(look_up("jsonb_extract_path", {is, text}, is, names_path), true),
+        variadic(look_up("jsonb_extract_path_text", {is, text}, text, names_path_text), true),
+        look_up("(member)", {is, text}, {type_id::dynamic}, value_within),
+        look_up("(subscript)", {is, text}, {type_id::dynamic}, value_by_text),
+        look_up("(subscript)", {is, whole}, {type_id::dynamic}, value_at),
+        make_function("(document)", {is}, is, document_of_value),
         make_function("(json to array)", {is}, is, array_of_value),
     };
     return rows;
@@ -423,6 +555,7 @@ std::span<const cast> json_casts() {
         {id::jsonb, id::numeric, written, value_as<id::numeric, true>},
         {id::jsonb, id::float4, written, value_as<id::float4, true>},
         {id::jsonb, id::float8, written, value_as<id::float8, true>},
+        {id::text, id::dynamic, written, value_of_literal},
         {id::dynamic, id::jsonb, implicit, sorted},
         {id::dynamic, id::text, implicit, text_of_value},
         {id::dynamic, id::boolean, implicit, value_as<id::boolean, false>},

@@ -95,9 +95,17 @@ bool extreme(call_context& in, const datum* arguments, datum& result) {
     return true;
 }
 
+template <bool Null>
+bool count_nulls(call_context& in, const datum* arguments, datum& result) {
+    result.integer =
+        std::ranges::count(std::span(arguments, in.types.size()), Null, &datum::is_null);
+    return true;
+}
+
 constexpr function over_any(function of) {
     of.is_strict = false;
     of.is_variadic = true;
+    of.mixes_types = of.result.id != type_id::any;
     return of;
 }
 
@@ -117,6 +125,10 @@ std::span<const function> logic_functions() {
         constexpr type any = {type_id::any};
         out.push_back(over_any(make_function("(greatest)", {any}, any, extreme<true>)));
         out.push_back(over_any(make_function("(least)", {any}, any, extreme<false>)));
+        out.push_back(
+            over_any(make_function("num_nulls", {any}, {type_id::int4}, count_nulls<true>)));
+        out.push_back(
+            over_any(make_function("num_nonnulls", {any}, {type_id::int4}, count_nulls<false>)));
         return out;
     }();
     return made;

@@ -39,6 +39,17 @@ bool common_logarithm(call_context& in, const datum* of, datum& result) {
     return logarithm(in, decimal_of(10), of[0], result);
 }
 
+bool whole_quotient(call_context& in, const datum* of, datum& result) {
+    auto exact = of[0];
+    if (is_finite(of[0]) && is_finite(of[1])) {
+        datum rest;
+        if (!decimal_remainder(in, of[0], of[1], rest)) return false;
+        if (!subtract_decimals(in, of[0], rest, exact)) return false;
+    }
+    datum quotient;
+    return divide_decimals(in, exact, of[1], quotient) && truncate_decimal(in, quotient, 0, result);
+}
+
 bool negate(call_context& in, const datum* of, datum& result) {
     result = negated_decimal(of[0], in.memory);
     return true;
@@ -171,6 +182,7 @@ std::span<const function> numeric_functions() {
         make_function("*", {is, is}, is, call<multiply_decimals>),
         make_function("/", {is, is}, is, call<divide_decimals>),
         make_function("%", {is, is}, is, call<decimal_remainder>),
+        make_function("div", {is, is}, is, whole_quotient),
         make_function("mod", {is, is}, is, call<decimal_remainder>),
         make_function("-", {is}, is, negate),
         make_function("+", {is}, is, same),

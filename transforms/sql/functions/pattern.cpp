@@ -6,6 +6,8 @@
 
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -68,27 +70,33 @@ like_result matches(std::string_view text, std::string_view pattern, std::string
         }
         if (!has_any || text_behind.empty()) return like_result::no;
         text_behind.remove_prefix(first_character(text_behind).size());
+        // Skip to the next place where the character after the % can match.
+        if (pattern_behind.empty()) return like_result::yes;
+        if (pattern_behind[0] != '_' && !pattern_behind.starts_with(escape))
+            text_behind.remove_prefix(
+                std::min(text_behind.find(pattern_behind[0]), text_behind.size()));
         text = text_behind;
         pattern = pattern_behind;
     }
 }
 
-std::string folded(std::string_view text) {
+std::string_view folded(std::string_view text, connect::data::arena& memory) {
     static const locale_t unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-    std::string out;
+    reused<std::string> out;
     while (!text.empty()) {
         const auto character = first_character(text);
         append_code(static_cast<char32_t>(towlower_l(code_of(character), unicode)), out);
         text.remove_prefix(character.size());
     }
-    return out;
+    return memory.copy(out);
 }
 
 template <bool Folds, bool Negates>
 bool like(call_context& in, const datum* of, datum& result) {
     const auto escape = in.types.size() > 2 ? of[2].text() : std::string_view("\\");
-    const auto found = Folds ? matches(folded(of[0].text()), folded(of[1].text()), escape)
-                             : matches(of[0].text(), of[1].text(), escape);
+    const auto found =
+        Folds ? matches(folded(of[0].text(), in.memory), folded(of[1].text(), in.memory), escape)
+              : matches(of[0].text(), of[1].text(), escape);
     if (found == like_result::wrong)
         return in.fail("LIKE pattern must not end with escape character");
     result = boolean_datum((found == like_result::yes) != Negates);
@@ -99,7 +107,7 @@ bool like(call_context& in, const datum* of, datum& result) {
 bool like_escape(call_context& in, const datum* of, datum& result) {
     const auto escape = of[1].text();
     if (count_characters(escape) > 1) return in.fail("invalid escape string");
-    std::string out;
+    reused<std::string> out;
     for (auto rest = of[0].text(); !rest.empty();) {
         const auto character = first_character(rest);
         rest.remove_prefix(character.size());
@@ -124,10 +132,48 @@ struct compiled_pattern : call_memory {
     bool is_global = false;
 };
 
+// The size of the escape, bracket expression or single byte at the start of a pattern.
+std::size_t token_size(std::string_view pattern) {
+    if (pattern[0] != '[') return std::min<std::size_t>(pattern[0] == '\\' ? 2 : 1, pattern.size());
+    std::size_t at = pattern.starts_with("[^") ? 2 : 1;
+    for (const auto first = at; at < pattern.size() && (pattern[at] != ']' || at == first); ++at) {
+        const auto name = pattern.substr(at, sizeof "[:xdigit:]");
+        if (name.starts_with("[:") && name.contains(":]")) at += name.find(":]") + 1;
+        if (pattern[at] == '\\') ++at;
+    }
+    return std::min(at + 1, pattern.size());
+}
+
+// RE2 spells (?<name> as (?P<name>, and Postgres's word boundary \y as \b.
+std::string in_re2_syntax(std::string_view rest) {
+    std::string out;
+    while (!rest.empty()) {
+        const bool is_named =
+            rest.starts_with("(?<") && !rest.starts_with("(?<=") && !rest.starts_with("(?<!");
+        const auto token = rest.substr(0, is_named ? 3 : token_size(rest));
+        out += is_named ? "(?P<" : token == "\\y" ? "\\b" : token;
+        rest.remove_prefix(token.size());
+    }
+    return out;
+}
+
+// The pattern of SIMILAR TO as a regular expression.
+bool similar_pattern(call_context& in, const datum* of, datum& result) {
+    reused<std::string> out;
+    out += "^(?:";
+    for (auto rest = of[0].text(); !rest.empty() && rest != "\\";) {
+        const auto token = rest.substr(0, token_size(rest));
+        if (token == "." || token == "^" || token == "$") out += '\\';
+        out += token == "%" ? ".*" : token == "_" ? "." : token == "(" ? "(?:" : token;
+        rest.remove_prefix(token.size());
+    }
+    return give(in, out.append(")$"), result);
+}
+
 // Null: `in` has the error.
 const compiled_pattern* pattern_of(call_context& in, std::string_view text,
                                    std::string_view flags = {}) {
-    auto* kept = dynamic_cast<compiled_pattern*>(in.kept->get());
+    auto* kept = static_cast<compiled_pattern*>(in.kept->get());
     if (kept != nullptr && kept->text == text && kept->flags == flags) return kept;
     auto made = std::make_unique<compiled_pattern>();
     made->text = text;
@@ -169,7 +215,8 @@ const compiled_pattern* pattern_of(call_context& in, std::string_view text,
                 return nullptr;
         }
     }
-    made->made = std::make_unique<re2::RE2>(prefix + std::string(text), options);
+    made->made = std::make_unique<re2::RE2>(
+        options.literal() ? std::string(text) : prefix + in_re2_syntax(text), options);
     if (!made->made->ok()) {
         (void)in.fail("invalid regular expression: " + made->made->error());
         return nullptr;
@@ -188,7 +235,7 @@ bool match(call_context& in, const datum* of, datum& result) {
 }
 
 struct found_match {
-    std::vector<re2::StringPiece> groups;  // the whole first
+    reused<std::vector<re2::StringPiece>> groups;  // the whole first
     std::string_view operator[](std::size_t index) const {
         return {groups[index].data() == nullptr ? "" : groups[index].data(), groups[index].size()};
     }
@@ -235,7 +282,7 @@ bool replace(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text(), in.types.size() > 3 ? of[3].text() : "");
     if (pattern == nullptr) return false;
     const auto text = of[0].text();
-    std::string out;
+    reused<std::string> out;
     std::size_t copied = 0;
     found_match match;
     for (std::size_t at = 0; find_in(*pattern->made, text, at, match);) {
@@ -286,7 +333,7 @@ bool split(call_context& in, const datum* of, datum& result) {
     if (pattern->is_global)
         return in.fail("regexp_split_to_array() does not support the \"global\" option");
     const auto text = of[0].text();
-    std::vector<datum> parts;
+    reused<std::vector<datum>> parts;
     std::size_t copied = 0;
     found_match match;
     for (std::size_t at = 0; find_in(*pattern->made, text, at, match); at = behind(match, text)) {
@@ -315,7 +362,69 @@ bool count(call_context& in, const datum* of, datum& result) {
 }
 
 bool is_like(call_context& in, const datum* of, datum& result) {
-    return match<false, false>(in, of, result);
+    const auto* pattern = pattern_of(in, of[1].text(), in.types.size() > 2 ? of[2].text() : "");
+    if (pattern == nullptr) return false;
+    if (pattern->is_global) return in.fail("regexp_like() does not support the \"global\" option");
+    result = boolean_datum(RE2::PartialMatch(of[0].text(), *pattern->made));
+    return true;
+}
+
+bool whole_match(call_context& in, const datum* of, datum& result) {
+    const auto* pattern = pattern_of(in, of[1].text());
+    if (pattern == nullptr) return false;
+    found_match match;
+    result = find_in(*pattern->made, of[0].text(), 0, match) ? text_datum(match[0]) : null_datum();
+    return true;
+}
+
+// Null: `in` has the error.
+const re2::RE2* named_pattern_of(call_context& in, std::string_view text) {
+    const auto* pattern = pattern_of(in, text);
+    if (pattern == nullptr) return nullptr;
+    if (!pattern->made->CapturingGroupNames().empty()) return pattern->made.get();
+    (void)in.fail("parse_regex: the pattern has no named group; write (?<name>...)");
+    return nullptr;
+}
+
+template <bool Tries>
+bool named_groups(call_context& in, const datum* of, datum& result) {
+    namespace data = connect::data;
+    const auto* pattern = named_pattern_of(in, of[1].text());
+    if (pattern == nullptr) return false;
+    found_match match;
+    result = null_datum();
+    if (!find_in(*pattern, of[0].text(), 0, match))
+        return Tries || in.fail("parse_regex: the text does not match the pattern");
+    reused<std::vector<json>> pairs;
+    // Matched groups come last, so that they win where alternatives use the same name.
+    for (const bool is_matched : {false, true}) {
+        for (const auto& [number, name] : pattern->CapturingGroupNames()) {
+            const auto group = static_cast<std::size_t>(number);
+            if (match.has(group) != is_matched) continue;
+            // The result can outlive the compiled pattern.
+            pairs.push_back(data::make_string(in.memory.copy(name)));
+            pairs.push_back(is_matched ? data::make_string(match[group]) : data::make_null());
+        }
+    }
+    result = stored_json(json_object(pairs, in.memory), in.memory);
+    return true;
+}
+
+template <std::size_t FlagsIndex>
+bool check_pattern(call_context& in, const datum* of, datum&) {
+    const auto flags = in.types.size() > FlagsIndex ? of[FlagsIndex] : text_datum("");
+    return of[1].is_null || flags.is_null || pattern_of(in, of[1].text(), flags.text()) != nullptr;
+}
+bool check_named_pattern(call_context& in, const datum* of, datum&) {
+    return of[1].is_null || named_pattern_of(in, of[1].text()) != nullptr;
+}
+
+constexpr function regex_function(std::string_view name, std::initializer_list<type> arguments,
+                                  type result, call_function run,
+                                  call_function check = check_pattern<2>) {
+    auto out = make_function(name, arguments, result, run);
+    out.check = check;
+    return out;
 }
 
 }  // namespace
@@ -330,19 +439,26 @@ std::span<const function> pattern_functions() {
         make_function("~~*", {is, is}, yes, like<true, false>),
         make_function("!~~*", {is, is}, yes, like<true, true>),
         make_function("like_escape", {is, is}, is, like_escape),
-        make_function("~", {is, is}, yes, match<false, false>),
-        make_function("!~", {is, is}, yes, match<false, true>),
-        make_function("~*", {is, is}, yes, match<true, false>),
-        make_function("!~*", {is, is}, yes, match<true, true>),
-        make_function("regexp_like", {is, is}, yes, is_like),
-        make_function("regexp_replace", {is, is, is}, is, replace),
-        make_function("regexp_replace", {is, is, is, is}, is, replace),
-        make_function("substring", {is, is}, is, part_by_pattern),
-        make_function("regexp_match", {is, is}, many, first_match),
-        make_function("regexp_match", {is, is, is}, many, first_match),
-        make_function("regexp_split_to_array", {is, is}, many, split),
-        make_function("regexp_split_to_array", {is, is, is}, many, split),
-        make_function("regexp_count", {is, is}, {type_id::int4}, count),
+        make_function("similar_to_escape", {is}, is, similar_pattern),
+        regex_function("~", {is, is}, yes, match<false, false>),
+        regex_function("!~", {is, is}, yes, match<false, true>),
+        regex_function("~*", {is, is}, yes, match<true, false>),
+        regex_function("!~*", {is, is}, yes, match<true, true>),
+        regex_function("regexp_like", {is, is}, yes, is_like),
+        regex_function("regexp_like", {is, is, is}, yes, is_like),
+        regex_function("regexp_substr", {is, is}, is, whole_match),
+        regex_function("parse_regex", {is, is}, {type_id::jsonb}, named_groups<false>,
+                       check_named_pattern),
+        regex_function("try_parse_regex", {is, is}, {type_id::jsonb}, named_groups<true>,
+                       check_named_pattern),
+        regex_function("regexp_replace", {is, is, is}, is, replace, check_pattern<3>),
+        regex_function("regexp_replace", {is, is, is, is}, is, replace, check_pattern<3>),
+        regex_function("substring", {is, is}, is, part_by_pattern),
+        regex_function("regexp_match", {is, is}, many, first_match),
+        regex_function("regexp_match", {is, is, is}, many, first_match),
+        regex_function("regexp_split_to_array", {is, is}, many, split),
+        regex_function("regexp_split_to_array", {is, is, is}, many, split),
+        regex_function("regexp_count", {is, is}, {type_id::int4}, count),
     };
     return rows;
 }

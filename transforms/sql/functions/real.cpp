@@ -156,7 +156,9 @@ bool text_of(call_context& in, const datum* of, datum& result) {
     auto* end = std::to_chars(text, text + sizeof text - 1, value, scientific).ptr;
     *end = '\0';
     const auto* mark = std::find(text, end, 'e');
-    for (int digits = 1; is_between_two(text, value); ++digits) {
+    // Below 1e15, a number halfway between two doubles has more digits than any shortest text.
+    const bool may_be_halfway = sizeof(Real) == 4 || std::fabs(value) >= 1e15;
+    for (int digits = 1; may_be_halfway && is_between_two(text, value); ++digits) {
         do {
             end = std::to_chars(text, text + sizeof text - 1, value, scientific, digits).ptr;
             *end = '\0';
@@ -174,14 +176,14 @@ bool text_of(call_context& in, const datum* of, datum& result) {
 
 template <class Real>
 bool real_of_text(call_context& in, const datum* of, datum& result) {
-    const std::string name = sizeof(Real) == 4 ? "real" : "double precision";
-    const std::string text(without_blanks(of[0].text()));
+    const auto* name = sizeof(Real) == 4 ? "real" : "double precision";
+    const std::string_view text(without_blanks(of[0].text()));
     Real value = 0;
     const auto error = read_number(text, value);
     if (error == number_error::range)
-        return in.fail("\"" + text + "\" is out of range for type " + name);
+        return in.fail("\"" + std::string(text) + "\" is out of range for type " + name);
     if (error == number_error::syntax)
-        return in.fail("invalid input syntax for type " + name + ": \"" +
+        return in.fail("invalid input syntax for type " + std::string(name) + ": \"" +
                        std::string(of[0].text()) + "\"");
     result.real = value;
     return true;

@@ -5,7 +5,9 @@
 
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/array_text.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -25,7 +27,10 @@ bool too_long(call_context& in) {
 bool text_of(call_context& in, type is, const datum& of, datum& result) {
     result = of;
     if (is == text_type || is == unknown_type) return true;
-    if (is.is_array) return functions_named("(array to text)").front().run(in, &of, result);
+    if (is.is_array) {
+        reused<std::string> out;
+        return append_array(in, is.element(), of, out) && give(in, out, result);
+    }
     const auto* found = find_cast(is.id, type_id::text);
     return found != nullptr ? found->run(in, &of, result) : in.fail("it has no text");
 }
@@ -65,7 +70,7 @@ bool change_case(call_context& in, const datum* of, datum& result) {
     }
     result = text_datum({room.data(), room.size()});
     if (is_plain) return true;
-    std::string out;
+    reused<std::string> out;
     for (auto rest = text; !rest.empty();) {
         const auto character = first_character(rest);
         append_code(static_cast<char32_t>(Change(code_of(character), unicode())), out);
@@ -75,7 +80,7 @@ bool change_case(call_context& in, const datum* of, datum& result) {
 }
 
 bool capitalize(call_context& in, const datum* of, datum& result) {
-    std::string out;
+    reused<std::string> out;
     bool is_within = false;
     for (auto rest = of[0].text(); !rest.empty();) {
         const auto character = first_character(rest);
@@ -151,7 +156,7 @@ bool pad(call_context& in, const datum* of, datum& result) {
         return true;
     }
     if (wanted * 4 > bytes_max) return too_long(in);
-    std::string fill;
+    reused<std::string> fill;
     auto rest = filling;
     for (auto missing = wanted - size; missing > 0; --missing) {
         if (rest.empty()) rest = filling;
@@ -159,7 +164,7 @@ bool pad(call_context& in, const datum* of, datum& result) {
         fill += character;
         rest.remove_prefix(character.size());
     }
-    return give(in, Left ? fill.append(text) : std::string(text) + fill, result);
+    return give(in, Left ? fill.append(text) : fill.insert(0, text), result);
 }
 
 enum class side : std::uint8_t { front, back, both };
@@ -210,7 +215,7 @@ bool replace(call_context& in, const datum* of, datum& result) {
         result = of[0];
         return true;
     }
-    std::string out;
+    reused<std::string> out;
     for (auto found = text.find(from); found != text.npos; found = text.find(from)) {
         out.append(text.substr(0, found)).append(of[2].text());
         text.remove_prefix(found + from.size());
@@ -220,7 +225,7 @@ bool replace(call_context& in, const datum* of, datum& result) {
 }
 
 bool translate(call_context& in, const datum* of, datum& result) {
-    std::string out;
+    reused<std::string> out;
     for (auto rest = of[0].text(); !rest.empty();) {
         const auto character = first_character(rest);
         rest.remove_prefix(character.size());
@@ -247,7 +252,7 @@ bool split_part(call_context& in, const datum* of, datum& result) {
     const auto by = of[1].text();
     auto wanted = of[2].integer;
     if (wanted == 0) return in.fail("field position must not be zero");
-    std::vector<std::string_view> parts;
+    reused<std::vector<std::string_view>> parts;
     if (by.empty()) {
         parts.push_back(text);
     } else {
@@ -271,17 +276,18 @@ bool split_part(call_context& in, const datum* of, datum& result) {
 bool repeat(call_context& in, const datum* of, datum& result) {
     const auto times = std::max<std::int64_t>(of[1].integer, 0);
     if (of[0].size > 0 && times > bytes_max / of[0].size) return too_long(in);
-    std::string out;
+    reused<std::string> out;
     for (auto left = of[0].size == 0 ? 0 : times; left > 0; --left)
         out += of[0].text();
     return give(in, out, result);
 }
 
 bool reverse(call_context& in, const datum* of, datum& result) {
-    std::string out;
+    reused<std::string> out;
+    out.resize(of[0].size);
     for (auto rest = of[0].text(); !rest.empty();) {
         const auto character = first_character(rest);
-        out.insert(0, character);
+        character.copy(out.data() + rest.size() - character.size(), character.size());
         rest.remove_prefix(character.size());
     }
     return give(in, out, result);
@@ -299,18 +305,129 @@ bool character_of(call_context& in, const datum* of, datum& result) {
     if (code < 0) return in.fail("character number must be positive");
     if (code > last || is_half)
         return in.fail("requested character not valid for encoding: " + std::to_string(code));
-    std::string out;
+    reused<std::string> out;
     append_code(static_cast<char32_t>(code), out);
     return give(in, out, result);
 }
 
+// overlay(text PLACING other FROM start [FOR count])
+bool overlay(call_context& in, const datum* of, datum& result) {
+    const auto start = of[2].integer;
+    const auto count = in.types.size() > 3
+                           ? of[3].integer
+                           : static_cast<std::int64_t>(count_characters(of[1].text()));
+    if (start <= 0) return in.fail("negative substring length not allowed");
+    if (start + count > std::numeric_limits<std::int32_t>::max())
+        return in.fail("integer out of range");
+    reused<std::string> out;
+    out.append(between(of[0].text(), 0, start - 1)).append(of[1].text());
+    return give(in, out.append(between(of[0].text(), start + count - 1, of[0].size)), result);
+}
+
+// A value as Postgres prints it. Unlike the cast to text, this gives t and f for booleans.
+bool output_of(call_context& in, type is, const datum& of, datum& result) {
+    if (!text_of(in, is, of, result)) return false;
+    if (is == boolean_type) result.size = 1;
+    return true;
+}
+
+// Appends the text as it is (s), as a literal (L) or as an identifier (I).
+void append_quoted(std::string_view text, char style, std::string& to) {
+    const bool is_plain_name =
+        style == 'I' && !text.empty() && text[0] > '9' &&
+        text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == text.npos;
+    if (style == 's' || is_plain_name) {
+        to += text;
+        return;
+    }
+    const char quote = style == 'L' ? '\'' : '"';
+    if (style == 'L' && text.contains('\\')) to += 'E';
+    to += quote;
+    for (const char each : text)
+        to.append(each == quote || (each == '\\' && style == 'L') ? 2 : 1, each);
+    to += quote;
+}
+bool quote_literal(call_context& in, const datum* of, datum& result) {
+    reused<std::string> out;
+    append_quoted(of[0].text(), 'L', out);
+    return give(in, out, result);
+}
+
+// What follows a % in format(): [position$][-][width]style
+struct format_specifier {
+    std::optional<std::size_t> position;
+    std::size_t width = 0;
+    bool is_left_aligned = false;
+    char style = '\0';
+};
+format_specifier take_specifier(std::string_view& rest) {
+    const auto number = [&] {
+        std::int64_t out = 0;
+        for (; !rest.empty() && rest[0] >= '0' && rest[0] <= '9'; rest.remove_prefix(1))
+            out = std::min(out * 10 + (rest[0] - '0'), bytes_max);
+        return static_cast<std::size_t>(out);
+    };
+    const auto skip = [&](char wanted) {
+        const bool is_there = rest.starts_with(wanted);
+        if (is_there) rest.remove_prefix(1);
+        return is_there;
+    };
+    format_specifier out;
+    out.width = number();
+    if (skip('$')) out.position = std::exchange(out.width, 0);
+    if (out.width == 0) {
+        out.is_left_aligned = skip('-');
+        out.width = number();
+    }
+    out.style = skip('s') ? 's' : skip('I') ? 'I' : skip('L') ? 'L' : '\0';
+    return out;
+}
+
+bool format(call_context& in, const datum* of, datum& result) {
+    result = null_datum();
+    if (of[0].is_null) return true;
+    reused<std::string> out;
+    std::size_t index = 0;
+    auto rest = of[0].text();
+    for (auto mark = rest.find('%'); mark != rest.npos; mark = rest.find('%')) {
+        out += rest.substr(0, mark);
+        rest.remove_prefix(mark + 1);
+        if (rest.starts_with('%')) {
+            out += '%';
+            rest.remove_prefix(1);
+            continue;
+        }
+        const auto next = take_specifier(rest);
+        if (next.style == '\0')
+            return in.fail("unrecognized format() type specifier; use %s, %I, %L or %%");
+        index = next.position.value_or(index + 1);
+        if (index == 0)
+            return in.fail("format specifies argument 0, but arguments are numbered from 1");
+        if (index >= in.types.size()) return in.fail("too few arguments for format()");
+        const auto begin = out.size();
+        if (datum text; !of[index].is_null) {
+            if (!output_of(in, in.types[index], of[index], text)) return false;
+            append_quoted(text.text(), next.style, out);
+        } else if (next.style == 'I') {
+            return in.fail("null values cannot be formatted as an SQL identifier");
+        } else if (next.style == 'L') {
+            out += "NULL";
+        }
+        if (out.size() + next.width >= bytes_max) return too_long(in);
+        const auto size = count_characters(std::string_view(out).substr(begin));
+        if (size < next.width)
+            out.insert(next.is_left_aligned ? out.size() : begin, next.width - size, ' ');
+    }
+    return give(in, out.append(rest), result);
+}
+
 // Nulls are left out.
 bool concat(call_context& in, const datum* of, datum& result) {
-    std::string out;
+    reused<std::string> out;
     for (std::size_t index = 0; index < in.types.size(); ++index) {
         datum each;
         if (of[index].is_null) continue;
-        if (!text_of(in, in.types[index], of[index], each)) return false;
+        if (!output_of(in, in.types[index], of[index], each)) return false;
         out += each.text();
     }
     return give(in, out, result);
@@ -320,12 +437,12 @@ bool concat_with(call_context& in, const datum* of, datum& result) {
         result = null_datum();
         return true;
     }
-    std::string out;
+    reused<std::string> out;
     bool is_first = true;
     for (std::size_t index = 1; index < in.types.size(); ++index) {
         datum each;
         if (of[index].is_null) continue;
-        if (!text_of(in, in.types[index], of[index], each)) return false;
+        if (!output_of(in, in.types[index], of[index], each)) return false;
         if (!std::exchange(is_first, false)) out += of[0].text();
         out += each.text();
     }
@@ -342,6 +459,7 @@ bool cut(call_context& in, const datum* of, datum& result) {
 constexpr function null_taking(function of) {
     of.is_strict = false;
     of.is_variadic = true;
+    of.mixes_types = true;
     return of;
 }
 
@@ -393,6 +511,11 @@ std::span<const function> text_functions() {
         make_function("chr", {whole}, is, character_of),
         null_taking(make_function("concat", {any}, is, concat)),
         null_taking(make_function("concat_ws", {is, any}, is, concat_with)),
+        null_taking(make_function("format", {is, any}, is, format)),
+        make_function("format", {is}, is, format),
+        make_function("quote_literal", {is}, is, quote_literal),
+        make_function("overlay", {is, is, whole}, is, overlay),
+        make_function("overlay", {is, is, whole, whole}, is, overlay),
         make_function("(text)", {is, whole}, is, cut),
     };
     return rows;

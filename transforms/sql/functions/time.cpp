@@ -112,14 +112,12 @@ bool text_of_time_value(call_context& in, const datum* of, datum& result) {
     return give_text(in, text_of_time(of[0].integer), result);
 }
 bool text_of_moment(call_context& in, const datum* of, datum& result) {
-    return give_text(in, text_of_timestamp(of[0].integer), result);
+    result = text_datum(text_of_timestamp(of[0].integer, {}, in.memory));
+    return true;
 }
 bool text_of_zoned(call_context& in, const datum* of, datum& result) {
-    auto out = text_of_timestamp(of[0].integer);
-    if (is_endless(of[0].integer)) return give_text(in, out, result);
-    const bool is_before = out.ends_with(" BC");
-    out.insert(out.size() - (is_before ? 3 : 0), "+00");
-    return give_text(in, out, result);
+    result = text_datum(text_of_timestamp(of[0].integer, {.zone = "+00"}, in.memory));
+    return true;
 }
 bool text_of_interval_value(call_context& in, const datum* of, datum& result) {
     return give_text(in, text_of_interval(of[0]), result);
@@ -349,6 +347,36 @@ bool age(call_context& in, const datum* of, datum& result) {
     return give_interval(in, -months, -days, -time, result);
 }
 
+bool age_today(call_context& in, const datum* of, datum& result) {
+    const datum both[] = {integer_datum(split_moment(in.now_us).days * day_us), of[0]};
+    return age(in, both, result);
+}
+
+// date_bin(stride, source, origin)
+bool bin(call_context& in, const datum* of, datum& result) {
+    result = of[1];
+    if (is_endless(of[1].integer)) return true;
+    if (is_endless(of[2].integer)) return out_of_range(in, "origin");
+    if (of[0].months != 0)
+        return in.fail("timestamps cannot be binned into intervals containing months or years");
+    const auto stride = length_of(of[0]);
+    if (stride <= 0) return in.fail("stride must be greater than zero");
+    const auto rest = (__int128{of[1].integer} - of[2].integer) % stride;
+    return give_moment(in, of[1].integer - (rest < 0 ? rest + stride : rest), result);
+}
+
+// timestamp(3). Postgres rounds halves away from the year 2000.
+bool with_precision(call_context& in, const datum* of, datum& result) {
+    result = of[0];
+    if (is_endless(of[0].integer)) return true;
+    std::int64_t unit = 1;
+    for (auto digits = std::max<std::int64_t>(of[1].integer, 0); digits < 6; ++digits)
+        unit *= 10;
+    const auto origin = days_of(2000, 1, 1) * day_us;
+    const auto since = __int128{of[0].integer} - origin;
+    return give_moment(in, (since + (since < 0 ? -unit : unit) / 2) / unit * unit + origin, result);
+}
+
 bool is_finite_moment(call_context&, const datum* of, datum& result) {
     result = boolean_datum(!is_endless(of[0].integer));
     return true;
@@ -494,6 +522,7 @@ std::span<const function> time_functions() {
         make_function("isfinite", {timestamp}, boolean_type, is_finite_moment),
         make_function("isfinite", {timestamptz}, boolean_type, is_finite_moment),
         make_function("isfinite", {interval}, boolean_type, always_finite),
+        make_function("date", {timestamptz}, date, date_of_moment),
         make_function("make_date", {whole, whole, whole}, date, make_date),
         make_function("make_time", {whole, whole, real}, time_of_day, make_time),
         make_function("make_timestamp", {whole, whole, whole, whole, whole, real}, timestamp,
@@ -501,6 +530,13 @@ std::span<const function> time_functions() {
         make_function("to_timestamp", {real}, timestamptz, moment_of_seconds),
         make_function("timezone", {text_type, timestamptz}, timestamp, to_zone),
         make_function("timezone", {text_type, timestamp}, timestamptz, from_zone),
+        make_function("date_bin", {interval, timestamp, timestamp}, timestamp, bin),
+        make_function("date_bin", {interval, timestamptz, timestamptz}, timestamptz, bin),
+        make_function("(timestamp without time zone)", {timestamp, whole}, timestamp,
+                      with_precision),
+        make_function("(timestamp with time zone)", {timestamptz, whole}, timestamptz,
+                      with_precision),
+        changing(make_function("age", {timestamptz}, interval, age_today)),
         changing(make_function("now", {}, timestamptz, now)),
         changing(make_function("transaction_timestamp", {}, timestamptz, now)),
         changing(make_function("statement_timestamp", {}, timestamptz, now)),

@@ -12,7 +12,7 @@ struct kept_format : call_memory {
 };
 
 const std::vector<format_node>& format_of(call_context& in, std::string_view text) {
-    auto* kept = dynamic_cast<kept_format*>(in.kept->get());
+    auto* kept = static_cast<kept_format*>(in.kept->get());
     if (kept != nullptr && kept->text == text) return kept->nodes;
     auto made = std::make_unique<kept_format>();
     made->text = text;
@@ -27,7 +27,7 @@ bool write(call_context& in, const datum* of, datum& result) {
         result = null_datum();
         return true;
     }
-    result = text_datum(in.memory.copy(format_moment(format_of(in, of[1].text()), of[0].integer)));
+    result = text_datum(format_moment(format_of(in, of[1].text()), of[0].integer, in.memory));
     return true;
 }
 
