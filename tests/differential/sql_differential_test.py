@@ -21,7 +21,6 @@ SHOWN = 25
 MEANT = [
     (r"right.\(.*'-2147483648'", "Postgres negates the least integer"),
     (r"age.\(.* => ! cannot subtract infinite", "Postgres 15 takes infinity for a date"),
-    (r"(\^|pow).*1e10|1e10.*(\^|pow)", "digits of powers of ten: Postgres estimates their number"),
     (r" => ! requested length too large", "our limit for a text is 256 MiB"),
 ]
 ATTEMPT = """

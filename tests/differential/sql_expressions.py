@@ -27,7 +27,8 @@ LITERALS = {
         "-infinity"],
     "timestamp with time zone": [
         "2000-01-01 00:00:00+00", "2024-03-31 01:30:00+00", "2024-10-27 01:30:00+02",
-        "1969-12-31 23:59:59.999999+00", "2026-12-23 08:00:00-08", "infinity", "-infinity"],
+        "1969-12-31 23:59:59.999999+00", "2026-12-23 08:00:00-08", "infinity", "-infinity",
+        "20260102T030405Z", "2026-07-02 03:04:05.123456789 PST", "10/Oct/2000:13:55:36 -0700"],
     "interval": ["0", "1 hour", "-1 day", "1 month", "1 year 2 mons 3 days 04:05:06.789",
                  "-13 months 40 days", "36:00:00", "0.000001 seconds"],
     "jsonb": ["null", "1", "1.50", "true", '"text"', "[]", "{}", '[1,"a",null,{"b":2}]',
@@ -35,7 +36,7 @@ LITERALS = {
 }
 # Arguments that mean something to one function only: by its name and their place.
 ZONES = ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Sydney", "+02:00",
-         "-08", "no such zone"]
+         "-08", "no such zone", "utc", "CET", "PDT", "aest", "america/new_york"]
 FIELDS = ["year", "month", "day", "hour", "minute", "second", "milliseconds", "microseconds",
           "epoch", "dow", "isodow", "doy", "week", "isoyear", "quarter", "decade", "century",
           "millennium"]
@@ -68,6 +69,9 @@ ARGUMENTS = {
     ("#-", 1): PATHS, ("convert_to", 1): ["UTF8"], ("convert_from", 1): ["UTF8"],
     ("format", 0): ["%s", "%s and %L", "%2$s %1$s %s", "%5s|%-5s|", "100%%", "%d", "%"],
 }
+CASTS = [["smallint", "integer", "bigint", "numeric", "real", "double precision", "text"],
+         ["date", "timestamp without time zone", "timestamp with time zone"],
+         ["time without time zone", "interval"], ["boolean", "integer", "text"]]
 VALUE = re.compile("«(.*?)»")
 
 
@@ -110,7 +114,7 @@ class Maker:
 
     def call(self, row, depth):
         name, arguments, _, kind = row
-        element = self.random.choice(["integer", "text", "numeric", "timestamp without time zone"])
+        element = self.random.choice([each for each in LITERALS if each not in ("bytea", "jsonb")])
         wanted = [self.concrete(each, element) for each in arguments]
         if "variadic" in kind:
             wanted += [self.concrete(arguments[-1], self.random.choice([*LITERALS, "text[]"]))
@@ -163,6 +167,14 @@ class Maker:
             f"(NOT ({one} < {two}))", f"({one} < {two} AND {two} < {three})",
             f"({one} > {two} OR {two} IS NULL)"])
 
+    def cast(self):
+        """A cast between two types of one family, or to text and back."""
+        source, target = self.random.sample(self.random.choice(CASTS), 2)
+        through = self.random.choice([target, target, f"text::{source}"])
+        return f"({self.expression(source, 1)})::{through}"
+
     def next(self):
         """Each function as often as the others."""
+        if self.random.random() < 0.05:
+            return self.cast()
         return self.call(self.random.choice(self.all), self.random.randrange(1, 4))

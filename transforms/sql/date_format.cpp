@@ -178,6 +178,8 @@ std::string cased(std::string_view name, letters as) {
 
 std::string numbered(std::int64_t value, int width, const format_node& by) {
     if (!by.is_filled) return fmt::to_string(value);
+    if (width == 2 && value >= 0 && value < 100)
+        return {static_cast<char>('0' + value / 10), static_cast<char>('0' + value % 10)};
     return value < 0 ? fmt::format("-{:0{}}", -value, width) : fmt::format("{:0{}}", value, width);
 }
 
@@ -253,8 +255,6 @@ std::string written(const format_node& by, const shown_time& of) {
         return out;
     };
     switch (by.part) {
-        case date_part::text:
-            return by.text;
         case date_part::year:
             return year_of(of.date.year, by);
         case date_part::iso_year:
@@ -308,6 +308,10 @@ std::string_view formatted(const std::vector<format_node>& by, const shown_time&
                            connect::data::arena& memory) {
     reused<std::string> out;
     for (const auto& each : by) {
+        if (each.part == date_part::text) {
+            out += each.text;
+            continue;
+        }
         const auto part = written(each, of);
         out += part;
         if (each.has_ending && !part.empty()) {

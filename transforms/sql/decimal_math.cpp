@@ -17,6 +17,22 @@ whole scaled_by(const datum& of, int scale) {
                              : rounded_quotient(whole_of(of), power_of_ten(of.scale - scale));
 }
 
+// Newton's method, started from the root of the upper half. Boost finds one bit at a time.
+whole whole_root(const whole& of) {
+    if (of == 0 || msb(of) < 16) return sqrt(of);
+    const auto shift = msb(of) / 4;
+    whole out = (whole_root(of >> 2 * shift) + 1) << shift;
+    for (whole next = (out + of / out) >> 1; next < out; next = (out + of / out) >> 1)
+        out = next;
+    return out;
+}
+
+// The decimal places of an argument that can change a result. More only cost time.
+int useful_scale(const datum& of) {
+    return std::min(int{of.scale},
+                    2 * result_scale_max + std::max(-leading_of(of).weight * group, 0));
+}
+
 // e^x, x and the result with `scale` digits behind the point. x is made small by halving.
 whole exponential_of(const whole& x, int scale) {
     constexpr int halvings = 12;
@@ -42,7 +58,7 @@ whole logarithm_of(const whole& x, int scale) {
     int roots = 0;
     const whole near = one / 8;
     while (abs(whole(value - one)) > near) {
-        value = sqrt(whole(value * one));
+        value = whole_root(whole(value * one));
         ++roots;
     }
     const whole ratio = (value - one) * one / (value + one);
@@ -132,7 +148,7 @@ bool square_root(call_context& in, const datum& of, datum& result) {
     const auto weight = (leading_of(of).weight + 1) * group / 2 - 1;
     const auto scale = result_scale(weight, {of.scale});
     const auto inner = scale + 1;
-    const whole root = sqrt(scaled_by(of, 2 * inner));
+    const whole root = whole_root(scaled_by(of, 2 * inner));
     // The digit behind the last one is exact, so is the rounding by it.
     return give_decimal(in, rounded_quotient(root, 10), scale, result);
 }
@@ -144,12 +160,12 @@ bool natural_exponential(call_context& in, const datum& of, datum& result) {
     }
     constexpr double most = 6000;
     const auto value = real_of_decimal(of);
-    if (value >= most * 3) return in.fail("value overflows numeric format");
+    if (value >= most) return in.fail("value overflows numeric format");
     const auto weight = std::clamp(value * 0.434294481903252, -2000.0, 2000.0);
     const auto scale = result_scale(static_cast<int>(weight), {of.scale});
     if (value <= -most) return give_decimal(in, 0, scale, result);
     const auto inner =
-        std::max(scale, int{of.scale}) + std::max(static_cast<int>(weight), 0) + spare_digits;
+        std::max(scale, useful_scale(of)) + std::max(static_cast<int>(value / 2), 0) + spare_digits;
     const auto made = exponential_of(scaled_by(of, inner), inner);
     return give_decimal(in, rounded_quotient(made, power_of_ten(inner - scale)), scale, result);
 }
@@ -159,7 +175,7 @@ bool natural_logarithm(call_context& in, const datum& of, datum& result) {
     if (!refuse_logarithm(in, of, result, is_done)) return false;
     if (is_done) return true;
     const auto scale = result_scale(logarithm_weight(of), {of.scale});
-    const auto inner = std::max(scale, int{of.scale}) + spare_digits;
+    const auto inner = std::max(scale, useful_scale(of)) + spare_digits;
     const auto made = logarithm_of(scaled_by(of, inner), inner);
     return give_decimal(in, rounded_quotient(made, power_of_ten(inner - scale)), scale, result);
 }
@@ -182,7 +198,7 @@ bool logarithm(call_context& in, const datum& base, const datum& of, datum& resu
     }
     const auto scale =
         result_scale(logarithm_weight(of) - logarithm_weight(base), {base.scale, of.scale});
-    const auto inner = std::max({scale, int{base.scale}, int{of.scale}}) + 2 * spare_digits +
+    const auto inner = std::max({scale, useful_scale(base), useful_scale(of)}) + 2 * spare_digits +
                        std::max(-logarithm_weight(base), 0);
     const auto below = logarithm_of(scaled_by(base, inner), inner);
     if (below == 0) return in.fail("division by zero");
@@ -257,19 +273,23 @@ bool decimal_power(call_context& in, const datum& base, const datum& exponent, d
     const auto unit = power_of_ten(exponent.scale);
     const bool is_whole = whole_of(exponent) % unit == 0;
     const whole count = whole_of(exponent) / unit;
-    constexpr int count_max = 100'000;
-    if (is_whole && abs(count) <= count_max)
+    constexpr int exact_bits_max = 1'000'000;
+    const auto bits = std::max<std::size_t>(msb(abs(whole_of(base))) + 1, base.scale * 3U);
+    if (is_whole && abs(count) * bits <= exact_bits_max)
         return whole_power(in, base, static_cast<int>(count), result);
     if (sign_of_decimal(base) < 0 && !is_whole)
         return in.fail("a negative number raised to a non-integer power yields a complex result");
     const bool is_negative = sign_of_decimal(base) < 0 && count % 2 != 0;
     const auto positive = sign_of_decimal(base) < 0 ? negated_decimal(base, in.memory) : base;
     const auto size = decimal_logarithm(positive) * real_of_decimal(exponent);
-    if (size > digits_before_max) return in.fail("value overflows numeric format");
-    const auto scale =
-        result_scale(static_cast<int>(std::max(size, -2000.0)), {base.scale, exponent.scale});
+    constexpr double size_max = 2605.77;  // of e^6000, where exp() ends too
+    if (size > size_max) return in.fail("value overflows numeric format");
+    const bool is_integer = is_whole && count >= INT32_MIN && count <= INT32_MAX;
+    const auto scale = is_integer ? result_scale(0, {base.scale})
+                                  : result_scale(static_cast<int>(std::max(size, -2000.0)),
+                                                 {base.scale, exponent.scale});
     if (size < -(result_scale_max + 10)) return give_decimal(in, 0, scale, result);
-    const auto inner = std::max({scale, int{base.scale}, int{exponent.scale}}) + 2 * spare_digits +
+    const auto inner = std::max(scale, useful_scale(base)) + 2 * spare_digits +
                        std::max(static_cast<int>(size), 0) +
                        std::max(static_cast<int>(decimal_logarithm(exponent)), 0);
     const auto logarithm = logarithm_of(scaled_by(positive, inner), inner);

@@ -250,6 +250,7 @@ class moment_reader {
     void read_number() {
         const auto digits = take(is_digit);
         if (rest_.starts_with(':')) return read_time(digits);
+        if (digits.size() == 6 && day_ > 0 && year_ != no_year) return read_time(digits);
         if (digits.size() >= 8 && !has_any_date()) return read_digits(digits);
         const char between = rest_.empty() ? ' ' : rest_[0];
         if ((between == '-' || between == '/' || between == '.') && !has_any_date())
@@ -291,6 +292,8 @@ class moment_reader {
             if (last.empty()) return fail();
             take_year(is_year ? first : last);
             day_ = static_cast<int>(number(is_year ? last : first));
+            // Web servers write 10/Oct/2000:13:55:36.
+            if (rest_.starts_with(':')) rest_.remove_prefix(1);
             return;
         }
         const auto second = take(is_digit);
@@ -317,13 +320,19 @@ class moment_reader {
         if (out_.has_time) return fail();
         std::int64_t parts[] = {number(hours), 0, 0};
         std::int64_t fraction = 0;
+        const bool is_compact = !rest_.starts_with(':');  // 123456
+        for (std::size_t index = 0; is_compact && index < 3; ++index)
+            parts[index] = number(hours.substr(index * 2, 2));
         for (int index = 1; index < 3 && rest_.starts_with(':'); ++index) {
             rest_.remove_prefix(1);
             const auto digits = take(is_digit);
             if (digits.empty()) return fail();
             parts[index] = number(digits);
         }
-        if (rest_.starts_with('.')) {
+        // ISO 8601 allows a comma, which Python and log4j write.
+        const bool has_comma =
+            year_ != no_year && rest_.size() > 1 && rest_[0] == ',' && is_digit(rest_[1]);
+        if (rest_.starts_with('.') || has_comma) {
             rest_.remove_prefix(1);
             const auto digits = take(is_digit).substr(0, 15);
             double unit = 1;
@@ -433,6 +442,27 @@ class moment_reader {
     bool is_special_ = false;
 };
 
+// As in Postgres, an abbreviation is a fixed offset. The number is in hours west of UTC.
+constexpr std::string_view abbreviations[] = {
+    "utc0",  "gmt0",   "wet0",  "west-1", "bst-1",   "cet-1",   "cest-2",
+    "eet-2", "eest-3", "jst-9", "kst-9",  "aest-10", "aedt-11", "est+5",
+    "edt+4", "cst+6",  "cdt+5", "mst+7",  "mdt+6",   "pst+8",   "pdt+7"};
+
+std::optional<base::time_zone> find_zone(std::string_view name) {
+    auto spelled = lower(name);
+    for (const auto each : abbreviations) {
+        if (each.substr(0, each.find_first_of("0+-")) == spelled)
+            return base::time_zone::of_rule(each);
+    }
+    if (auto found = base::time_zone::find(std::string(name))) return std::move(*found);
+    // america/new_york
+    for (std::size_t at = 0; at < spelled.size(); ++at) {
+        if (is_letter(spelled[at]) && (at == 0 || !is_letter(spelled[at - 1]))) spelled[at] ^= 0x20;
+    }
+    if (auto found = base::time_zone::find(spelled)) return std::move(*found);
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::expected<moment_text, moment_error> read_moment(std::string_view text, std::int64_t now_us) {
@@ -467,11 +497,13 @@ std::optional<std::int32_t> read_offset(std::string_view text) {
 }
 
 std::shared_ptr<const base::time_zone> zone_named(std::string_view name) {
+    constexpr std::size_t name_bytes_max = 255;
+    if (name.size() > name_bytes_max) return nullptr;
     // A few names come again and again.
     thread_local std::map<std::string, std::shared_ptr<const base::time_zone>, std::less<>> known;
     const auto found = known.find(name);
     if (found != known.end()) return found->second;
-    auto read = base::time_zone::find(std::string(name));
+    auto read = find_zone(name);
     auto made = read ? std::make_shared<const base::time_zone>(std::move(*read)) : nullptr;
     constexpr std::size_t names_max = 1000;
     if (known.size() < names_max) known.emplace(name, made);

@@ -1,6 +1,9 @@
 #include "transforms/sql/program.hpp"
 
 #include <algorithm>
+#include <limits>
+
+#include "transforms/sql/decimal.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -11,6 +14,13 @@ datum logic_of(bool is_and, const datum& left, const datum& right) {
     if (!left.is_null && left.integer == deciding) return left;
     if (!right.is_null && right.integer == deciding) return right;
     return left.is_null ? left : right;
+}
+
+// Bit 0 is less, bit 1 equal, bit 2 greater. Zero for a name that is not a comparison.
+std::uint8_t orders_of(std::string_view name) {
+    constexpr std::string_view signs[] = {"", "<", "=", "<=", ">", "<>", ">="};
+    const auto* found = std::ranges::find(signs, name);
+    return found == std::end(signs) ? 0 : static_cast<std::uint8_t>(found - signs);
 }
 
 }  // namespace
@@ -50,8 +60,33 @@ void program::compile(const expression& of, std::uint32_t into) {
         case kind::in_list:
             return compile_in_list(of, into);
         default:
-            return compile_call(of, into);
+            if (!compile_shortcut(of, into)) compile_call(of, into);
     }
+}
+
+// Most filters compare a dynamic value with a string or an integer. One step does that when the
+// value is of the expected kind; the general steps follow for all other values.
+bool program::compile_shortcut(const expression& of, std::uint32_t into) {
+    if (of.kind != expression_kind::call || orders_of(of.function->name) == 0) return false;
+    const auto& left = of.arguments[0];
+    const auto& right = of.arguments[1];
+    if (left.kind != expression_kind::cast || !left.arguments[0].type.is_dynamic()) return false;
+    if (!right.is_constant() || right.constant.is_null) return false;
+    auto constant = right.constant;
+    const bool is_integer = left.type == type{type_id::numeric} && constant.scale == 0 &&
+                            integer_of_decimal(right.constant, constant.integer);
+    if (!is_integer && left.type != text_type) return false;
+    compile(left.arguments[0], into);
+    const auto shortcut = steps_.size();
+    auto& made = add(is_integer ? step_kind::compare_digits : step_kind::compare_string, into);
+    made.orders = orders_of(of.function->name);
+    made.constant = static_cast<std::uint32_t>(constants_.size());
+    constants_.push_back(constant);
+    call_step(left, into, 1);
+    compile(right, into + 1);
+    call_step(of, into, 2);
+    land(shortcut);
+    return true;
 }
 
 // What needs all its arguments: they are in the slots from `into` on.
@@ -63,13 +98,9 @@ void program::compile_call(const expression& of, std::uint32_t into) {
     switch (of.kind) {
         case kind::call:
             return call_step(of, into, of.arguments.size());
-        case kind::cast: {
-            if (of.run == nullptr) return;
-            call_step(of, into, 1);
-            steps_.back().run = of.run;
-            steps_.back().is_strict = true;
+        case kind::cast:
+            if (of.run != nullptr) call_step(of, into, 1);
             return;
-        }
         case kind::logic_not:
             add(step_kind::negate, into);
             return;
@@ -118,9 +149,9 @@ void program::call_step(const expression& of, std::uint32_t into, std::size_t co
     for (auto index = first; index < of.arguments.size(); ++index)
         types_.push_back(of.arguments[index].type);
     types_.push_back(of.type);
-    if (of.function == nullptr) return;
-    made.run = of.function->run;
-    made.is_strict = of.function->is_strict;
+    const bool is_cast = of.function == nullptr;
+    made.run = is_cast ? of.run : of.function->run;
+    made.is_strict = is_cast || of.function->is_strict;
 }
 
 void program::compile_logic(const expression& of, std::uint32_t into) {
@@ -246,7 +277,27 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
     return true;
 }
 
-[[gnu::always_inline]] inline bool program::is_taken(const step& jump) const {
+[[gnu::always_inline]] inline bool program::try_shortcut(const step& of) {
+    auto& slot = slots_[of.into];
+    if (slot.is_null) return true;
+    const bool is_string = of.kind == step_kind::compare_string;
+    if (slot.json->kind != (is_string ? WEIR_STRING : WEIR_JSON)) return false;
+    const auto text = connect::data::text(*slot.json);
+    const auto& constant = constants_[of.constant];
+    std::int64_t number = 0;
+    if (!is_string) {
+        if (text.size() > std::numeric_limits<std::int64_t>::digits10) return false;
+        for (const char each : text) {
+            if (each < '0' || each > '9') return false;
+            number = number * 10 + (each - '0');
+        }
+    }
+    const auto order = is_string ? text <=> constant.text() : number <=> constant.integer;
+    slot.integer = of.orders >> (order < 0 ? 0 : order == 0 ? 1 : 2) & 1;
+    return true;
+}
+
+[[gnu::always_inline]] inline bool program::is_taken(const step& jump) {
     const auto& on = slots_[jump.into];
     switch (jump.kind) {
         case step_kind::jump_if_false:
@@ -257,6 +308,9 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
             return !on.is_true();
         case step_kind::jump_if_not_null:
             return !on.is_null;
+        case step_kind::compare_string:
+        case step_kind::compare_digits:
+            return try_shortcut(jump);
         default:
             return true;
     }

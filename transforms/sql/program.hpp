@@ -50,21 +50,27 @@ class program {
         jump_if_false,
         jump_if_true,
         jump_if_not_true,
-        jump_if_not_null
+        jump_if_not_null,
+        // Shortcuts that compare the JSON value in `into` with a constant, and jump if they could.
+        compare_string,
+        compare_digits
     };
     struct step {
         step_kind kind = step_kind::copy;
         bool is_strict = false;
         bool is_all = false;
+        std::uint8_t orders = 0;  // of a shortcut: bits for less, equal and greater that give true
         std::uint32_t count = 0;  // of arguments: slots from `into` on
         std::uint32_t into = 0;
         std::uint32_t other = 0;  // constant, column, slot, step, or what a call keeps
         call_function run = nullptr;
-        std::uint32_t types = 0;  // of the arguments; then of the result
+        std::uint32_t types = 0;     // of the arguments; then of the result
+        std::uint32_t constant = 0;  // of a shortcut
     };
 
     void compile(const expression& of, std::uint32_t into);
     void compile_call(const expression& of, std::uint32_t into);
+    bool compile_shortcut(const expression& of, std::uint32_t into);
     void compile_choice(const expression& of, std::uint32_t into);
     void compile_in_list(const expression& of, std::uint32_t into);
     void compile_logic(const expression& of, std::uint32_t into);
@@ -74,7 +80,8 @@ class program {
     bool call(const step& of, call_context& in, datum* slots);
     bool call_for_items(const step& of, call_context& in, datum* slots);
     bool test_distinct(const step& of, call_context& in, datum* slots);
-    bool is_taken(const step& jump) const;
+    bool try_shortcut(const step& of);
+    bool is_taken(const step& jump);
     bool carry_out(const step& of, call_context& in, std::span<const datum> row);
 
     std::vector<step> steps_;

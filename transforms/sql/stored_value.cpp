@@ -73,7 +73,22 @@ void stored_value::set(const datum& of, type is) {
         value_ = of;
         return;
     }
-    // What is kept may be what is replaced.
+    // `of` may view the old value, so that is freed last. Only nested values and long decimals get
+    // an arena, whose first block is too large to have one for every group.
+    const auto* inner = !is.is_array && is_json(is.id) ? of.json : nullptr;
+    const bool has_text = inner != nullptr ? inner->kind == WEIR_STRING || inner->kind == WEIR_JSON
+                                           : !is.is_array && is_text_like(is.id);
+    if (has_text) {
+        const auto text = inner != nullptr ? connect::data::text(*inner) : of.text();
+        auto made = std::make_unique<json[]>(text.size() / sizeof(json) + 2);
+        auto* bytes = reinterpret_cast<char*>(&made[1]);
+        text.copy(bytes, text.size());
+        if (inner != nullptr) made[0] = *inner;
+        made[0].of.data = bytes;
+        value_ = inner != nullptr ? json_datum(made[0]) : text_datum({bytes, text.size()});
+        small_ = std::move(made);
+        return;
+    }
     auto memory = std::make_unique<connect::data::arena>();
     value_ = copy_datum(of, is, *memory);
     memory_ = std::move(memory);

@@ -20,7 +20,9 @@ class stored_value {
 
   private:
     datum value_;
-    std::unique_ptr<connect::data::arena> memory_;  // null: the value views nothing
+    std::unique_ptr<connect::data::arena> memory_;
+    std::unique_ptr<connect::data::value[]>
+        small_;  // a JSON scalar, then the bytes of a text  // null: the value views nothing
 };
 
 // Values that are equal have equal texts, others have not.

@@ -236,7 +236,8 @@ bool build_object(call_context& in, const datum* of, datum& result) {
         if (index % 2 == 0) {
             if (is_container(made))
                 return in.fail("key value must be scalar, not array, composite, or json");
-            const auto name = text_of_json(made, in.memory);
+            const auto name =
+                made.kind == WEIR_JSON ? data::text(made) : text_of_json(made, in.memory);
             if (!name)
                 return in.fail("argument " + std::to_string(index + 1) + ": key must not be null");
             made = data::make_string(*name);
@@ -430,6 +431,10 @@ bool value_as(call_context& in, const datum* of, datum& result) {
     }
     if ((To == type_id::timestamp || To == type_id::timestamptz) && is_json_number(value))
         return in.fail("cannot read a number as a timestamp; use to_timestamp(seconds)");
+    if (!Strict && To == type_id::int4 && value.kind == WEIR_BOOLEAN) {
+        result = integer_datum(value.of.integer);
+        return true;
+    }
     if (Strict) {
         const bool fits =
             To == type_id::boolean ? value.kind == WEIR_BOOLEAN : is_json_number(value);

@@ -88,8 +88,8 @@ datum formatted(std::string_view number, const number_format& by, connect::data:
     if (by.sign == "MI") out += is_negative ? '-' : ' ';
     if (by.sign == "PR") out.insert(first, is_negative ? "<" : " ") += is_negative ? '>' : ' ';
     if (!by.is_filled) std::erase(out, ' ');
-    // Postgres stops at the end of "NaN" if decimal places would follow.
-    const bool stops = by.has_point && out.contains("NaN");
+    // Postgres stops if it has no digits for the decimal places.
+    const bool stops = by.has_point && (out.contains("NaN") || by.fraction.empty());
     if (by.has_percent && !stops) out += '%';
     return text_datum(memory.copy(out));
 }

@@ -81,6 +81,13 @@ like_result matches(std::string_view text, std::string_view pattern, std::string
 }
 
 std::string_view folded(std::string_view text, connect::data::arena& memory) {
+    if (std::ranges::all_of(text, [](char each) { return (each & 0x80) == 0; })) {
+        const auto room = memory.take_array<char>(text.size());
+        std::ranges::transform(text, room.begin(), [](char each) {
+            return static_cast<char>(each >= 'A' && each <= 'Z' ? each | 0x20 : each);
+        });
+        return {room.data(), room.size()};
+    }
     static const locale_t unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
     reused<std::string> out;
     while (!text.empty()) {

@@ -100,6 +100,21 @@ field field_named(std::string_view text) {
     return found == std::end(names) ? field::none : found->of;
 }
 
+// The last field name at one place in a program, which is usually the only one.
+struct kept_field : call_memory {
+    std::string name;
+    field is = field::none;
+};
+field field_of(call_context& in, std::string_view name) {
+    if (!*in.kept) *in.kept = std::make_unique<kept_field>();
+    auto& kept = static_cast<kept_field&>(**in.kept);
+    if (kept.name != name) {
+        kept.name = name;
+        kept.is = field_named(name);
+    }
+    return kept.is;
+}
+
 bool unknown_field(call_context& in, std::string_view name, std::string_view type_name) {
     return in.fail("unit \"" + std::string(name) + "\" not recognized for type " +
                    std::string(type_name));
@@ -203,7 +218,7 @@ std::optional<datum> part_of_infinity(field of, bool is_negative, connect::data:
 
 template <bool Zoned>
 bool part_of_moment(call_context& in, const datum* of, datum& result) {
-    const auto wanted = field_named(of[0].text());
+    const auto wanted = field_of(in, of[0].text());
     const auto moment = of[1].integer;
     const auto parts = split_moment(moment);
     std::optional<datum> found;
@@ -228,7 +243,7 @@ bool part_of_moment(call_context& in, const datum* of, datum& result) {
 }
 
 bool part_of_date(call_context& in, const datum* of, datum& result) {
-    const auto wanted = field_named(of[0].text());
+    const auto wanted = field_of(in, of[0].text());
     const auto days = of[1].integer;
     std::optional<datum> found;
     const bool is_of_time = wanted <= field::hour || wanted >= field::timezone;
@@ -252,7 +267,7 @@ bool part_of_midnight(call_context& in, const datum* of, datum& result) {
 }
 
 bool part_of_time_of_day(call_context& in, const datum* of, datum& result) {
-    const auto wanted = field_named(of[0].text());
+    const auto wanted = field_of(in, of[0].text());
     const auto found = wanted == field::epoch ? std::optional(with_scale(of[1].integer, 6))
                                               : part_of_time(wanted, of[1].integer);
     if (!found) return unknown_field(in, of[0].text(), "time without time zone");
@@ -273,7 +288,7 @@ datum seconds_of_interval(const datum& of) {
 
 bool part_of_interval(call_context& in, const datum* of, datum& result) {
     const auto& span = of[1];
-    const auto wanted = field_named(of[0].text());
+    const auto wanted = field_of(in, of[0].text());
     constexpr auto minute_us = 60 * second_us;
     const auto years = span.months / 12;
     switch (wanted) {
@@ -332,7 +347,8 @@ bool as_real(call_context& in, const datum* of, datum& result) {
 }
 
 bool real_part_of_interval(call_context& in, const datum* of, datum& result) {
-    if (field_named(of[0].text()) != field::epoch) return as_real<part_of_interval>(in, of, result);
+    if (field_of(in, of[0].text()) != field::epoch)
+        return as_real<part_of_interval>(in, of, result);
     // Added up as Postgres does it, for the last digits.
     constexpr double day = 86'400;
     const auto years = of[1].months / 12;
@@ -394,7 +410,7 @@ std::int64_t cut_moment(field to, std::int64_t moment) {
 bool cut(call_context& in, const datum* of, datum& result) {
     result.integer = of[1].integer;
     if (is_endless(of[1].integer)) return true;
-    const auto to = field_named(of[0].text());
+    const auto to = field_of(in, of[0].text());
     if (to > field::millennium) return unknown_field(in, of[0].text(), name_of(in.types[1]));
     result.integer = cut_moment(to, of[1].integer);
     return true;
@@ -403,7 +419,7 @@ bool cut(call_context& in, const datum* of, datum& result) {
 bool cut_in_zone(call_context& in, const datum* of, datum& result) {
     result.integer = of[1].integer;
     if (is_endless(of[1].integer)) return true;
-    const auto to = field_named(of[0].text());
+    const auto to = field_of(in, of[0].text());
     if (to > field::millennium) return unknown_field(in, of[0].text(), "timestamp with time zone");
     std::int64_t offset = 0;
     std::shared_ptr<const base::time_zone> zone;
@@ -426,7 +442,7 @@ bool cut_in_zone(call_context& in, const datum* of, datum& result) {
 }
 
 bool cut_interval(call_context& in, const datum* of, datum& result) {
-    const auto to = field_named(of[0].text());
+    const auto to = field_of(in, of[0].text());
     if (to > field::millennium || to == field::week)
         return unknown_field(in, of[0].text(), "interval");
     result = of[1];

@@ -35,6 +35,10 @@ TEST(dynamic_columns, work_in_conditions) {
         level != 'x' AND status >= 500 => true
         ok = true AND ok IS TRUE => true
         NOT ok => false
+        ok::int => 1
+        ARRAY[n < 3, n <= 3, n = 3, n <> 3, n >= 3, n > 3] => [false,true,true,false,true,false]
+        ARRAY[n < 4, n > 2, n <> 2, key < 'l', key > '', n < 3.1] => [true,true,true,true,true,true]
+        ARRAY[price < 0, padded = 700, digits = 42, n = '3', gone = 1] => [true,true,true,true,null]
         gone IS DISTINCT FROM 'a' => true
         n IS NOT DISTINCT FROM 3.0 => true
         path LIKE '%v_/u%=17' => true
@@ -171,6 +175,9 @@ TEST(dynamic_columns, are_timestamps_with_time_zone) {
         n * interval '1 second' => "00:00:03"
         (n || ' days')::interval => "3 days"
         ts::date => "2026-12-23"
+        timestamptz '10/Oct/2000:13:55:36 -0700' => "2000-10-10T20:55:36+00:00"
+        timestamptz '2026-01-02 03:04:05,123' => "2026-01-02T03:04:05.123+00:00"
+        timestamptz '20260102T030405Z' => "2026-01-02T03:04:05+00:00"
         date(ts) => "2026-12-23"
         ts::timestamptz(0) => "2026-12-23T06:30:15+00:00"
         'yesterday'::date => "2026-12-24"
