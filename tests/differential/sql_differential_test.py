@@ -22,6 +22,8 @@ MEANT = [
     (r"right.\(.*'-2147483648'", "Postgres negates the least integer"),
     (r"age.\(.* => ! cannot subtract infinite", "Postgres 15 takes infinity for a date"),
     (r" => ! requested length too large", "our limit for a text is 256 MiB"),
+    (r"(pow(er)?.\('1e10'::numeric,|'1e10'::numeric \^) '-?\d\.5.* => = ",
+     "decimal places of a fractional power of ten: both sides estimate their number"),
 ]
 ATTEMPT = """
 CREATE FUNCTION attempt(query text) RETURNS text LANGUAGE plpgsql AS $$

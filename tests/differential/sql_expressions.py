@@ -36,7 +36,7 @@ LITERALS = {
 }
 # Arguments that mean something to one function only: by its name and their place.
 ZONES = ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Sydney", "+02:00",
-         "-08", "no such zone", "utc", "CET", "PDT", "aest", "america/new_york"]
+         "-08", "no such zone", "utc", "CET", "PDT", "aest", "asia/hong_kong"]
 FIELDS = ["year", "month", "day", "hour", "minute", "second", "milliseconds", "microseconds",
           "epoch", "dow", "isodow", "doy", "week", "isoyear", "quarter", "decade", "century",
           "millennium"]

@@ -52,7 +52,9 @@ whole exponential_of(const whole& x, int scale) {
 
 // ln(x) of a number above zero: 2 * atanh((x - 1) / (x + 1)), x near 1 after roots were taken.
 whole logarithm_of(const whole& x, int scale) {
-    const int inner = scale + 30;
+    // The first root of a tiny number has half of its leading zeros, which hold no precision.
+    const int zeros = std::max(scale - static_cast<int>(msb(x) * 3 / 10), 0);
+    const int inner = scale + 30 + zeros / 2;
     const auto one = power_of_ten(inner);
     whole value = x * power_of_ten(inner - scale);
     int roots = 0;
@@ -265,15 +267,16 @@ bool whole_power(call_context& in, const datum& base, int exponent, datum& resul
 bool decimal_power(call_context& in, const datum& base, const datum& exponent, datum& result) {
     if (!is_finite(base) || !is_finite(exponent)) return special_power(in, base, exponent, result);
     const int sign = sign_of_decimal(exponent);
-    if (sign_of_decimal(base) == 0) {
-        if (sign < 0) return in.fail("zero raised to a negative power is undefined");
-        const auto scale = std::max(significant_digits, int{base.scale});
-        return give_decimal(in, sign == 0 ? power_of_ten(scale) : whole(0), scale, result);
-    }
     const auto unit = power_of_ten(exponent.scale);
     const bool is_whole = whole_of(exponent) % unit == 0;
     const whole count = whole_of(exponent) / unit;
-    constexpr int exact_bits_max = 1'000'000;
+    const bool is_integer = is_whole && count >= INT32_MIN && count <= INT32_MAX;
+    if (sign_of_decimal(base) == 0) {
+        if (sign < 0) return in.fail("zero raised to a negative power is undefined");
+        const auto scale = is_integer ? result_scale(0, {base.scale}) : significant_digits;
+        return give_decimal(in, sign == 0 ? power_of_ten(scale) : whole(0), scale, result);
+    }
+    constexpr int exact_bits_max = 3'400'000;
     const auto bits = std::max<std::size_t>(msb(abs(whole_of(base))) + 1, base.scale * 3U);
     if (is_whole && abs(count) * bits <= exact_bits_max)
         return whole_power(in, base, static_cast<int>(count), result);
@@ -284,7 +287,6 @@ bool decimal_power(call_context& in, const datum& base, const datum& exponent, d
     const auto size = decimal_logarithm(positive) * real_of_decimal(exponent);
     constexpr double size_max = 2605.77;  // of e^6000, where exp() ends too
     if (size > size_max) return in.fail("value overflows numeric format");
-    const bool is_integer = is_whole && count >= INT32_MIN && count <= INT32_MAX;
     const auto scale = is_integer ? result_scale(0, {base.scale})
                                   : result_scale(static_cast<int>(std::max(size, -2000.0)),
                                                  {base.scale, exponent.scale});

@@ -234,7 +234,7 @@ bool build_object(call_context& in, const datum* of, datum& result) {
         json made;
         if (!to_json(in, in.types[index], of[index], made)) return false;
         if (index % 2 == 0) {
-            if (is_container(made))
+            if (is_container(made) || in.types[index].id == type_id::jsonb)
                 return in.fail("key value must be scalar, not array, composite, or json");
             const auto name =
                 made.kind == WEIR_JSON ? data::text(made) : text_of_json(made, in.memory);

@@ -108,6 +108,7 @@ TEST(dynamic_columns, are_exact_numbers_in_arithmetic) {
         amount::float8 / 1000 => 0.0015
         price::numeric(10, 2) => -12.35
         padded + 0 => 700
+        round(ln(2e-120) + ln(round(5e119, 120)), 118) = 0 => true
         to_char(price * 100, 'FM9,990.00') => "-1,234.50"
         to_hex(status) => "1f7"
         n / zero => ! division by zero
