@@ -30,4 +30,5 @@ foreach(folder base config broker/protocol broker/io broker/io/asio broker/log b
   endif()
 endforeach()
 include(cmake/unity.cmake)
+include(cmake/precompiled.cmake)
 include(cmake/install.cmake)

@@ -7,12 +7,14 @@ endif()
 find_program(CCACHE ccache)
 if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER env
-    CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
+    CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+    CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
 
-add_compile_options(-Wall -Wextra -Werror -Wno-missing-field-initializers
+add_compile_options(-pthread -Wall -Wextra -Werror -Wno-missing-field-initializers
                     -Wno-missing-designated-field-initializers)
 add_link_options(-fuse-ld=lld-19)
+set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 # With sanitizers a build takes longer than its tests: optimization would cost more than it gives.
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")

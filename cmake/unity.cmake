@@ -1,19 +1,9 @@
-# WEIR_UNITY: sources are compiled in groups (unity.py says which): half as many
-# compilations in a build from nothing. Without it one changed file is compiled sooner.
+# WEIR_UNITY: sources are compiled in the groups that unity.py chooses. That makes a full build
+# faster, and the rebuild of one changed file slower.
 option(WEIR_UNITY "Compile several sources of a target at once" ON)
 if(NOT WEIR_UNITY)
   return()
 endif()
-
-function(weir_targets_below folder into)
-  get_property(targets DIRECTORY ${folder} PROPERTY BUILDSYSTEM_TARGETS)
-  get_property(children DIRECTORY ${folder} PROPERTY SUBDIRECTORIES)
-  foreach(child ${children})
-    weir_targets_below(${child} below)
-    list(APPEND targets ${below})
-  endforeach()
-  set(${into} ${targets} PARENT_SCOPE)
-endfunction()
 
 weir_targets_below(${CMAKE_CURRENT_SOURCE_DIR} targets)
 set(lines "")

@@ -1,84 +1,101 @@
-"""Puts the sources of each target into groups that are compiled as one file each: most of a
-compiler's time goes into the same headers again and again. Files that declare the same name for
-themselves, or bring in all names of a namespace, are never in one group.
+"""Puts the sources of each target into groups that are compiled as one file each, because the
+compiler spends most of its time on the same headers and templates.
 
-Input: a line `TARGET;DIRECTORY;SOURCE...` a target. Output: CMake code that sets UNITY_GROUP.
-The argument is the build directory: generated sources stand alone, since they are not there yet
-when a build is configured first, and groups that change later are built again.
+A name must mean the same in a group as in its own file. So two files are kept apart if both
+declare a private name, or if one's private name hides a public name that the other uses.
+
+Input: one line `TARGET;DIRECTORY;SOURCE...` per target. Output: CMake code that sets UNITY_GROUP.
+The argument is the build directory. Its generated sources do not exist yet and are not grouped.
 """
 import os
 import re
 import sys
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
 
-SIZE_MAX = 60_000  # bytes of source in a group: larger ones keep one core waiting for the other
+ROOT = Path(__file__).resolve().parents[1]
+SIZE_MAX = 200_000  # bytes of source in a group; larger groups leave cores idle
 TYPE = re.compile(r"^(?:class|struct|union|enum(?: class)?) (?:\[\[\w+\]\] )?(\w+)")
 NAME = re.compile(r"(\w+)\s*(?:\(|=|\{|;|\[|:(?!:)|$)")
 TEST = re.compile(r"^(?:(?:TYPED_)?TEST(?:_[FP])?|MATCHER(?:_P)?)\((\w+(?:, \w+)?)")
-NO_NAME = re.compile(r"^(?:[\s})#/]|namespace\b|using namespace\b|public:|private:|template\b|$)")
+NO_NAME = re.compile(r"^(?:[\s})#/]|using namespace\b|public:|private:|template\b|$)")
+MEMBER = re.compile(r"^[^(=]*::~?\w+\(")
 
 
-def own_names(text):
-    """What a file declares in namespaces without a name; None when it cannot be with others."""
-    if re.search(r"^using namespace ", text, re.M) or re.search(r"^\s*#define ", text, re.M):
-        return None
-    names, inside = set(), False
+def declarations(text: str) -> Iterator[tuple[str, str, bool]]:
+    """(name, line, whether it is private) of each declaration at namespace scope."""
+    is_private = False
     for line in text.splitlines():
         if line == "namespace {":
-            inside = True
+            is_private = True
         elif line.startswith("}  // namespace"):
-            inside = False
-        elif inside and (found := TEST.match(line) or TYPE.match(line)):
-            names.add(found.group(1))
-        elif inside and not NO_NAME.match(line):
+            is_private = False
+        elif not NO_NAME.match(line):
             plain = re.sub(r"<[^<>]*>", "", re.sub(r"<[^<>]*>", "", line))
-            found = NAME.search(plain)
-            if found:
-                names.add(found.group(1))
-    return names
+            found = TEST.match(line) or TYPE.match(line) or NAME.search(plain)
+            if found and not MEMBER.match(plain):
+                yield found.group(1), line, is_private
 
 
+def public_names() -> set[str]:
+    folders = [each for each in ROOT.iterdir() if (each / "README.md").exists()]
+    return {name for folder in folders for path in folder.rglob("*.[ch]pp")
+            for name, _, is_private in declarations(path.read_text("utf-8")) if not is_private}
+
+
+@dataclass
 class Group:
-    def __init__(self):
-        self.names, self.words, self.size, self.paths = set(), set(), 0, []
+    paths: list[str]
+    size: int
+    directives: set[str]  # using namespace
+    private: dict[str, str]  # name -> an alias's line, which may be repeated, or else the path
+    used: set[str]  # public names
 
-    def takes(self, names, words, size):
-        """A name that a file declares for itself may be a shared one where others use it."""
-        return (self.size + size <= SIZE_MAX and not names & self.words and
-                not self.names & words)
+    def accepts(self, other: "Group") -> bool:
+        return (self.size + other.size <= SIZE_MAX and self.directives == other.directives and
+                self.used.isdisjoint(other.private) and other.used.isdisjoint(self.private) and
+                all(self.private.get(name, how) == how for name, how in other.private.items()))
 
-    def add(self, names, words, size, path):
-        self.names |= names
-        self.words |= words
-        self.size += size
-        self.paths.append(path)
+    def add(self, other: "Group") -> None:
+        self.paths += other.paths
+        self.size += other.size
+        self.private |= other.private
+        self.used |= other.used
 
 
-def groups_of(paths):
-    groups = []
+def group_of(path: str, text: str, public: set[str]) -> Group:
+    private = {name: line if re.match(r"(using|namespace) .*;", line) else path
+               for name, line, is_private in declarations(text) if is_private}
+    words = set(re.findall(r"(?<![.>:\w])\w+", re.sub(r'//.*|"(?:\\.|[^"\\\n])*"', "", text)))
+    directives = set(re.findall(r"^using namespace (?!std::\w+_literals)(.*);", text, re.M))
+    return Group([path], len(text), directives, private, (words & public) - private.keys())
+
+
+def groups_of(paths: list[str], public: set[str]) -> list[list[str]]:
+    groups: list[Group] = []
     for path in paths:
-        with open(path, encoding="utf-8") as source:
-            text = source.read()
-        names = own_names(text)
-        if names is None:
+        text = Path(path).read_text("utf-8")
+        if re.search(r"^\s*#define ", text, re.M):
             continue
-        code = re.sub(r"//.*|\"[^\"]*\"", "", text)
-        file = (names, set(re.findall(r"(?<![.>:\w])\w+", code)), len(text))
-        group = next((each for each in groups if each.takes(*file)), None)
-        if group is None:
-            group = Group()
-            groups.append(group)
-        group.add(*file, path)
+        alone = group_of(path, text, public)
+        if group := next((each for each in groups if each.accepts(alone)), None):
+            group.add(alone)
+        else:
+            groups.append(alone)
     return [group.paths for group in groups if len(group.paths) > 1]
 
 
-def main():
+def main() -> None:
+    public = public_names()
     for line in sys.stdin.read().splitlines():
         target, directory, *sources = line.split(";")
         paths = [os.path.normpath(os.path.join(directory, each)) for each in sources]
         paths = [each for each in paths
                  if each.endswith(".cpp") and not each.startswith(sys.argv[1] + os.sep)]
-        for number, group in enumerate(groups_of(paths)):
-            print(f"set_source_files_properties({' '.join(group)}\n"
+        for number, group in enumerate(groups_of(paths, public)):
+            quoted = " ".join(f'"{each}"' for each in group)
+            print(f"set_source_files_properties({quoted}\n"
                   f"  TARGET_DIRECTORY {target} PROPERTIES UNITY_GROUP {target}_{number})")
 
 

@@ -18,7 +18,7 @@ void flatten(const document_value& table, const std::string& path, std::vector<f
     }
 }
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
     std::string out = "\"";
     for (const char each : text) {
         if (each == '"' || each == '\\') out += '\\';
@@ -76,7 +76,7 @@ std::string written_form(const document_value& value) {
             for (const auto& each : value.items) {
                 const auto form = written_form(each);
                 out += out.empty() ? "" : ", ";
-                out += each.kind == value_kind::text ? quoted(form) : form;
+                out += each.kind == value_kind::text ? in_quotes(form) : form;
             }
             return "[" + out + "]";
         case value_kind::table:
@@ -84,7 +84,7 @@ std::string written_form(const document_value& value) {
                 const auto form = written_form(each.value);
                 out += out.empty() ? "" : ", ";
                 out += fmt::format("{} = {}", each.key,
-                                   each.value.kind == value_kind::text ? quoted(form) : form);
+                                   each.value.kind == value_kind::text ? in_quotes(form) : form);
             }
             return "{" + out + "}";
         default:

@@ -32,10 +32,10 @@ weir_library(weir_protocol
   compression/zstd.cpp ${generated}
   LINK weir_base PkgConfig::codecs snappy)
 
-# The generated files are small and share all their headers: a compiler reads those once for twelve.
+# The generated files are small and share all their headers: compile them fifty at a time.
 set(number 0)
 foreach(file ${generated})
-  math(EXPR group "${number} / 12")
+  math(EXPR group "${number} / 50")
   math(EXPR number "${number} + 1")
   set_source_files_properties(${file} PROPERTIES UNITY_GROUP generated_${group})
 endforeach()

@@ -56,7 +56,7 @@ tool_result<std::set<std::int32_t>> brokers_of(const command_line& line) {
     return brokers;
 }
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
     std::string out = "\"";
     for (const char letter : text) {
         if (letter == '"' || letter == '\\') out += '\\';
@@ -82,7 +82,7 @@ std::string partitions_json(const log_dir& of, const std::set<std::string>& topi
     std::string text;
     for (const auto& [which, each] : replicas) {
         text += fmt::format(R"({}{{"partition":{},"size":{},"offsetLag":{},"isFuture":{}}})",
-                            text.empty() ? "" : ",", quoted(to_text(which)), each.partition_size,
+                            text.empty() ? "" : ",", in_quotes(to_text(which)), each.partition_size,
                             each.offset_lag, each.is_future_key);
     }
     return text;
@@ -96,10 +96,10 @@ std::string log_dirs_json(std::vector<log_dir> dirs, const std::set<std::string>
     for (const auto& each : dirs) {
         const auto error = each.error_code == error_code::none
                                ? "null"
-                               : quoted(error_of(each.error_code).exception);
+                               : in_quotes(error_of(each.error_code).exception);
         text += fmt::format(R"({}{{"partitions":[{}],"error":{},"logDir":{}}})",
                             text.empty() ? "" : ",", partitions_json(each, topics), error,
-                            quoted(each.log_dir));
+                            in_quotes(each.log_dir));
     }
     return text;
 }

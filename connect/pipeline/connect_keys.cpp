@@ -171,9 +171,11 @@ class refuser {
         reading scratch;
         document_value alone{.kind = value_kind::list};
         alone.items.push_back(step);
-        (void)read_steps(
-            alone, "",
-            {.options = context_.options, .data_dir = context_.data_dir, .into = scratch});
+        (void)read_steps(alone, "",
+                         {.options = context_.options,
+                          .data_dir = context_.data_dir,
+                          .into = scratch,
+                          .files = context_.files});
         return scratch.errors.empty() ? "" : scratch.errors.front().reason;
     }
 

@@ -1,5 +1,7 @@
 #include "connect/pipeline/topic_pattern.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/utf8.hpp"

@@ -20,7 +20,7 @@ std::optional<std::uint32_t> number_of(std::string_view text) {
 }
 
 // A value of libpq's connection string.
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
     std::string out = "'";
     for (const char each : text) {
         if (each == '\'' || each == '\\') out += '\\';
@@ -118,10 +118,10 @@ class settings_reader {
             if (both("dsn", name, false)) continue;
             const auto value =
                 name == "database.port" ? std::to_string(from_.integer(name)) : from_.text(name);
-            made += std::string(key) + '=' + quoted(value) + ' ';
+            made += std::string(key) + '=' + in_quotes(value) + ' ';
         }
         if (from_.has("database.sslpassword"))
-            made += "sslpassword=" + quoted(from_.text("database.sslpassword")) + ' ';
+            made += "sslpassword=" + in_quotes(from_.text("database.sslpassword")) + ' ';
         if (from_.has("database.tcpKeepAlive"))
             made += from_.boolean("database.tcpKeepAlive") ? "keepalives=1 " : "keepalives=0 ";
         if (out_.dsn.empty()) {

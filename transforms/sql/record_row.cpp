@@ -45,20 +45,15 @@ datum valid_text(const std::optional<std::string_view>& from, data::arena& memor
 
 // Of several headers with one name the last counts.
 datum headers_object(std::span<const data::record_header> headers, data::arena& memory) {
-    const auto order = memory.take_array<const data::record_header*>(headers.size());
-    std::ranges::transform(headers, order.begin(), [](const auto& each) { return &each; });
-    std::ranges::sort(order, {}, [](const auto* each) { return std::pair(each->key, each); });
     const auto pairs = memory.take_array<json>(headers.size() * 2);
     std::size_t size = 0;
-    for (std::size_t index = 0; index < order.size(); ++index) {
-        const auto& [key, value] = *order[index];
-        const bool is_repeated = index + 1 < order.size() && order[index + 1]->key == key;
-        if (is_repeated || key == data::types_header) continue;
+    for (const auto& [key, value] : headers) {
+        if (key == data::types_header) continue;
         pairs[size++] = data::make_string(valid_text(key, memory).text());
         pairs[size++] =
             value ? data::make_string(valid_text(value, memory).text()) : data::make_null();
     }
-    return json_datum(*kept_json(sorted_json(data::make_map(pairs.first(size)), memory), memory));
+    return stored_json(json_object(pairs.first(size), memory), memory);
 }
 
 }  // namespace

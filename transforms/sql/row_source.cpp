@@ -61,8 +61,7 @@ void add_columns(const expression& of, std::vector<std::uint32_t>& into) {
 }
 
 datum item_of(const json& item, type wanted, connect::data::arena& memory) {
-    if (wanted.id == type_id::jsonb)
-        return json_datum(*kept_json(sorted_json(item, memory), memory));
+    if (wanted.id == type_id::jsonb) return stored_json(sorted_json(item, memory), memory);
     if (item.kind == WEIR_NULL) return null_datum();
     return wanted == text_type ? text_datum(*text_of_json(item, memory)) : json_datum(item);
 }

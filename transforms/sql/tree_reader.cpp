@@ -488,7 +488,7 @@ class tree_reader {
 }  // namespace
 
 result<std::vector<select_statement>> read_tree(const char* text, std::string_view sql) {
-    const auto tree = json::parse(text, nullptr, false);
+    const auto tree = nlohmann::json::parse(text, nullptr, false);
     if (tree.is_discarded()) return refuse(-1, "the statement is not valid UTF-8");
     std::vector<select_statement> out;
     for (const auto& each : member(tree, "stmts")) {

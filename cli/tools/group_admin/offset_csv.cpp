@@ -11,7 +11,7 @@ namespace weir::cli::tools::group_admin {
 namespace {
 
 // Jackson puts a text between quotes when it is long or has a character up to the comma.
-std::string quoted(std::string_view text) {
+std::string csv_field(std::string_view text) {
     constexpr std::size_t length_unchecked = 24;
     const bool plain =
         text.size() <= length_unchecked && std::ranges::none_of(text, [](char letter) {
@@ -77,8 +77,8 @@ void put(offset_list& into, const csv_line& line) {
 }  // namespace
 
 std::string to_csv(const csv_line& line) {
-    const auto group = line.group.empty() ? std::string() : quoted(line.group) + ",";
-    return fmt::format("{}{},{},{}\n", group, quoted(line.which.topic), line.which.partition,
+    const auto group = line.group.empty() ? std::string() : csv_field(line.group) + ",";
+    return fmt::format("{}{},{},{}\n", group, csv_field(line.which.topic), line.which.partition,
                        line.offset);
 }
 

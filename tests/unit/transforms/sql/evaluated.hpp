@@ -16,14 +16,18 @@ inline std::string evaluated(const std::string& text, const topic_record& of = {
         return std::to_string(what.at) + "! " + what.text;
     };
     connect::data::arena memory;
-    record_row row({"t"});
+    record_row row("t", {});
     const auto parsed = parse_expression(text);
     if (!parsed) return shown(parsed.error());
     binder with(row, memory);
     auto bound = with.bind(*parsed);
     if (bound) bound = with.coerce(std::move(*bound), text_type, cast_context::written);
     if (!bound) return shown(bound.error());
-    const auto value = program(*bound).run(row.read(of, memory), {.memory = memory});
+    value_decoder decoder;
+    const auto& decoded = decoder.decode(of, memory);
+    if (const auto loaded = row.load(decoded, decoded.row, memory); !loaded)
+        return "! " + loaded.error().text;
+    const auto value = program(*bound).run(row.cells(), {.memory = memory});
     if (!value) return "! " + value.error();
     return value->is_null ? "null" : "= " + std::string(value->text());
 }

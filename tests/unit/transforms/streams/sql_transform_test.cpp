@@ -61,7 +61,7 @@ TEST(sql_transform, rejects_a_value_that_has_no_members) {
     EXPECT_THAT(over("SELECT * FROM t", "\xff"), ElementsAre("out - {\"message\":\"\uFFFD\"}"));
 }
 
-TEST(sql_transform, splits_arrays) {
+TEST(sql_transform, splits_arrays_into_records) {
     const auto* order = R"({"id":1,"items":[{"n":2},{"n":0},{"n":3}],"none":[]})";
     EXPECT_THAT(
         over("SELECT i.n, k FROM t, unnest(items) WITH ORDINALITY u(i, k) WHERE i.n > 0", order),
