@@ -1,6 +1,7 @@
 # WEIR_PRECOMPILE: the standard library, fmt and GoogleTest are parsed once, not once per source.
 # A precompiled header only fits sources with the same flags, so there is one for each kind.
 option(WEIR_PRECOMPILE "Precompile the headers that most sources include" ON)
+add_custom_target(weir_headers)
 if(NOT WEIR_PRECOMPILE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   return()
 endif()
@@ -37,6 +38,7 @@ foreach(target ${targets})
     set_target_properties(${owner} PROPERTIES POSITION_INDEPENDENT_CODE ${is_plugin})
     target_precompile_headers(${owner} PRIVATE ${${kind}_headers})
     target_compile_options(${owner} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")  # for ccache
+    add_dependencies(weir_headers ${owner})
   endif()
   target_precompile_headers(${target} REUSE_FROM ${owner})
 endforeach()

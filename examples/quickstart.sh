@@ -1,10 +1,8 @@
 #!/usr/bin/env bash
-# Installs, builds, and runs two pipelines in one process: examples/logs on the logs of this
-# machine, from files to topics on the embedded broker, through transforms, to files and to a small
-# HTTP server; and examples/postgres on a private Postgres with a small shop in it: its inserts,
-# updates and deletes to topics, through transforms, to files. Prints what arrived and where to
-# look, and goes on until Ctrl-C; then nothing of it is left.
-# QUICKSTART_ONCE=1 ends when everything has arrived; WEIR_LOGS is another directory than /var/log.
+# Installs packages, builds Weir and runs two pipelines in one process. examples/logs sends this
+# machine's logs to files and a small HTTP server. examples/postgres captures a shop database on a
+# private Postgres server. The script prints the results and runs until Ctrl-C, then cleans up.
+# QUICKSTART_ONCE=1 exits after the results. WEIR_LOGS names a log directory other than /var/log.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 data=$(mktemp -d "${TMPDIR:-/tmp}/weir-quickstart.XXXXXX")
@@ -16,7 +14,7 @@ stop() {
   if [ ${#pids[@]} = 3 ]; then
     kill "${pids[2]}" 2> /dev/null || true
     wait "${pids[2]}" 2> /dev/null || ended=$?
-    [ $code != 0 ] || echo "weir run has ended with $ended; $data is removed"
+    [ $code != 0 ] || echo "weir run exited with $ended; $data is removed"
   fi
   for pid in "${pids[@]:0:2}"; do
     kill -- "-$pid" 2> /dev/null || true
@@ -30,6 +28,12 @@ stop() {
 trap stop EXIT
 trap 'exit 0' INT TERM
 
+[ -x build/release/bin/weir ] || cat <<END
+This script installs the missing Debian packages that tests/setup.sh lists: clang 19, CMake,
+libraries, kcat and PostgreSQL 15 (up to 1.5 GB on disk; no service is started). Then it builds
+Weir in ./build, which takes about 11 CPU minutes, shared among the $(nproc) cores of this machine.
+
+END
 {
   ./tests/setup.sh
   cmake --preset release > /dev/null
@@ -50,12 +54,12 @@ if [ ${#readable[@]} = 0 ]; then
   readable=("$logs/installation.log")
 fi
 
-# What must happen within a minute; `$2` is it.
+# Waits up to a minute for the condition $2.
 within_a_minute() {
   local end=$((SECONDS + 60))
   until eval "$2"; do
     if [ $SECONDS -gt $end ] || ! kill -0 "${pids[@]}" 2> /dev/null; then
-      echo "not there: $1" >&2
+      echo "timed out waiting for $1" >&2
       tail -n 40 "$data"/*.out >&2
       exit 1
     fi
@@ -104,7 +108,7 @@ in_topics() {
   "$weir" tap 'logs.*' --bootstrap "$broker" --from-beginning --to-end --json 2> /dev/null | wc -l
 }
 
-# How many records there are at least: lines, and events of several lines.
+# The minimum number of records in a log: its lines, or its multiline events.
 records_of() {
   case $1 in
     */history.log*) zcat -f "$1" | awk 'NR == 1 || /^Start-Date/ {++n} END {print n + 0}' ;;
@@ -127,21 +131,21 @@ done
 echo "records in topics: $(in_topics)"
 echo "lines in files: $(in_files)"
 echo "records at http://$endpoint: $(at_endpoint)"
-echo "the first that were posted:"
+echo "the first posted records:"
 sed -n 's/^POST /  /p' "$data/receiver.out"
-echo "changes of the shop in files: $(changes_of r) rows read at first," \
+echo "changes of the shop in files: $(changes_of r) snapshot rows," \
   "$(changes_of c) inserts, $(changes_of u) updates, $(changes_of d) deletes; one of each:"
 for op in r c u d; do
   changes | grep "\"op\":\"$op\"" | cut -c-180 | sed -n '1s/^/  /p'
 done
-echo "the last in the topic of the orders:"
+echo "the latest records of the orders topic:"
 "$weir" tap shop.public.orders --bootstrap "$broker" --last 3 --to-end 2> /dev/null | cut -c-180 |
   sed 's/^/  /'
 echo "the files:"
 find "$data/files" "$data/changes" -name '[!.]*.jsonl' -printf '  %p %s bytes\n'
 "$weir" top --http "$http" --once | sed '/^$/,$d'
 echo
-echo "The broker is Kafka to its clients. Three orders with kcat, and back:"
+echo "Kafka clients work unchanged. kcat writes three orders and reads them back:"
 printf '%s\n' 'customer-101:{"order_id": 1, "amount": 29.99}' \
   'customer-102:{"order_id": 2, "amount": 5.00}' \
   'customer-101:{"order_id": 3, "amount": 12.50}' | kcat -q -b "$broker" -t orders -P -K:
@@ -149,7 +153,7 @@ kcat -q -b "$broker" -t orders -C -o beginning -e -f '  partition %p offset %o k
 
 cat <<END
 
-Look at it yourself (everything is below $data):
+Commands to try (everything is below $data):
   $weir tap 'logs.*' --bootstrap $broker --from-beginning
   $weir tap 'shop.*' --bootstrap $broker --format pretty
   echo "UPDATE customers SET email = 'me@shop.example' WHERE id = 1;" |
@@ -160,8 +164,8 @@ Look at it yourself (everything is below $data):
   less examples/logs/pipeline.toml examples/postgres/pipeline.toml
 END
 [ -z "${QUICKSTART_ONCE:-}" ] || exit 0
-echo "It runs until Ctrl-C, and then nothing of it is left. What happens meanwhile comes, too."
+echo "The pipelines run until Ctrl-C, which also removes their data."
 wait -n "${pids[@]}" || true
-echo "a process has ended:" >&2
+echo "a process exited unexpectedly:" >&2
 tail -n 20 "$data/weir.out" >&2
 exit 1

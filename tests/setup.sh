@@ -1,16 +1,20 @@
 #!/usr/bin/env bash
-# Installs the packages that build and run Weir on Debian 12. Called by examples/quickstart.sh and
-# tests/run.sh; does nothing (in well under a second) when all of them are there.
+# Installs the Debian 12 packages that build Weir and run the examples. With --tests, also those
+# that the tests need. Packages that are already installed are not requested again, so apt upgrades
+# one only if a missing package depends on its newer version.
 set -euo pipefail
 packages=(
-  clang-19 lld-19 libclang-rt-19-dev clang-format-19 clang-tidy-19 llvm-19 cmake ninja-build git
-  pkg-config libboost1.81-dev libtomlplusplus-dev prometheus-cpp-dev libgtest-dev libgmock-dev
-  libbenchmark-dev librdkafka-dev libre2-dev libsimdjson-dev zlib1g-dev
-  libpg-query-dev tzdata libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev
-  libisal-dev libsodium-dev
-  libssl-dev openssl nlohmann-json3-dev libfmt-dev libspdlog-dev libcli11-dev kcat curl python3
-  python3-confluent-kafka python3-kafka python3-venv
-  libpq-dev postgresql-15 postgresql-client-15 python3-psycopg2
+  clang-19 lld-19 cmake ninja-build pkg-config python3 dpkg-dev file
+  libboost1.81-dev libtomlplusplus-dev prometheus-cpp-dev libgtest-dev libgmock-dev
+  libbenchmark-dev librdkafka-dev libre2-dev libsimdjson-dev zlib1g-dev libpg-query-dev tzdata
+  libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev libisal-dev libsodium-dev
+  libssl-dev nlohmann-json3-dev libfmt-dev libspdlog-dev libcli11-dev libpq-dev
+  openssl kcat curl postgresql-15 postgresql-client-15
+)
+[ "${1:-}" != --tests ] || packages+=(
+  libclang-rt-19-dev llvm-19 clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy
+  python3-confluent-kafka python3-kafka python3-venv python3-psycopg2
+  debootstrap systemd groff-base zsh python3-yaml
 )
 missing=()
 for package in "${packages[@]}"; do
@@ -20,13 +24,14 @@ done
 [ ${#missing[@]} -gt 0 ] || exit 0
 sudo=; [ "$(id -u)" = 0 ] || sudo=sudo
 echo "setup: installing ${missing[*]}"
-# Postgres is for private servers: its package is told not to make and start one for the machine.
-# The word is taken back when it is installed.
-word=/etc/postgresql-common/createcluster.d/weir.conf
+# The examples and tests start private Postgres servers, so the package must not create a
+# system-wide one. The setting is removed after the installation.
+setting=/etc/postgresql-common/createcluster.d/weir.conf
 if [[ " ${missing[*]} " == *" postgresql-15 "* ]]; then
-  trap '$sudo rm -f "$word"' EXIT
-  $sudo mkdir -p "${word%/*}"
-  echo 'create_main_cluster = false' | $sudo tee "$word" > /dev/null
+  trap '$sudo rm -f "$setting"' EXIT
+  $sudo mkdir -p "${setting%/*}"
+  echo 'create_main_cluster = false' | $sudo tee "$setting" > /dev/null
 fi
 $sudo apt-get update -q
-DEBIAN_FRONTEND=noninteractive $sudo apt-get install -y -q --no-install-recommends "${missing[@]}"
+$sudo env DEBIAN_FRONTEND=noninteractive \
+  apt-get install -y -q --no-install-recommends --no-upgrade "${missing[@]}"

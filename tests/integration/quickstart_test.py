@@ -62,7 +62,7 @@ def number(said, what):
 
 def check_output(said):
     for wanted in ("key customer-101: {\"order_id\": 1, \"amount\": 29.99}",
-                   "offset 1 key customer-102", "weir run has ended with 0"):
+                   "offset 1 key customer-102", "weir run exited with 0"):
         assert wanted in said, f"{wanted!r} is not in {said}"
     counts = {number(said, "records in topics"), number(said, "lines in files"),
               number(said, "records at http://[^ ]+")}
@@ -113,7 +113,7 @@ def check_running(said, logs):
 
 def check_shop(said, broker, place):
     """Inserts, updates and deletes are in the topics, and what was there by now comes to files."""
-    found = re.search(r"in files: (\d+) rows read at first, (\d+) inserts, (\d+) updates, "
+    found = re.search(r"in files: (\d+) snapshot rows, (\d+) inserts, (\d+) updates, "
                       r"(\d+) deletes", said)
     assert found and int(found.group(1)) >= 20 and "0" not in found.groups(), said
     assert not re.search(r"(customer|moved)-\d+@", said), "an address is not masked"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Python clients (requirements.txt beside this) into an environment of their own below
+# Installs the Python clients and ruff (requirements.txt) into an environment of their own below
 # ${WEIR_PEERS:-build/peers}/python and prints its interpreter. Does nothing when they are there.
 # Ends with 77 (skipped, as ctest knows it) where Python cannot make one.
 set -euo pipefail

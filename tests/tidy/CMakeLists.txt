@@ -2,3 +2,13 @@
 add_test(NAME tidy COMMAND /usr/bin/python3 tests/tidy/tidy.py
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 set_tests_properties(tidy PROPERTIES TIMEOUT 300 ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
+
+# What tests/lint.py needs from the release build.
+add_library(weir_own_code MODULE EXCLUDE_FROM_ALL own_code.cpp)
+target_include_directories(weir_own_code SYSTEM PRIVATE /usr/lib/llvm-19/include)
+set_target_properties(weir_own_code PROPERTIES CXX_STANDARD 17)  # as LLVM's headers require
+add_custom_target(weir_lint_inputs)
+add_dependencies(weir_lint_inputs weir_own_code weir_headers weir_protocol)
+# The lint uses the CPU time that the test beside it leaves.
+add_test(NAME lint COMMAND nice tests/lint.py WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(lint PROPERTIES TIMEOUT 3000)

@@ -1,0 +1,100 @@
+#!/usr/bin/python3
+"""Runs clang-format and clang-tidy on C++ files, ruff on Python files, and mypy on the Python
+files outside tests. Without arguments it checks the files that changed in the day up to HEAD's
+commit, and uncommitted changes. clang-tidy needs a release build."""
+import argparse
+import json
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import cache
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+BUILD = ROOT / "build/release"
+DAY_SECONDS = 24 * 60 * 60
+
+
+def output_of(*command):
+    return subprocess.check_output(command, text=True)
+
+
+def changed_files():
+    if not Path(".git").exists():
+        return []
+    since = int(output_of("git", "log", "-1", "--format=%ct")) - DAY_SECONDS
+    # The first commit of a shallow clone seems to add every file.
+    names = output_of("git", "log", "-z", f"--since=@{since}", "--min-parents=1", "--name-only",
+                      "--format=")
+    names += output_of("git", "diff", "-z", "--name-only", "HEAD")
+    names += output_of("git", "ls-files", "-z", "--others", "--exclude-standard")
+    return sorted(name for name in set(names.split("\0")) if os.path.isfile(name))
+
+
+@cache
+def files_in(path):
+    """A source and all the files of the tree that it includes."""
+    if not path.is_file():
+        return frozenset()
+    included = re.findall(r'^#include "(.*)"', path.read_text(), re.M)
+    return frozenset({path}).union(*(files_in(ROOT / each) for each in included))
+
+
+def tidy_commands(names):
+    """Checks the build's unity groups, as few as contain all the files."""
+    subprocess.run(["cmake", "--build", BUILD, "--target", "weir_lint_inputs"],
+                   check=True, stdout=subprocess.DEVNULL)
+    database = json.loads((BUILD / "compile_commands.json").read_text())
+    units = [Path(each["file"]) for each in database]
+    left = {ROOT / name for name in names}
+    while left:
+        unit = max(units, key=lambda each: (
+            sum(path.suffix == ".cpp" for path in files_in(each) & left),
+            len(files_in(each) & left)))
+        flags = ["-p", BUILD]
+        if not files_in(unit) & left:  # not part of this build, as the example plugin
+            unit = min(left)
+            language = "-xc" if unit.suffix in (".c", ".h") else "-std=c++23"
+            flags = ["--", language, f"-I{ROOT}", f"-I{BUILD}/generated"]
+        only = json.dumps([{"name": str(each)} for each in files_in(unit) & left])
+        left -= files_in(unit)
+        yield ["clang-tidy-19", "--quiet", f"--load={BUILD}/tests/tidy/libweir_own_code.so",
+               "--checks=weir-own-code", f"--line-filter={only}", unit, *flags]
+
+
+def commands(names):
+    if cpp := [name for name in names if name.endswith((".cpp", ".hpp", ".c", ".h"))]:
+        yield ["clang-format-19", "--dry-run", "-Werror", *cpp]
+        yield from tidy_commands(cpp)
+    if python := [name for name in names if name.endswith(".py")]:
+        interpreter = output_of("tests/peers/python.sh").strip()
+        yield [interpreter, "-m", "ruff", "check", "--no-cache", *python]
+    if typed := [name for name in python if not name.startswith("tests/")]:
+        yield ["/usr/bin/python3", "-m", "mypy", "--strict", "--cache-dir=build/mypy", *typed]
+
+
+def passes(command):
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    if done.returncode != 0:
+        print(done.stdout, flush=True)
+    return done.returncode == 0
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("files", nargs="*")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    options = parser.parse_args()
+    names = [os.path.relpath(each, ROOT) for each in options.files]
+    os.chdir(ROOT)
+    names = names or changed_files()
+    with ThreadPoolExecutor(options.jobs) as pool:
+        results = list(pool.map(passes, commands(names)))
+    print(f"lint: {len(names)} files, {len(results)} checks, {results.count(False)} failed")
+    sys.exit(0 if all(results) else 1)
+
+
+if __name__ == "__main__":
+    main()
