@@ -3,7 +3,7 @@ import posixpath
 import re
 from fnmatch import fnmatch
 
-from tree import includes, is_cpp, line_at, matches
+from tree import blank, includes, is_cpp, line_at, matches
 
 GENERATED = ("broker/protocol/messages/", "broker/protocol/records/")
 
@@ -123,17 +123,40 @@ def is_named(name, named):
     return any(re.search(way, named) for way in ways)
 
 
+def prose_of(text):
+    """Markdown with its fenced code blanked; line numbers are preserved."""
+    return re.sub(r"^ *```.*?^ *```", blank, text, flags=re.M | re.S)
+
+
+def anchors_of(text):
+    """The anchors of a page's headings, as GitHub forms them. A repeated heading gets -1, -2."""
+    anchors = set()
+    for heading in re.findall(r"^#+ +(.*?) *$", prose_of(text), re.M):
+        words = re.sub(r"\]\([^)]*\)|[^\w -]", "", heading.lower()).replace(" ", "-")
+        anchor, count = words, 0
+        while anchor in anchors:
+            count += 1
+            anchor = f"{words}-{count}"
+        anchors.add(anchor)
+    return anchors
+
+
 def check_links(files):
-    """Relative links of documents lead to something."""
+    """Every relative link in a Markdown file names an existing file, folder or heading."""
     folders = {path.rsplit("/", count)[0] for path in files
                for count in range(1, path.count("/") + 1)}
     for path, text in files.items():
         if not path.endswith(".md"):
             continue
-        for found in re.finditer(r"\]\(([^)#\s]+)[^)]*\)", text):
-            target = found.group(1)
+        for found in re.finditer(r"\]\(([^)\s]+)[^)]*\)", prose_of(text)):
+            target, _, anchor = found.group(1).partition("#")
             if "://" in target:
                 continue
-            place = posixpath.normpath(posixpath.join(posixpath.dirname(path), target))
+            line = line_at(text, found.start())
+            place = path
+            if target:
+                place = posixpath.normpath(posixpath.join(posixpath.dirname(path), target))
             if place not in files and place not in folders:
-                yield path, line_at(text, found.start()), "link", f"{target} leads nowhere"
+                yield path, line, "link", f"{target} does not exist"
+            elif anchor and place.endswith(".md") and anchor not in anchors_of(files[place]):
+                yield path, line, "anchor", f"{place} has no heading #{anchor}"

@@ -48,6 +48,8 @@ PLANTED = (
     ("broker/log/thing.hpp", "// x\n#pragma once\n", "dead file"),
     ("tests/integration/thing.py", '"""x"""\n', "dead file"),
     ("docs/README.md", "[x](nowhere.md)\n", "link"),
+    ("docs/README.md", "[x](../README.md#nowhere)\n", "anchor"),
+    ("docs/README.md", "```\n# comment\n```\n[x](#comment)\n", "anchor"),
 )
 
 
