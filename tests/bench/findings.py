@@ -1,5 +1,5 @@
-"""What is derived from several rows: the goals, the cost of syncing, the distance to the floor, the
-noise; and the whole text between the markers of docs/BENCHMARKS.md."""
+"""Figures derived from several rows (goals, cost of syncing, distance to the floor, noise), and the
+text between the markers of docs/BENCHMARKS.md. Goals are printed but not published."""
 from dataclasses import dataclass
 
 from report import BEGIN, END, FLOOR, Results, number, pick, sections, table
@@ -149,8 +149,8 @@ def noise_lines(runs, limit):
     repeated = [run for run in runs if run["attempt"] > 0]
     kept = [run for run in runs if run["chosen"] and run["noisy"]]
     failed = [run for run in runs if not run["result"].get("ok")]
-    lines = [f"Noise: {len(runs)} runs; {len(repeated)} of them repeats, since others used more "
-             f"than {limit} cores meanwhile; {len(kept)} were disturbed in every attempt and are "
+    lines = [f"Noise: {len(runs)} runs; {len(repeated)} were repeats because other processes "
+             f"used more than {limit} cores; {len(kept)} were disturbed in every attempt and are "
              "marked ~."]
     lines += [f"- disturbed: {run['system']}, {run['work']}, repetition {run['repetition']}: "
               f"{run['other_cores']} cores" for run in kept[:20]]
@@ -175,7 +175,7 @@ def machine_lines(meta, results):
     made = batch_line(results)
     return [
         f"`{meta['command']}` ({meta['date']}), {meta['repetitions']} repetitions, the systems in "
-        f"turn: {', '.join(meta['systems'])}. Medians (least to most); ratios are medians of the "
+        f"turn: {', '.join(meta['systems'])}. Ratios are medians of the "
         "ratios within a repetition.", "",
         f"Machine: {kind}, {machine['cores']} cores of {machine['cpu']}, {machine['memory_gib']} "
         f"GiB, {machine['filesystem']}, Linux {machine['kernel']}, {machine['distribution']}. "
@@ -189,7 +189,6 @@ def render(meta, runs, sizes):
     """The text that stands between the markers."""
     results = Results(runs)
     lines = machine_lines(meta, results)
-    lines += goal_lines(results, sizes)
     for title, rows, group in sections(sizes):
         if group and group not in meta["groups"]:
             continue

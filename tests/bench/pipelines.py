@@ -25,6 +25,14 @@ import systems
 LINE = 200  # bytes, with its end
 DOCUMENT = os.path.join(systems.ROOT, "docs/BENCHMARKS.md")
 BEGIN, END = "<!-- pipelines: begin -->", "<!-- pipelines: end -->"
+HEADINGS = {
+    "rows_per_s": "rows/s", "records_per_s": "records/s", "mb_per_s": "MB/s",
+    "cpu_s_per_million": "CPU s per million", "cpu_s_per_gib": "CPU s per GiB",
+    "peak_mib": "peak memory, MiB", "resident_mib": "memory, MiB", "startup_s": "start-up, s",
+    "p50_ms": "p50, ms", "p99_ms": "p99, ms", "commit_p50_ms": "commit p50, ms",
+    "after_commit_p50_ms": "after commit p50, ms", "after_commit_p99_ms": "after commit p99, ms",
+    "first_event_ms": "first event, ms",
+}
 
 
 def write_lines(path, count):
@@ -306,7 +314,8 @@ def table_of(rows):
     for work in dict.fromkeys(row["work"] for row in rows):
         of_work = [row for row in rows if row["work"] == work]
         names = [name for name in of_work[0] if name not in ("work", "system")]
-        text.append(f"| {work} | " + " | ".join(names) + " |\n|---|" + "---:|" * len(names))
+        headings = " | ".join(HEADINGS.get(name, name) for name in names)
+        text.append(f"| {work} | {headings} |\n|---|" + "---:|" * len(names))
         for system in dict.fromkeys(row["system"] for row in of_work):
             cells = []
             for name in names:
@@ -337,8 +346,9 @@ def write_docs(options, text, script, begin, end):
     with open(DOCUMENT, encoding="utf-8") as document:
         before, rest = document.read().split(begin)
     command = f"tests/bench/{script}.py " + " ".join(sys.argv[1:])
+    host = machine.describe(options.directory)
     head = (f"`{command.strip()}` ({time.strftime('%Y-%m-%d', time.gmtime())}), "
-            f"{options.repetitions} repetitions: medians (least to most).\n\n")
+            f"{options.repetitions} repetitions, on {host['cores']} cores of {host['cpu']}.\n\n")
     with open(DOCUMENT, "w", encoding="utf-8") as document:
         document.write(before + begin + "\n" + head + text + end + rest.split(end)[1])
 

@@ -1,4 +1,4 @@
-"""From raw results to the tables of docs/BENCHMARKS.md: medians, spans, ratios, goals."""
+"""Turns raw results into the tables of docs/BENCHMARKS.md: medians, ranges and ratios."""
 import statistics
 from dataclasses import dataclass
 
@@ -37,7 +37,7 @@ def latency_rows(sizes):
                  for name, key in (("p50", "p50"), ("p99", "p99"), ("p99.9", "p99_9"))]
         rows += [Row(f"{rate:,}/s, to the acknowledgement, p99", f"latency at {rate}/s",
                      "ack_ms.p99"),
-                 Row(f"{rate:,}/s, the generator's own lateness, p99", f"latency at {rate}/s",
+                 Row(f"{rate:,}/s, load generator lag, p99", f"latency at {rate}/s",
                      "generator_lag_ms.p99"),
                  Row(f"{rate:,}/s, broker CPU s per million", f"latency at {rate}/s",
                      "broker_cpu_s_per_million")]
@@ -60,7 +60,7 @@ def even_rows(sizes):
         rows += [Row(f"{partitions:,} partitions, records/s", work, "records_per_s"),
                  Row(f"{partitions:,} partitions, broker CPU s per million", work,
                      "broker_cpu_s_per_million"),
-                 Row(f"{partitions:,} partitions, acknowledged after ms, p99", work, "ack_ms.p99")]
+                 Row(f"{partitions:,} partitions, acknowledgement, ms, p99", work, "ack_ms.p99")]
     return rows
 
 
@@ -79,14 +79,14 @@ def transaction_rows():
 def many_rows(sizes):
     return [
         Row("created, ms", "many partitions", "create_ms"),
-        Row("a record in each, ms", "many partitions", "write_ms"),
+        Row("one record written to each, ms", "many partitions", "write_ms"),
         Row("all described, ms", "many partitions", "describe_ms"),
         Row("resident memory, MiB", "many partitions, idle", "broker_rss_mib"),
         Row("idle CPU, cores", "many partitions, idle", "broker_cores"),
         Row("stopped, s", "many partitions, restart", "stop_s"),
-        Row("started again: first acknowledged record, ms", "many partitions, restart",
+        Row("restart to first acknowledged record, ms", "many partitions, restart",
             "first_ack_ms"),
-        Row("then all described, ms", "many partitions, described", "describe_ms"),
+        Row("all described after the restart, ms", "many partitions, described", "describe_ms"),
     ]
 
 
@@ -96,10 +96,10 @@ def sections(sizes):
     return [
         ("Start and memory", [
             Row("process start to first acknowledged record, ms", "start", "first_ack_ms"),
-            Row("process start to first answer, ms", "start", "first_answer_ms"),
+            Row("process start to first response, ms", "start", "first_answer_ms"),
             Row("resident memory idle, MiB", "idle", "broker_rss_mib"),
             Row("idle CPU, cores", "idle", "broker_cores")], ""),
-        ("Memory after the load below", [
+        ("Memory after the produce and consume loads", [
             Row("resident memory, MiB", "after load", "broker_rss_mib"),
             Row("resident memory at its peak, MiB", "after load", "broker_peak_rss_mib")],
          "throughput"),
@@ -110,15 +110,15 @@ def sections(sizes):
         ("Consume, broker CPU seconds per million records",
          consume_rows("broker_cpu_s_per_million"), "throughput"),
         ("Produce with librdkafka, acks=all, 6 partitions", librdkafka_rows(), "librdkafka"),
-        ("Latency from due to consumed, acks=all, 100 B, 6 partitions, ms", latency_rows(sizes),
+        ("End-to-end latency, acks=all, 100 B, 6 partitions, ms", latency_rows(sizes),
          "latency"),
-        ("The same load over few and many partitions, evenly, 100 B, acks=all", even_rows(sizes),
+        ("Records spread evenly over partitions, 100 B, acks=all", even_rows(sizes),
          "even"),
         (f"Clients: {sizes.connections:,} idle connections, a group of {sizes.members}", [
-            Row("memory a connection, KiB", "connections", "rss_kib_per_conn"),
+            Row("memory per connection, KiB", "connections", "rss_kib_per_conn"),
             Row("all connected and answered, ms", "connections", "open_ms"),
             Row("group stable, ms", "group", "stable_ms")], "clients"),
-        ("A topic copied in transactions by two workers, 100 B, each tenth aborted",
+        ("A topic copied in transactions by two workers, 100 B, every tenth aborted",
          transaction_rows(), "transactions"),
         (f"{sizes.compacted:,} records of 100 B compacted to {sizes.compacted_keys:,} keys", [
             Row("MB/s", "compaction", "mb_per_s"),

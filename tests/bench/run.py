@@ -113,7 +113,7 @@ def write_report(options, meta, runs, sizes, text_path):
             changed = findings.replace_between_markers(document.read(), text)
         with open(DOCUMENT, "w", encoding="utf-8") as document:
             document.write(changed)
-    return text
+    return "\n".join([text, *findings.goal_lines(report.Results(runs), sizes)])
 
 
 def render_again(options):
