@@ -1,18 +1,18 @@
-"""Goal: what the documents show is what happens. Method: every snippet of README.md and docs/ is
-run, in its order, in a directory of its own, by the rules below.
+"""Goal: the examples in README.md and docs/ work as shown. Method: the snippets of each page run in
+order in a temporary directory. Arguments select pages; the default is all of them.
 
-- ```sh is run by bash -eu. 127.0.0.1:9092 and 127.0.0.1:9644 are a node on free ports: one that a
-  snippet starts (its last command is `weir broker`; it stays until the next one or the end of the
-  document), or one that the test starts when the document starts none.
-- ``` without a language, right below it, is what it prints.
-- ```toml and ```properties are files with which a broker starts.
-- ```pipeline is a file with which `weir check` has nothing to say; it is weir.toml for those below,
-  which may end with `weir run weir.toml`, as they may with `weir broker`.
-- ```sql is run statement by statement by psql, as superuser in the database `shop` (that of
-  examples/postgres/shop.sql) of a private Postgres, which is 127.0.0.1:5432.
+- ```sh runs in bash -eu. 127.0.0.1:9092, :9644 and :8083 are replaced by free ports. A snippet
+  that ends with `weir broker` or `weir run` starts a server, which runs until the next such snippet
+  or the end of the page. If a page needs a broker and starts none, the test starts one.
+- ``` without a language, directly below a snippet, is its expected output.
+- ```toml and ```properties are files with which a broker must start.
+- ```pipeline must pass `weir check` without a warning. It is weir.toml for the snippets below it.
+- ```sql runs in psql, as superuser in the database `shop` (examples/postgres/shop.sql) of a private
+  Postgres, which replaces 127.0.0.1:5432.
 - ```console is run by tools_test.py.
 - <!-- not run: WHY --> above a snippet exempts it.
-- The option tables of CONNECTORS.md are what `weir plugins` says (connector_tables.py)."""
+- The option tables of CONNECTORS.md must match `weir plugins` (connector_tables.py).
+- The source paths that CONTRIBUTING.md names must exist."""
 import os
 import re
 import shutil
@@ -208,12 +208,24 @@ def self_test():
     run_document("planted.md", "<!-- not run: it would fail -->\n```sh\nfalse\n```\n")
 
 
+def check_contributing_paths():
+    """NAME in a path is a placeholder."""
+    with open(os.path.join(ROOT, "docs/CONTRIBUTING.md"), encoding="utf-8") as text:
+        paths = re.findall(r"`((?:broker|connectors|docs|tests)/[\w./]+)`", text.read())
+    missing = [path for path in paths
+               if "NAME" not in path and not os.path.exists(os.path.join(ROOT, path))]
+    assert paths and not missing, f"docs/CONTRIBUTING.md names missing files: {missing}"
+
+
 def main():
-    self_test()
-    connector_tables.check()
+    selected = sys.argv[1:]
+    if not selected:
+        self_test()
+        connector_tables.check()
+        check_contributing_paths()
     documents = ["README.md"] + sorted(f"docs/{name}" for name in os.listdir(f"{ROOT}/docs")
                                        if name.endswith(".md"))
-    for path in documents:
+    for path in selected or documents:
         with open(os.path.join(ROOT, path), encoding="utf-8") as text:
             print(f"{path}: {run_document(path, text.read())} snippets")
 
