@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""A server that takes what the sink `hook` posts: JSON arrays of records. It shows the first of
-each path; `GET /` tells how many came, by path. `receiver.py [PORT]`; 0 is a free one."""
+"""Receives the JSON arrays that the sink `hook` posts, and prints the first records of each path.
+`GET /` returns the record count per path. Usage: receiver.py [PORT]; 0 picks a free port."""
 import http.server
 import json
 import sys
@@ -12,11 +12,11 @@ BODY_MAX = 64 << 20
 
 
 class Receiver(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"  # connections are kept
-    counts = {}
+    protocol_version = "HTTP/1.1"  # Keep connections open.
+    counts: dict[str, int] = {}
     changing = threading.Lock()
 
-    def do_POST(self):  # pylint: disable=invalid-name
+    def do_POST(self) -> None:
         length = int(self.headers.get("Content-Length", 0))
         if length > BODY_MAX:
             self.close_connection = True
@@ -34,23 +34,23 @@ class Receiver(http.server.BaseHTTPRequestHandler):
                       flush=True)
         return self.answer(204, b"")
 
-    def do_GET(self):  # pylint: disable=invalid-name
+    def do_GET(self) -> None:
         with self.changing:
             text = json.dumps(self.counts)
         self.answer(200, text.encode() + b"\n")
 
-    def answer(self, status, body):
+    def answer(self, status: int, body: bytes) -> None:
         self.send_response(status)
         if status != 204:
             self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
 
-    def log_message(self, *arguments):  # pylint: disable=arguments-differ
-        """No line for each request."""
+    def log_message(self, format: str, *arguments: object) -> None:
+        """Suppresses the request log."""
 
 
-def main():
+def main() -> None:
     port = int(sys.argv[1]) if len(sys.argv) > 1 else 8080
     server = http.server.ThreadingHTTPServer(("127.0.0.1", port), Receiver)
     server.daemon_threads = True

@@ -1,4 +1,4 @@
-// A whole plugin: the source "ticks" counts, the sink "tally" counts what comes.
+// A complete plugin: the source "ticks" emits consecutive numbers; the sink "tally" counts records.
 #include <algorithm>
 #include <charconv>
 #include <condition_variable>
@@ -21,8 +21,8 @@ constexpr option tick_options[] = {
      .text = "The time between two ticks."},
 };
 
-// The record of tick n is the number n. Its position says which one is next: after a restart the
-// count goes on where it was committed, without a gap and without a repetition.
+// The record of tick n is the number n. The position stores the next number, so a restart resumes
+// from the last commit without gaps or duplicates.
 class ticks final : public source {
   public:
     static outcome create(const host& /*host*/, const settings& settings,
@@ -43,7 +43,7 @@ class ticks final : public source {
 
     outcome poll(std::chrono::milliseconds timeout, source_batch& into) override {
         std::unique_lock lock(stopping_);
-        // No longer than the host wants: it has other things to do, too.
+        // Return within the timeout, so that the host can commit or pause.
         const auto due = last_ + every_;
         const auto until = std::min(due, std::chrono::steady_clock::now() + timeout);
         const bool stopped = stopped_.wait_until(lock, until, [this] { return stop_; });
@@ -69,7 +69,7 @@ class ticks final : public source {
     std::chrono::steady_clock::time_point last_;
     std::int64_t next_ = 0;
     weir_schema schema_ = plain_schema(WEIR_INT64);
-    // What poll() gives lives here until the next call.
+    // The data that poll() returns must stay valid until the next call.
     weir_record record_ = {};
     weir_position position_ = {};
     std::string offset_;

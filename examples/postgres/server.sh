@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# A private Postgres 15 with the shop in it, in a directory and on a port of 127.0.0.1:
-#   server.sh start DIR PORT    makes and starts it; the password of the role `weir` is $PGPASSWORD
-#   server.sh sql DIR           runs SQL from the input as its superuser
+# Runs a private Postgres 15 with the sample shop, in DIR and on a port of 127.0.0.1:
+#   server.sh start DIR PORT    creates and starts it; the role `weir` has the password $PGPASSWORD
+#   server.sh sql DIR           runs SQL from standard input as the superuser
 #   server.sh stop DIR
-# The superuser comes in by a socket in DIR alone. initdb refuses root: then it runs as `postgres`.
+# The superuser can connect only through the socket in DIR. Postgres does not run as root, so the
+# script switches from root to the user `postgres`.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 bin=${POSTGRES_BIN:-/usr/lib/postgresql/15/bin}

@@ -1,4 +1,4 @@
--- A small shop, and trade(): what happens in it in a moment.
+-- A sample shop. Each call of trade() inserts, updates and deletes a few rows.
 CREATE TABLE customers(id serial PRIMARY KEY, name text NOT NULL, email text, since date);
 CREATE TABLE orders(id serial PRIMARY KEY, customer_id int NOT NULL REFERENCES customers,
                     state text NOT NULL DEFAULT 'open', placed_at timestamptz NOT NULL DEFAULT now());
@@ -7,7 +7,7 @@ CREATE TABLE order_items(order_id int REFERENCES orders ON DELETE CASCADE, line 
 INSERT INTO customers(name, email, since)
   SELECT 'Customer ' || g, 'customer-' || g || '@shop.example', date '2024-01-01' + g
   FROM generate_series(1, 20) g;
--- So that the row before a change is in its event.
+-- Include the whole old row in update and delete events.
 ALTER TABLE orders REPLICA IDENTITY FULL;
 
 CREATE FUNCTION trade() RETURNS text LANGUAGE plpgsql AS $$
