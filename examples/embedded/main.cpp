@@ -1,5 +1,5 @@
-// A broker inside a program: started on a free port in a directory of its own, told when it is
-// ready, stopped cleanly.
+// Runs a broker inside a program: starts it on a free port in a temporary directory, prints the
+// port when it is ready, and stops it cleanly.
 #include <fmt/core.h>
 
 #include <filesystem>

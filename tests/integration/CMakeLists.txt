@@ -13,7 +13,7 @@ set(postgres_crash_arguments 8)  # cycles; thirty and more by hand
 set(tail_torture_arguments 20)  # cycles; more by hand
 set(tests_with_tsan restart kcat metrics crash crash_transactions)
 
-foreach(name restart restore compat crash crash_changes crash_transactions compaction
+foreach(name restart compat crash crash_changes crash_transactions compaction
         bad_frames bad_batches bad_load bad_size config
         disk_fault disk_full docs examples pipeline_check pipeline_run kcat metrics partitions
         listeners quickstart pipeline_groups
@@ -24,7 +24,7 @@ foreach(name restart restore compat crash crash_changes crash_transactions compa
         pipeline_files
         pipeline_tools sql pipeline_kafka pipeline_disk_full pipeline_http http_servers
         file_sink odd_lines transform transform_crash transform_postgres
-        tail_torture)
+        tail_torture restore)
   set(test ${prefix}${name}_test)
   if(prefix AND NOT name IN_LIST tests_with_tsan)
     continue()
