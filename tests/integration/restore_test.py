@@ -6,7 +6,10 @@ import os
 import re
 import shutil
 import subprocess
+import time
 from pathlib import Path
+
+import confluent_kafka
 
 from node import WEIR, wait_for
 from postgres_capture import Capture
@@ -17,6 +20,8 @@ PAGE = Path(__file__).resolve().parents[2] / "docs/UPGRADE.md"
 # Unpacking fails if the page gains a command that this test does not run.
 CHECK, FEATURES, BACK_UP, RESTORE, REMOVE_INDEX = re.findall(
     r"^```sh\n(.*?)^```$", PAGE.read_text(encoding="utf-8"), re.M | re.S)
+# With equal timestamps, the file sink cannot detect by itself that an offset was reused.
+ORDER_TIME_MS = int(time.time() * 1000)
 OTHER_COMPONENTS = """
 [source.app]
 type  = "file"
@@ -66,7 +71,9 @@ def archive_order(pipeline, number):
         return sorted(json.loads(line)["order"]
                       for path in Path(pipeline.path("out")).glob("[!.]*.jsonl")
                       for line in path.read_text(encoding="utf-8").splitlines())
-    shell(pipeline, f"""echo '{{"order": {number}}}' | kcat -b 127.0.0.1:9092 -t orders -P""")
+    producer = confluent_kafka.Producer({"bootstrap.servers": pipeline.address})
+    producer.produce("orders", json.dumps({"order": number}), timestamp=ORDER_TIME_MS)
+    assert producer.flush(60) == 0
     wait_for(lambda: number in archived(), 60, f"order {number} is in a file")
     assert archived() == list(range(1, number + 1)), archived()
 
