@@ -22,6 +22,8 @@ CHECK, FEATURES, BACK_UP, RESTORE, REMOVE_INDEX = re.findall(
     r"^```sh\n(.*?)^```$", PAGE.read_text(encoding="utf-8"), re.M | re.S)
 # With equal timestamps, the file sink cannot detect by itself that an offset was reused.
 ORDER_TIME_MS = int(time.time() * 1000)
+# Fewer files to copy and delete.
+BROKER = '"offsets.topic.num.partitions" = 1\n"transaction.state.log.num.partitions" = 1\n'
 OTHER_COMPONENTS = """
 [source.app]
 type  = "file"
@@ -52,8 +54,9 @@ def shell(pipeline, commands, status=0):
 def expect_topic(pipeline, topic, expected, decode=bytes.decode):
     with pipeline.reader(topics=[topic]) as reader:
         reader.until(lambda: len(reader.of(topic)) >= len(expected), 60, f"{expected} in {topic}")
-    found = [each.value() and decode(each.value())
-             for each in read_to_end(pipeline.address, topic, 1, isolation_level="read_committed")]
+    records = read_to_end(pipeline.address, topic, 1, isolation_level="read_committed",
+                          fetch_wait_max_ms=20)
+    found = [each.value() and decode(each.value()) for each in records]
     assert found == expected, f"{topic}: {found}, expected {expected}"
 
 
@@ -140,7 +143,7 @@ def main():
         server.sql("create table items(id int primary key); insert into items values (1)")
         options = {"dsn": server.dsn(), "tables": ["public.items"], "topic.prefix": "shop",
                    "slot.name": "restored"}
-        with Capture(options, OTHER_COMPONENTS, flush="commit") as pipeline:
+        with Capture(options, OTHER_COMPONENTS, broker=BROKER, flush="commit") as pipeline:
             pipeline.wait_streaming(server, "restored")
             backs_up_only_when_stopped(pipeline)
             resumes_from_a_current_backup(pipeline, server)
