@@ -38,6 +38,10 @@ foreach(target ${targets})
     set_target_properties(${owner} PROPERTIES POSITION_INDEPENDENT_CODE ${is_plugin})
     target_precompile_headers(${owner} PRIVATE ${${kind}_headers})
     target_compile_options(${owner} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")  # for ccache
+    if(kind STREQUAL "test")
+      find_package(GTest REQUIRED)
+      target_link_libraries(${owner} PRIVATE GTest::gtest)  # for its definitions
+    endif()
     add_dependencies(weir_headers ${owner})
   endif()
   target_precompile_headers(${target} REUSE_FROM ${owner})

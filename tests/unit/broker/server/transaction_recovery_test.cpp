@@ -228,6 +228,31 @@ class transaction_recovery : public testing::Test {
     int images_ = 0;
 };
 
+TEST_F(transaction_recovery, commits_nothing_with_offsets_of_a_former_group_member) {
+    const auto running = start(live_);
+    const auto writer = connect(*running);
+    client::group_offsets offsets{.group = "g", .entries = {{.topic = "a", .offset = 1}}};
+    begin(*writer);
+    write(*writer, "1");
+    ASSERT_TRUE(writer->add_offsets(offsets).has_value());
+    commit(*writer);
+
+    offsets.member = "gone";
+    offsets.generation = 1;
+    begin(*writer);
+    put(*writer, "2");
+    ASSERT_TRUE(writer->add_offsets(offsets).has_value());
+    const auto refused = writer->commit_transaction(patience);
+    ASSERT_FALSE(refused.has_value());
+    EXPECT_EQ(refused.error().code, error_code::unknown_member_id);
+    ASSERT_TRUE(writer->abort_transaction(patience).has_value());
+
+    begin(*writer);
+    write(*writer, "3");
+    commit(*writer);
+    EXPECT_EQ(committed(*running, "3"), (std::array<std::string, 2>{"13", "13"}));
+}
+
 TEST_F(transaction_recovery, a_transaction_is_whole_or_not_at_all) {
     using both = std::array<std::string, 2>;
     const auto node = start(live_);
