@@ -1,6 +1,8 @@
--- What a database needs before it is captured, run once by its administrator. The password is that
--- of WEIR_DSN; a table that comes later is added to the publication, and granted, the same way.
-ALTER SYSTEM SET wal_level = logical;  -- and a restart of the server, if it was not
+-- Prepares a database for capture. An administrator runs it once, with the password of WEIR_DSN.
+ALTER SYSTEM SET wal_level = logical;  -- takes effect when the server restarts
 CREATE ROLE weir LOGIN REPLICATION PASSWORD :'password';
 GRANT SELECT ON ALL TABLES IN SCHEMA public TO weir;
-CREATE PUBLICATION weir FOR ALL TABLES;
+-- List your own tables here. Each needs a primary key or another replica identity; otherwise
+-- Postgres rejects UPDATE and DELETE on it. docs/POSTGRES.md shows how to check this and how to add
+-- tables later.
+CREATE PUBLICATION weir FOR TABLE customers, orders, order_items;
