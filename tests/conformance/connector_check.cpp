@@ -1,8 +1,8 @@
-// connector_check: connector_suite for any plugin, from the command line:
+// connector_check: runs connector_suite on any plugin from the command line:
 //
 //   connector_check PLUGIN.so source|sink TYPE [OPTION=VALUE ...]
 //
-// Exit status 0: it keeps the contract.
+// Exits with 0 if the connector passes all checks.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -27,7 +27,10 @@ int main(int count, char** arguments) {
     const std::string_view as = count > 2 ? arguments[2] : "";
     if (count < 4 || (as != "source" && as != "sink")) {
         std::fprintf(stderr,
-                     "usage: connector_check PLUGIN.so source|sink TYPE [OPTION=VALUE...]\n");
+                     "usage: connector_check PLUGIN.so source|sink TYPE [OPTION=VALUE...]\n"
+                     "Checks that the connector TYPE follows Weir's plugin contract, by running\n"
+                     "it with the given options and with invalid ones.\n"
+                     "Exit status: 0 if all checks pass, 1 if one fails, 2 for a usage error.\n");
         return 2;
     }
     chosen.plugin = std::filesystem::absolute(arguments[1]);

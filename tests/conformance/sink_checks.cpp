@@ -23,7 +23,7 @@ class sink_task {
                         return sink_.create(host_.table(), &settings, &task_, &wish_, error);
                     });
                 });
-        EXPECT_EQ(got.status, WEIR_OK) << got.reason;
+        EXPECT_EQ(got.status, WEIR_OK) << "create() failed: " << got.reason;
     }
     ~sink_task() {
         if (task_ != nullptr) sink_.destroy(task_);
@@ -34,8 +34,10 @@ class sink_task {
     bool is_there() const { return task_ != nullptr; }
     void request_stop() { sink_.request_stop(task_); }
     void check_wish() const {
-        EXPECT_LE(wish_.key_form, std::uint32_t{WEIR_FORM_JSON});
-        EXPECT_LE(wish_.value_form, std::uint32_t{WEIR_FORM_JSON});
+        EXPECT_LE(wish_.key_form, std::uint32_t{WEIR_FORM_JSON})
+            << "create() requested an unknown form";
+        EXPECT_LE(wish_.value_form, std::uint32_t{WEIR_FORM_JSON})
+            << "create() requested an unknown form";
     }
     ended open(std::int64_t offset) {
         if (sink_.open == nullptr) return {};
@@ -73,9 +75,9 @@ class sink_task {
         weir_partition at = {sdk::text(topic_), 0, 0, taken};
         const auto got =
             end_of([&](weir_error* error) { return sink_.committable(task_, &at, 1, error); });
-        EXPECT_EQ(got.status, WEIR_OK) << got.reason;
-        EXPECT_LE(at.offset, taken) << "offsets are only lowered";
-        EXPECT_GE(at.offset, 0);
+        EXPECT_EQ(got.status, WEIR_OK) << "committable() failed: " << got.reason;
+        EXPECT_LE(at.offset, taken) << "committable() must not raise the offset";
+        EXPECT_GE(at.offset, 0) << "committable() must not return a negative offset";
         return at.offset;
     }
     ended flush() {
@@ -93,16 +95,18 @@ class sink_task {
             });
             if (got.status == WEIR_FATAL || clock::now() > deadline) return got;
             if (got.status == WEIR_RETRY) {
-                EXPECT_FALSE(got.reason.empty()) << "it says why";
+                EXPECT_FALSE(got.reason.empty()) << "put() must give a reason with WEIR_RETRY";
                 continue;
             }
-            EXPECT_EQ(got.status, WEIR_OK) << got.reason;
+            EXPECT_EQ(got.status, WEIR_OK) << "put() failed: " << got.reason;
             std::vector<weir_record> again;
             for (std::size_t index = 0; index < results.size(); ++index) {
                 const auto status = results[index].status;
-                EXPECT_LE(status, std::uint32_t{WEIR_FATAL});
+                EXPECT_LE(status, std::uint32_t{WEIR_FATAL})
+                    << "put() set an unknown record status";
                 const bool has_reason = status == WEIR_OK || results[index].reason.size > 0;
-                EXPECT_TRUE(has_reason) << "it says why";
+                EXPECT_TRUE(has_reason)
+                    << "put() must give a reason for each record that it rejects";
                 if (status == WEIR_RETRY) again.push_back(records[index]);
             }
             if (again.empty()) return got;
@@ -122,55 +126,57 @@ void check_life(const subject& of, const weir_connector& connector) {
     constexpr std::size_t batch = 100;
     std::int64_t committed = 0;
     for (int life = 0; life < 3; ++life) {
-        SCOPED_TRACE("life " + std::to_string(life));
+        SCOPED_TRACE("task run " + std::to_string(life));
         sink_task task(of, connector);
         if (!task.is_there()) return;
         task.check_wish();
-        ASSERT_EQ(task.open(committed).status, WEIR_OK);
-        EXPECT_EQ(task.put(0, 0).status, WEIR_OK) << "without records";
+        ASSERT_EQ(task.open(committed).status, WEIR_OK) << "open() failed";
+        EXPECT_EQ(task.put(0, 0).status, WEIR_OK) << "put() must accept an empty batch";
         auto taken = committed;
         for (int call = 0; call < 5; ++call) {
             const auto got = task.put(taken, batch);
-            ASSERT_EQ(got.status, WEIR_OK) << got.reason;
+            ASSERT_EQ(got.status, WEIR_OK) << "put() failed: " << got.reason;
             taken += batch;
             const auto now = task.committable(taken);
-            EXPECT_GE(now, committed) << "what was given once is not taken back";
+            EXPECT_GE(now, committed) << "committable() must not return a lower offset than before";
             committed = now;
         }
-        EXPECT_EQ(task.put(0, 0).status, WEIR_OK);
+        EXPECT_EQ(task.put(0, 0).status, WEIR_OK) << "put() must accept an empty batch";
         if (life == 1) continue;  // destroyed without notice
-        EXPECT_EQ(task.flush().status, WEIR_OK);
+        EXPECT_EQ(task.flush().status, WEIR_OK) << "flush() failed";
         committed = task.committable(taken);
-        EXPECT_EQ(committed, taken) << "after flush() all can be committed";
-        EXPECT_EQ(task.close().status, WEIR_OK);
+        EXPECT_EQ(committed, taken) << "after flush(), all records must be committable";
+        EXPECT_EQ(task.close().status, WEIR_OK) << "close() failed";
     }
 }
 
 void check_stop(const subject& of, const weir_connector& connector) {
     sink_task task(of, connector);
     if (!task.is_there()) return;
-    ASSERT_EQ(task.open(-1).status, WEIR_OK);
+    ASSERT_EQ(task.open(-1).status, WEIR_OK) << "open() failed";
     const auto begun = clock::now();
     std::jthread stopper([&task] { task.request_stop(); });
     (void)task.put(100'000, 10);
-    EXPECT_LT(clock::now() - begun, slack + std::chrono::seconds(20));
+    EXPECT_LT(clock::now() - begun, slack + std::chrono::seconds(20))
+        << "request_stop() must interrupt put()";
     stopper.join();
-    EXPECT_EQ(task.close().status, WEIR_OK);
+    EXPECT_EQ(task.close().status, WEIR_OK) << "close() failed";
 }
 
 }  // namespace
 
 void check_sink(const subject& of, const weir_connector& connector) {
     const auto& sink = *connector.sink;
-    EXPECT_GE(sink.size, sizeof(weir_sink));
-    ASSERT_TRUE(sink.create && sink.put && sink.request_stop && sink.destroy);
+    EXPECT_GE(sink.size, sizeof(weir_sink)) << "weir_sink.size is too small";
+    ASSERT_TRUE(sink.create && sink.put && sink.request_stop && sink.destroy)
+        << "a sink must implement create, put, request_stop and destroy";
     {
         const sink_task at_once(of, connector);
     }
     {
         sink_task opened(of, connector);
         if (!opened.is_there()) return;
-        EXPECT_EQ(opened.open(0).status, WEIR_OK);
+        EXPECT_EQ(opened.open(0).status, WEIR_OK) << "open() failed";
     }
     check_life(of, connector);
     check_stop(of, connector);

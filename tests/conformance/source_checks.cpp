@@ -24,7 +24,7 @@ source_task::source_task(const subject& of, const weir_connector& connector, con
                                                  given.size(), &task_, error);
                        });
                    });
-    EXPECT_EQ(created_.status, WEIR_OK) << created_.reason;
+    EXPECT_EQ(created_.status, WEIR_OK) << "create() failed: " << created_.reason;
 }
 
 void source_task::destroy() {
@@ -39,7 +39,7 @@ ended source_task::poll(milliseconds timeout, std::vector<std::string>& records,
     const auto got = end_of([&](weir_error* error) {
         return source_.poll(task_, static_cast<std::uint32_t>(timeout.count()), &batch, error);
     });
-    EXPECT_LT(clock::now() - begun, timeout + slack) << "poll() waits longer than it may";
+    EXPECT_LT(clock::now() - begun, timeout + slack) << "poll() must return within its timeout";
     if (got.status != WEIR_OK) return got;
     for (std::uint32_t index = 0; index < batch.record_count; ++index) {
         const auto& record = batch.records[index];
@@ -57,7 +57,8 @@ ended source_task::poll(milliseconds timeout, std::vector<std::string>& records,
     for (std::uint32_t index = 0; index < batch.position_count; ++index) {
         const std::string partition(sdk::view(batch.positions[index].partition));
         const std::string offset(sdk::view(batch.positions[index].offset));
-        EXPECT_TRUE(partition.starts_with('{') && partition.ends_with('}')) << partition;
+        EXPECT_TRUE(partition.starts_with('{') && partition.ends_with('}'))
+            << "a position's partition must be a JSON object: " << partition;
         std::erase_if(at, [&](const auto& each) { return each.first == partition; });
         if (!offset.empty()) at.emplace_back(partition, offset);
     }
@@ -86,12 +87,12 @@ void read_some(source_task& task, std::size_t records_min, std::vector<std::stri
     while (records.size() < records_min && clock::now() < deadline) {
         const auto got = task.poll(milliseconds(200), records, at);
         if (got.status == WEIR_RETRY) continue;
-        ASSERT_EQ(got.status, WEIR_OK) << got.reason;
+        ASSERT_EQ(got.status, WEIR_OK) << "poll() failed: " << got.reason;
         ++batches;
         stops.push_back({records.size(), at});
-        EXPECT_EQ(task.committed(batches).status, WEIR_OK);
+        EXPECT_EQ(task.committed(batches).status, WEIR_OK) << "committed() failed";
     }
-    EXPECT_GE(records.size(), records_min) << "in 20 seconds";
+    EXPECT_GE(records.size(), records_min) << "the source returned too few records in 20 seconds";
 }
 
 void check_positions(const subject& of, const weir_connector& connector) {
@@ -105,7 +106,7 @@ void check_positions(const subject& of, const weir_connector& connector) {
     // twice.
     const auto step = std::max<std::size_t>(stops.size() / 4, 1);
     for (std::size_t index = 0; index < stops.size(); index += step) {
-        SCOPED_TRACE("batch " + std::to_string(index));
+        SCOPED_TRACE("restart from the position of batch " + std::to_string(index));
         const auto& from = stops[index];
         const auto wanted = all.size() - from.records;
         source_task again(of, connector, from.at);
@@ -115,7 +116,8 @@ void check_positions(const subject& of, const weir_connector& connector) {
         read_some(again, wanted, rest, unused, from.at);
         const auto common = std::min(rest.size(), wanted);
         for (std::size_t at = 0; at < common; ++at)
-            ASSERT_EQ(rest[at], all[from.records + at]) << "record " << at << " after it";
+            ASSERT_EQ(rest[at], all[from.records + at])
+                << "record " << at << " after the restart differs from the first run";
     }
 }
 
@@ -141,11 +143,12 @@ void check_stop(const subject& of, const weir_connector& connector) {
     stopped = true;
     task.request_stop();
     poller.join();
-    EXPECT_LT(clock::now() - begun, slack) << "request_stop() does not end poll()";
+    EXPECT_LT(clock::now() - begun, slack) << "request_stop() must interrupt poll()";
     // And once more, now that it is stopped.
     std::vector<std::string> records;
     positions at;
-    EXPECT_NE(task.poll(milliseconds(100), records, at).status, WEIR_BAD_RECORD);
+    EXPECT_NE(task.poll(milliseconds(100), records, at).status, WEIR_BAD_RECORD)
+        << "poll() must not return WEIR_BAD_RECORD after request_stop()";
 }
 
 void check_destroy(const subject& of, const weir_connector& connector) {
@@ -164,8 +167,9 @@ void check_destroy(const subject& of, const weir_connector& connector) {
 
 void check_source(const subject& of, const weir_connector& connector) {
     const auto& source = *connector.source;
-    EXPECT_GE(source.size, sizeof(weir_source));
-    ASSERT_TRUE(source.create && source.poll && source.request_stop && source.destroy);
+    EXPECT_GE(source.size, sizeof(weir_source)) << "weir_source.size is too small";
+    ASSERT_TRUE(source.create && source.poll && source.request_stop && source.destroy)
+        << "a source must implement create, poll, request_stop and destroy";
     check_destroy(of, connector);
     check_stop(of, connector);
     if (of.deterministic) {
