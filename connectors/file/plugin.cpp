@@ -1,4 +1,4 @@
-// The plugin "file": one line a connector.
+// Entry point of the plugin "file": declares the file source and the file sink.
 #include "connect/sdk/plugin.hpp"
 #include "connectors/file/sink/file_sink.hpp"
 #include "connectors/file/source/file_source.hpp"

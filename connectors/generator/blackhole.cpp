@@ -41,8 +41,8 @@ sdk::outcome blackhole::put(std::span<const weir_record> records, std::span<weir
         }
         ++batches_;
         if (fail_every_ > 0 && batches_ % fail_every_ == 0)
-            return sdk::retry("this is batch " + std::to_string(batches_) + ", and fail_every is " +
-                              std::to_string(fail_every_));
+            return sdk::retry("simulated failure of batch " + std::to_string(batches_) +
+                              ": fail_every is " + std::to_string(fail_every_));
     }
     for (std::size_t index = 0; index < records.size(); ++index) {
         const auto& each = records[index];
@@ -67,7 +67,7 @@ void blackhole::report() {
     reported_ = std::chrono::steady_clock::now();
     host_.counter("weir_blackhole_records_total", "Records that were dropped.",
                   static_cast<double>(records_));
-    host_.counter("weir_blackhole_bytes_total", "Bytes of their keys and values.",
+    host_.counter("weir_blackhole_bytes_total", "Key and value bytes of the dropped records.",
                   static_cast<double>(bytes_));
 }
 

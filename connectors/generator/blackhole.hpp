@@ -1,5 +1,5 @@
-// blackhole: a sink that counts records and drops them. Its options make trouble on purpose: for
-// tests of what is around a sink.
+// blackhole: a sink that counts records and drops them. Its options inject delays and failures, for
+// testing the code that runs sinks.
 #pragma once
 
 #include <array>
@@ -16,17 +16,18 @@ inline constexpr std::array<sdk::option, 3> blackhole_options = {{
     {.name = "delay",
      .type = WEIR_OPTION_DURATION,
      .initial = "0ms",
-     .text = "Each batch takes so long."},
+     .text = "Time to wait for each batch."},
     {.name = "fail_every",
      .type = WEIR_OPTION_INTEGER,
      .initial = "0",
      .valid = "0..",
-     .text = "Every n-th call fails, as if a server were away, and is made again; 0: none."},
+     .text = "Fails every n-th call with a retriable error, to simulate an unavailable server. 0 "
+             "disables this."},
     {.name = "bad_every",
      .type = WEIR_OPTION_INTEGER,
      .initial = "0",
      .valid = "0..",
-     .text = "Records whose offset is a multiple of n are refused for good; 0: none."},
+     .text = "Rejects records whose offset is a multiple of n as bad records. 0 disables this."},
 }};
 
 class blackhole final : public sdk::sink {

@@ -68,14 +68,14 @@ std::expected<field_template, std::string> field_template::parse(std::string_vie
     const auto name = trimmed(text.substr(0, open));
     const auto found = std::ranges::find(names, name);
     if (found == std::end(names)) {
-        return std::unexpected("\"" + std::string(name) +
-                               "\" is not known; there are int(1,100), float(0,1), bool, "
-                               "choice(a,b), uuid, now, time(START_MS,STEP_MS), seq, text(20) and "
-                               "const(x)");
+        return std::unexpected(
+            "\"" + std::string(name) +
+            "\" is not a known template; use int(1,100), float(0,1), bool, choice(a,b), uuid, now, "
+            "time(START_MS,STEP_MS), seq, text(20) or const(x)");
     }
     std::vector<std::string> arguments;
     if (open != text.npos) {
-        if (!text.ends_with(')')) return std::unexpected("has no ) at its end");
+        if (!text.ends_with(')')) return std::unexpected("has no closing )");
         auto rest = text.substr(open + 1, text.size() - open - 2);
         while (true) {
             const auto comma = rest.find(',');
@@ -116,11 +116,13 @@ std::expected<void, std::string> field_template::take_arguments(
                 return std::unexpected("text needs a length of at most 1048576: text(20)");
             return {};
         case maker::choice:
-            if (arguments.empty()) return std::unexpected("choice needs texts: choice(a,b,c)");
+            if (arguments.empty())
+                return std::unexpected("choice needs at least one value: choice(a,b,c)");
             choices_ = std::move(arguments);
             return {};
         case maker::constant:
-            if (arguments.size() != 1) return std::unexpected("const needs one text: const(x)");
+            if (arguments.size() != 1)
+                return std::unexpected("const needs exactly one value: const(x)");
             choices_ = std::move(arguments);
             return {};
         default:

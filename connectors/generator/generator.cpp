@@ -25,17 +25,17 @@ bool read_position(std::string_view text, std::uint64_t& next) {
 
 void generator::read(const sdk::settings& settings, std::vector<finding>& wrong) {
     rate_ = settings.real("rate");
-    if (!(rate_ >= 0) || !std::isfinite(rate_)) wrong.emplace_back("rate", "is at least 0");
+    if (!(rate_ >= 0) || !std::isfinite(rate_)) wrong.emplace_back("rate", "must be at least 0");
     const auto count = settings.integer("count");
-    if (count < 0) wrong.emplace_back("count", "is at least 0");
+    if (count < 0) wrong.emplace_back("count", "must be at least 0");
     end_ = static_cast<std::uint64_t>(std::max<std::int64_t>(count, 0));
     const auto size = settings.integer("size");
     constexpr std::int64_t size_max = std::int64_t{16} << 20;
-    if (size < 0 || size > size_max) wrong.emplace_back("size", "is at most 16 MiB");
+    if (size < 0 || size > size_max) wrong.emplace_back("size", "must be at most 16 MiB");
     size_ = static_cast<std::size_t>(std::clamp<std::int64_t>(size, 0, size_max));
     auto fields = settings.map("fields");
     if (size_ > 0 && !fields.empty())
-        wrong.emplace_back("size", "is instead of fields: leave one of them out");
+        wrong.emplace_back("size", "cannot be combined with fields; remove one of them");
     if (fields.empty() && size_ == 0)
         fields = {{"seq", "seq"}, {"time", "now"}, {"text", "text(32)"}};
     for (const auto& [name, text] : fields) {

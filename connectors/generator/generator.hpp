@@ -1,7 +1,6 @@
-// generator: a source of records that it makes up. The n-th record depends on the seed and n only
-// (but for the template "now"), so a task goes on exactly where its position says.
-//
-// Memory of a batch is made once: no allocation and no copy per record.
+// generator: a source of synthetic records. The n-th record depends only on the seed and n (except
+// for the template "now"), so a task resumes exactly at its position. The memory of a batch is
+// allocated once; nothing is allocated or copied per record.
 #pragma once
 
 #include <array>
@@ -23,27 +22,28 @@ inline constexpr std::array<sdk::option, 6> generator_options = {{
      .type = WEIR_OPTION_REAL,
      .initial = "1",
      .valid = "0..",
-     .text = "Records per second; 0: as fast as possible."},
+     .text = "Records per second. 0 means as fast as possible."},
     {.name = "count",
      .type = WEIR_OPTION_INTEGER,
      .initial = "0",
      .valid = "0..",
-     .text = "So many records in all; 0: without end."},
+     .text = "Total number of records. 0 means no limit."},
     {.name = "fields",
      .type = WEIR_OPTION_MAP,
-     .text = "The fields of a record, each with how it is made: int(1,100), float(0,1), bool, "
-             "choice(a,b), uuid, now, time(START_MS,STEP_MS), seq, text(20), const(x). Without "
-             "fields: seq, time (now) and text."},
-    {.name = "key", .text = "How the record's key is made, as a field; without it there is none."},
+     .text = "Fields of a record, each with a template: int(1,100), float(0,1), bool, choice(a,b), "
+             "uuid, now, time(START_MS,STEP_MS), seq, text(20), const(x). Default: the fields seq, "
+             "time (now) and text."},
+    {.name = "key",
+     .text = "Template of the record's key, as in fields. By default records have no key."},
     {.name = "size",
      .type = WEIR_OPTION_BYTES,
      .initial = "0",
      .valid = "0..16777216",
-     .text = "Instead of fields: the value is a string of so many bytes."},
+     .text = "Generates string values of this size. Cannot be combined with fields."},
     {.name = "seed",
      .type = WEIR_OPTION_INTEGER,
      .initial = "1",
-     .text = "Another seed makes other records; the same one the same."},
+     .text = "Random seed. The same seed produces the same records."},
 }};
 
 class generator final : public sdk::source {

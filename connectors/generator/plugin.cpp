@@ -1,4 +1,4 @@
-// The plugin "generator": a source that makes records up, and a sink that drops them.
+// Entry point of the plugin "generator": declares the generator source and the blackhole sink.
 #include "connect/sdk/plugin.hpp"
 #include "connectors/generator/blackhole.hpp"
 #include "connectors/generator/generator.hpp"
@@ -9,7 +9,8 @@ using weir::connectors::generator::generator;
 using weir::connectors::generator::generator_options;
 
 WEIR_PLUGIN("generator",
-            weir::sdk::source_of<generator>("generator", "1.0", "Makes records up, by a seed.",
+            weir::sdk::source_of<generator>("generator", "1.0",
+                                            "Generates reproducible test records.",
                                             generator_options),
             weir::sdk::sink_of<blackhole>("blackhole", "1.0", "Counts records and drops them.",
                                           blackhole_options))

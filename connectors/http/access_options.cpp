@@ -13,7 +13,7 @@ bool is_header_text(std::string_view text) {
 void need(const sdk::settings& given, std::string_view option, std::string_view kind,
           const report_function& report) {
     if (!given.has(option))
-        report(option, "is needed with auth.type = \"" + std::string(kind) + "\"");
+        report(option, "is required with auth.type = \"" + std::string(kind) + "\"");
 }
 
 }  // namespace
@@ -34,7 +34,8 @@ auth_options read_auth(const sdk::settings& given, const report_function& report
     } else if (kind == "bearer") {
         out.kind = auth_kind::bearer;
         need(given, "auth.token", kind, report);
-        if (!is_header_text(out.token)) report("auth.token", "cannot stand in a header");
+        if (!is_header_text(out.token))
+            report("auth.token", "contains characters that are not allowed in an HTTP header");
     } else if (kind == "oauth2") {
         out.kind = auth_kind::oauth2;
         need(given, "auth.client_id", kind, report);
@@ -54,7 +55,7 @@ client_options read_client(const sdk::settings& given, const report_function& re
     out.tls_key = given.text("tls.key");
     out.connect_ms = given.integer("timeout.connect");
     if (out.tls_cert.empty() != out.tls_key.empty())
-        report("tls.key", "tls.cert and tls.key belong together");
+        report("tls.key", "tls.cert and tls.key must be set together");
     return out;
 }
 

@@ -1,5 +1,4 @@
-// access_options: the options that everything which speaks HTTP shares: credentials, TLS, timeouts.
-// Pure.
+// access_options: the credential, TLS and timeout options shared by all HTTP connectors. Pure.
 #pragma once
 
 #include <array>
@@ -16,35 +15,39 @@ inline constexpr std::array access_option_table = {
     sdk::option{.name = "auth.type",
                 .initial = "none",
                 .valid = "none|basic|bearer|oauth2",
-                .text = "How requests are authorised; user info in the URL means basic."},
-    sdk::option{.name = "auth.user", .text = "The user, with basic."},
-    sdk::option{
-        .name = "auth.password", .type = WEIR_OPTION_SECRET, .text = "The password, with basic."},
-    sdk::option{
-        .name = "auth.token", .type = WEIR_OPTION_SECRET, .text = "The token, with bearer."},
-    sdk::option{.name = "auth.token_url",
-                .text = "Where a token is fetched, with oauth2 (client credentials)."},
-    sdk::option{.name = "auth.client_id", .text = "The client, with oauth2."},
-    sdk::option{.name = "auth.client_secret",
+                .text = "Authentication method. A user name in the URL implies basic."},
+    sdk::option{.name = "auth.user", .text = "User name for basic authentication."},
+    sdk::option{.name = "auth.password",
                 .type = WEIR_OPTION_SECRET,
-                .text = "The client's secret, with oauth2."},
-    sdk::option{.name = "auth.scope", .text = "The scope that is asked for, with oauth2."},
+                .text = "Password for basic authentication."},
+    sdk::option{.name = "auth.token",
+                .type = WEIR_OPTION_SECRET,
+                .text = "Token for bearer authentication."},
+    sdk::option{.name = "auth.token_url",
+                .text = "URL of the OAuth2 token endpoint (client credentials grant)."},
+    sdk::option{.name = "auth.client_id", .text = "OAuth2 client ID."},
+    sdk::option{
+        .name = "auth.client_secret", .type = WEIR_OPTION_SECRET, .text = "OAuth2 client secret."},
+    sdk::option{.name = "auth.scope", .text = "OAuth2 scope to request."},
     sdk::option{.name = "auth.client_auth",
                 .initial = "basic",
                 .valid = "basic|body",
-                .text = "Where the token request has the client's credentials."},
-    sdk::option{.name = "tls.ca", .text = "A PEM file of authorities; else the system's."},
+                .text = "How the OAuth2 client credentials are sent: by basic authentication or in "
+                        "the request body."},
+    sdk::option{
+        .name = "tls.ca",
+        .text = "PEM file of trusted certificate authorities. Default: those of the system."},
     sdk::option{.name = "tls.verify",
                 .type = WEIR_OPTION_BOOLEAN,
                 .initial = "true",
-                .text = "Whether the server's certificate and name are checked."},
-    sdk::option{.name = "tls.cert", .text = "A PEM file with the client's certificate."},
-    sdk::option{.name = "tls.key", .text = "A PEM file with the client's key."},
+                .text = "Whether to verify the server's certificate and host name."},
+    sdk::option{.name = "tls.cert", .text = "PEM file with the client certificate."},
+    sdk::option{.name = "tls.key", .text = "PEM file with the client's private key."},
     sdk::option{.name = "timeout.connect",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "10s",
                 .valid = "1..",
-                .text = "For a connection, TLS included."},
+                .text = "Maximum time to connect, including the TLS handshake."},
 };
 
 // Told of each problem: the option, and what is wrong.

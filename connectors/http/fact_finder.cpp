@@ -43,9 +43,9 @@ std::expected<std::uint64_t, std::string> fact_finder::destination_of(const weir
         return std::unexpected(expanded.error());
     if (!options_.target.is_constant()) {
         const auto parsed = parse_url(scratch_);
-        if (!parsed) return std::unexpected("the URL of this record " + parsed.error());
+        if (!parsed) return std::unexpected("invalid URL for this record: " + parsed.error());
         if (has_dot_segment(parsed->target))
-            return std::unexpected("the URL of this record has . or .. as a part of its path");
+            return std::unexpected("the URL of this record has \".\" or \"..\" as a path segment");
     }
     for (const auto& [name, value] : options_.headers) {
         if (value.is_constant()) continue;

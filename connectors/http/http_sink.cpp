@@ -84,7 +84,7 @@ void http_sink::check(const sdk::settings& given, bool reach, sdk::problems& fou
     (*over)->start(std::move(ask));
     const auto timeout_ms = options.client.connect_ms + options.client.request_ms;
     const auto& answers = (*over)->wait(timeout_ms);
-    if (answers.empty()) return found.add("url", "does not answer in time");
+    if (answers.empty()) return found.add("url", "the server did not respond in time");
     if (answers.front().status == 0) found.add("url", answers.front().failure);
 }
 
@@ -149,8 +149,10 @@ sdk::outcome http_sink::put(std::span<const weir_record> records, std::span<weir
     apply(begun{plan_.requests(), pasts, plan_.lanes()});
     run();
     if (options_.limits.bytes_max < bytes_max_at_begin_) {
-        host_.info("the server refused larger bodies (HTTP 413): from now on they have at most " +
-                   std::to_string(options_.limits.bytes_max) + " bytes");
+        host_.info(
+            "the server rejected a request as too large (HTTP 413); request bodies are now limited "
+            "to " +
+            std::to_string(options_.limits.bytes_max) + " bytes");
     }
     publish();
     return sdk::ok();
@@ -166,7 +168,7 @@ void http_sink::run() {
         if (stopping_ms == INT64_MAX && (is_stopped_ || is_over)) {
             stopping_ms = now;
             apply(stopping{});
-            judge_parked("waits for a token");
+            judge_parked("waiting for an OAuth2 token");
             continue;
         }
         // Names that are being resolved have no deadline of their own.
@@ -238,7 +240,7 @@ void http_sink::send(std::uint32_t request) {
     const auto& first = records_[plan_.records_of(request).front()];
     if (!find_target(first, out.to)) {
         events_.emplace_back(
-            judged{request, {.what = fate::refused, .reason = "the URL cannot be made"}});
+            judged{request, {.what = fate::refused, .reason = "cannot build the URL"}});
         return;
     }
     set_headers(request, out);
@@ -316,7 +318,7 @@ verdict http_sink::judge_answer(std::uint32_t request, const answer& given) {
     if (!each.items.empty()) take_items(request, each);
     if (each.wants_create) {
         options_.body.bulk.operation = bulk_operation::create;
-        host_.info("the index is a data stream: documents are created (op = \"create\")");
+        host_.info("the index is a data stream; switching to op = \"create\"");
     }
     return std::move(each.whole);
 }
@@ -381,9 +383,9 @@ void http_sink::take_token_answer(const answer& given) {
                 send(request);
             return apply(woken{});
         }
-        token_.failed("token: " + reply.error(), options_.retry, now_ms());
+        token_.failed("cannot get an OAuth2 token: " + reply.error(), options_.retry, now_ms());
     } else {
-        token_.failed("token: " + reason_of(given), options_.retry, now_ms());
+        token_.failed("cannot get an OAuth2 token: " + reason_of(given), options_.retry, now_ms());
     }
     auto reason = token_.reason();
     scrub(reason, secrets_);
@@ -475,16 +477,17 @@ void http_sink::warn(const std::string& reason) {
     warned_ms_ = now_ms();
     auto text = reason;
     scrub(text, secrets_);
-    host_.warn("tried again: " + text);
+    host_.warn("retrying: " + text);
 }
 
 void http_sink::publish() {
     host_.counter("weir_http_sink_requests_total", "Requests sent.", counted_.requests);
-    host_.counter("weir_http_sink_request_bytes_total", "Bytes of their bodies.", counted_.bytes);
-    host_.counter("weir_http_sink_records_total", "Records that servers took.", counted_.records);
-    host_.counter("weir_http_sink_refused_records_total", "Records that were refused.",
-                  counted_.refused);
-    host_.counter("weir_http_sink_tries_again_total", "Requests that had to be tried again.",
+    host_.counter("weir_http_sink_request_bytes_total", "Bytes sent in request bodies.",
+                  counted_.bytes);
+    host_.counter("weir_http_sink_records_total", "Records accepted by the server.",
+                  counted_.records);
+    host_.counter("weir_http_sink_refused_records_total", "Records rejected.", counted_.refused);
+    host_.counter("weir_http_sink_tries_again_total", "Requests that were retried.",
                   counted_.tries_again);
 }
 

@@ -172,8 +172,8 @@ std::expected<bulk_reply, std::string> parse_bulk_reply(std::string_view text,
         return std::move(into.reply);
     }
     if (into.is_too_long) return std::unexpected("the reply has more items than the request");
-    if (!is_whole) return std::unexpected("the reply is no JSON object");
-    if (!into.has_verdict) return std::unexpected("the reply does not say whether it has errors");
+    if (!is_whole) return std::unexpected("the reply is not a JSON object");
+    if (!into.has_verdict) return std::unexpected("the reply has no \"errors\" field");
     if (into.reply.items.size() != items_max)
         return std::unexpected("the reply has fewer items than the request");
     return std::move(into.reply);
@@ -181,13 +181,14 @@ std::expected<bulk_reply, std::string> parse_bulk_reply(std::string_view text,
 
 std::expected<token_reply, std::string> parse_token_reply(std::string_view text) {
     token_listener into;
-    if (!read(text, into)) return std::unexpected("the token endpoint's reply is no JSON object");
+    if (!read(text, into))
+        return std::unexpected("the token endpoint's reply is not a JSON object");
     const auto& token = into.reply.access_token;
     if (token.empty()) return std::unexpected("the token endpoint's reply has no access_token");
     const bool is_header_text =
         std::ranges::all_of(token, [](char letter) { return letter > 0x20 && letter < 0x7f; });
     if (!is_header_text || token.size() > 16 * 1024)
-        return std::unexpected("the token endpoint's access_token cannot stand in a header");
+        return std::unexpected("the token endpoint's access_token is not valid in an HTTP header");
     return std::move(into.reply);
 }
 

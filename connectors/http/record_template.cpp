@@ -155,9 +155,9 @@ std::expected<record_template, std::string> record_template::compile(std::string
             continue;
         }
         const auto end = text.find('}');
-        if (text[0] == '}') return std::unexpected("a } without its {; }} stands for one");
+        if (text[0] == '}') return std::unexpected("unmatched }; write }} for a literal brace");
         if (end == std::string_view::npos)
-            return std::unexpected("a { without its }; {{ stands for one");
+            return std::unexpected("unmatched {; write {{ for a literal brace");
         const auto added = out.add_place(text.substr(1, end - 1));
         if (!added) return std::unexpected(added.error());
         text.remove_prefix(end + 1);
@@ -187,13 +187,13 @@ std::expected<void, std::string> record_template::add_place(std::string_view nam
         const bool is_java = written.find('%') == std::string_view::npos;
         auto format = is_java ? from_java_format(written) : std::string(written);
         if (!is_time_format(format))
-            return std::unexpected("{ts:...} takes %Y, %m, %d, %H, %M, %S, %j and %%");
+            return std::unexpected("{ts:...} supports only %Y, %m, %d, %H, %M, %S, %j and %%");
         parts_.push_back({place::time, std::move(format)});
         return {};
     }
-    return std::unexpected("{" + std::string(name) +
-                           "} is not known; there are {topic}, {partition}, {key}, {offset} and "
-                           "{ts:%Y-%m-%d}");
+    return std::unexpected(
+        "{" + std::string(name) +
+        "} is not a known placeholder; use {topic}, {partition}, {key}, {offset} or {ts:%Y-%m-%d}");
 }
 
 void record_template::add_literal(std::string_view text) {

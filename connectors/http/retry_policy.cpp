@@ -109,7 +109,8 @@ std::expected<status_rule, std::string> parse_status_rule(std::string_view text)
     const auto number = parse_number(is_class ? text.substr(0, 1) : text);
     const auto first = number ? *number * (is_class ? 100 : 1) : 0;
     if (first < 300 || first > 599 || (text.size() != 3))
-        return std::unexpected(std::string(text) + " is no status such as 429 or 5xx, from 300 on");
+        return std::unexpected(std::string(text) +
+                               " is not a status from 300 to 599, such as 429 or 5xx");
     const int begin = static_cast<int>(first);
     return status_rule{begin, is_class ? begin + 99 : begin};
 }
@@ -121,7 +122,7 @@ std::expected<std::pair<std::int64_t, std::int64_t>, std::string> parse_backoff(
     const auto last =
         dots == std::string_view::npos ? first : parse_duration_ms(text.substr(dots + 2));
     if (!first || !last || *first == 0 || *first > *last)
-        return std::unexpected("is no range such as \"200ms..30s\"");
+        return std::unexpected("must be a range such as \"200ms..30s\"");
     return std::pair(*first, *last);
 }
 

@@ -9,108 +9,121 @@ namespace weir::connectors::http {
 namespace {
 
 constexpr std::array own_options = {
-    sdk::option{.name = "url",
-                .required = true,
-                .text = "Where records go; after the host with {topic}, {partition}, {key}, "
-                        "{offset} and {ts:%Y-%m-%d}, percent-encoded."},
+    sdk::option{
+        .name = "url",
+        .required = true,
+        .text =
+            "URL to send records to. The part after the host may contain the placeholders {topic}, "
+            "{partition}, {key}, {offset} and {ts:%Y-%m-%d}, whose values are percent-encoded."},
     sdk::option{.name = "mode",
                 .initial = "records",
                 .valid = "records|bulk|loki",
-                .text = "What a body is: the records, what Elasticsearch takes at _bulk, or what "
-                        "Grafana Loki takes at /loki/api/v1/push."},
+                .text = "Request format. records: the record values; bulk: the Elasticsearch _bulk "
+                        "API; loki: the Grafana Loki push API (/loki/api/v1/push)."},
     sdk::option{.name = "method",
                 .initial = "POST",
                 .valid = "POST|PUT|PATCH|DELETE",
-                .text = "The method of requests."},
-    sdk::option{.name = "headers",
-                .type = WEIR_OPTION_MAP,
-                .text = "Headers, with the places that url has."},
-    sdk::option{.name = "content_type", .text = "Content-Type; by default that of the body."},
-    sdk::option{.name = "body",
-                .initial = "json_array",
-                .valid = "json_array|json_lines|single",
-                .text = "How records make a body; single: a request for each record."},
-    sdk::option{.name = "prefix", .text = "Before the first record; by default the body's."},
-    sdk::option{.name = "separator", .text = "Between records; by default the body's."},
-    sdk::option{.name = "suffix", .text = "After the last record; by default the body's."},
+                .text = "HTTP method."},
+    sdk::option{
+        .name = "headers",
+        .type = WEIR_OPTION_MAP,
+        .text = "Additional request headers. Values may contain the same placeholders as url."},
+    sdk::option{
+        .name = "content_type",
+        .text = "Value of the Content-Type header. The default depends on the body format."},
+    sdk::option{
+        .name = "body",
+        .initial = "json_array",
+        .valid = "json_array|json_lines|single",
+        .text =
+            "How records are combined into a request body. single sends one request per record."},
+    sdk::option{.name = "prefix",
+                .text = "Text before the first record. The default depends on body."},
+    sdk::option{.name = "separator", .text = "Text between records. The default depends on body."},
+    sdk::option{.name = "suffix",
+                .text = "Text after the last record. The default depends on body."},
     sdk::option{.name = "value",
                 .initial = "json",
                 .valid = "json|bytes",
-                .text = "Whether values are sent as JSON or as they stand in the topic."},
+                .text = "Whether values are sent as JSON or as the bytes stored in the topic."},
     sdk::option{.name = "tombstone",
                 .initial = "send",
                 .valid = "send|delete|skip|fail",
-                .text = "What a record without a value becomes: null in the body (send), a "
-                        "deletion in mode bulk (send, delete), nothing, or a bad record."},
+                .text = "How to handle a record without a value. send: send null; skip: drop it; "
+                        "fail: report a bad record. In bulk mode, send and delete both delete the "
+                        "document if id = \"key\", and otherwise drop the record."},
     sdk::option{.name = "compression",
                 .initial = "none",
                 .valid = "none|gzip",
-                .text = "Of bodies of requests."},
+                .text = "Compression of request bodies."},
     sdk::option{.name = "batch.max",
                 .type = WEIR_OPTION_INTEGER,
                 .initial = "500",
                 .valid = "1..100000",
-                .text = "Records of a request."},
+                .text = "Maximum number of records per request."},
     sdk::option{.name = "batch.bytes",
                 .type = WEIR_OPTION_BYTES,
                 .initial = "1MB",
                 .valid = "1..1073741824",
-                .text = "Largest body of a request, before compression; a larger record is sent "
-                        "alone. A server that answers 413 lowers it."},
+                .text = "Maximum size of a request body before compression; a larger record is "
+                        "sent alone. The sink lowers the limit after a 413 response."},
     sdk::option{.name = "batch.every",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "0ms",
                 .valid = "0..3600000",
-                .text = "How long the first record waits for a full request."},
+                .text = "Maximum time a record waits for its batch to fill."},
     sdk::option{.name = "in_flight",
                 .type = WEIR_OPTION_INTEGER,
                 .initial = "4",
                 .valid = "1..64",
-                .text = "Requests at the same time."},
+                .text = "Maximum number of concurrent requests."},
     sdk::option{.name = "order",
                 .initial = "key",
                 .valid = "key|partition|none",
-                .text = "Which records never overtake each other."},
+                .text = "Which records are delivered in order: those with the same key, those in "
+                        "the same partition, or none."},
     sdk::option{.name = "idempotency_header",
                 .initial = "Idempotency-Key",
-                .text = "The header that names the records of a request; empty for none."},
+                .text = "Name of the header that identifies the records in a request. An empty "
+                        "name omits the header."},
     sdk::option{.name = "retry.for",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "10m",
-                .text = "How long a request is tried again before its records are bad records, "
-                        "while the server takes others."},
-    sdk::option{.name = "retry.backoff",
-                .initial = "200ms..30s",
-                .text = "The first and the longest wait between tries; it doubles, with jitter."},
+                .text = "How long to retry a request while the server accepts other requests. "
+                        "After that, its records are bad records."},
+    sdk::option{
+        .name = "retry.backoff",
+        .initial = "200ms..30s",
+        .text =
+            "Initial and maximum delay between retries. The delay doubles each time, with jitter."},
     sdk::option{.name = "retry.status",
                 .type = WEIR_OPTION_LIST,
-                .text = "Statuses that are tried again; by default 408, 425, 429 and 5xx."},
+                .text = "HTTP statuses to retry. Default: 408, 425, 429 and 5xx."},
     sdk::option{.name = "timeout.request",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "30s",
                 .valid = "1..",
-                .text = "From the first byte of a request to the last of its response."},
+                .text = "Maximum time from the start of a request to the end of its response."},
+    sdk::option{.name = "index",
+                .initial = "{topic}",
+                .text = "Index name in bulk mode, in lower case. May contain the same placeholders "
+                        "as url, and dates such as %Y.%m.%d."},
     sdk::option{
-        .name = "index",
-        .initial = "{topic}",
-        .text = "Mode bulk: the index, with the places that url has, in lower case; a date also "
-                "as %Y.%m.%d."},
-    sdk::option{.name = "op",
-                .initial = "index",
-                .valid = "index|create|update",
-                .text = "Mode bulk: what is done with a document; update also creates it. Data "
-                        "streams take create, and a document without @timestamp gets the "
-                        "record's time."},
+        .name = "op",
+        .initial = "index",
+        .valid = "index|create|update",
+        .text = "Operation in bulk mode. update also creates missing documents. Data streams "
+                "require create, which adds the record's time to documents without @timestamp."},
     sdk::option{.name = "id",
                 .initial = "offset",
                 .valid = "offset|key|none",
-                .text = "Mode bulk: a document's id: topic-partition-offset, the key, or the "
-                        "server's choice."},
+                .text = "Document ID in bulk mode. offset: TOPIC-PARTITION-OFFSET; key: the "
+                        "record's key; none: assigned by the server."},
     sdk::option{.name = "labels",
                 .type = WEIR_OPTION_MAP,
-                .text = "Mode loki: the labels of a stream, with the places that url has. Default: "
-                        "job = \"weir\", topic = \"{topic}\"."},
-    sdk::option{.name = "tenant_id", .text = "Mode loki: the tenant (X-Scope-OrgID)."},
+                .text = "Stream labels in loki mode. Values may contain the same placeholders as "
+                        "url. Default: job = \"weir\", topic = \"{topic}\"."},
+    sdk::option{.name = "tenant_id", .text = "Tenant in loki mode, sent as X-Scope-OrgID."},
 };
 
 constexpr auto http_options = joined(own_options, access_option_table);
@@ -166,8 +179,8 @@ void read_target(const sdk::settings& given, const report_function& report, sink
     auto compiled = record_template::compile(text);
     if (!compiled && has_brace_in_login(text)) {
         return report("url",
-                      "the user or password in the URL has a brace, which has to be "
-                      "percent-encoded there: write %7B for {, %7D for }");
+                      "the user or password in the URL contains a brace, which must be "
+                      "percent-encoded: write %7B for {, %7D for }");
     }
     if (!compiled) return report("url", compiled.error());
     into.target = std::move(*compiled);
@@ -177,7 +190,8 @@ void read_target(const sdk::settings& given, const report_function& report, sink
     const bool has_host = scheme != std::string_view::npos &&
                           head.find_first_of("/?", scheme + 3) != std::string_view::npos;
     if (!into.target.is_constant() && !has_host)
-        return report("url", "a place such as {topic} may stand only behind the host and a /");
+        return report("url",
+                      "placeholders such as {topic} are allowed only after the host and a /");
     auto parsed = parse_url(head);
     if (!parsed) return report("url", parsed.error());
     into.fixed_target = request_target(*parsed, into.body.kind);
@@ -192,20 +206,20 @@ void read_headers(const sdk::settings& given, const report_function& report, sin
     for (const auto& [name, value] : given.map("headers")) {
         const bool is_reserved =
             std::ranges::find(reserved_headers, lower(name)) != std::ranges::end(reserved_headers);
-        if (!is_header_name(name)) report("headers", name + " is no name of a header");
+        if (!is_header_name(name)) report("headers", name + " is not a valid header name");
         if (is_reserved) report("headers", name + " is set by the sink itself");
         auto compiled = record_template::compile(value);
         if (!compiled) {
             report("headers", name + ": " + compiled.error());
         } else if (!is_header_value(value)) {
-            report("headers", name + ": a control character is in the value");
+            report("headers", name + ": the value contains a control character");
         } else {
             into.headers.emplace_back(name, std::move(*compiled));
         }
     }
     const auto& name = into.idempotency_header = given.text("idempotency_header");
     if (!name.empty() && !is_header_name(name))
-        report("idempotency_header", name + " is no name of a header");
+        report("idempotency_header", name + " is not a valid header name");
 }
 
 void read_joined(const sdk::settings& given, sink_options& into) {
@@ -262,7 +276,7 @@ void read_loki(const sdk::settings& given, const report_function& report, sink_o
     for (const auto& [name, value] : labels) {
         auto compiled = record_template::compile(value);
         if (!is_label_name(name))
-            report("labels", name + ": the name of a label has only letters, digits and _");
+            report("labels", name + ": a label name may contain only letters, digits and _");
         if (!compiled) {
             report("labels", name + ": " + compiled.error());
             continue;
@@ -271,7 +285,7 @@ void read_loki(const sdk::settings& given, const report_function& report, sink_o
         shape.labels.emplace_back(name, std::move(*compiled));
     }
     const auto tenant = given.text("tenant_id");
-    if (!is_header_value(tenant)) report("tenant_id", "a control character is in it");
+    if (!is_header_value(tenant)) report("tenant_id", "contains a control character");
     if (auto fixed = record_template::literal(tenant); !tenant.empty())
         into.headers.emplace_back("X-Scope-OrgID", std::move(fixed));
     if (into.tombstones != tombstone::refuse) into.tombstones = tombstone::skip;

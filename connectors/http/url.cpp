@@ -51,18 +51,19 @@ std::expected<void, std::string> parse_authority(std::string_view text, url& int
     std::string_view port;
     if (text.starts_with('[')) {
         const auto end = text.find(']');
-        if (end == std::string_view::npos) return std::unexpected("no ] after the address");
+        if (end == std::string_view::npos)
+            return std::unexpected("missing ] after the IPv6 address");
         into.host = std::string(text.substr(1, end - 1));
         port = text.substr(end + 1);
         if (!port.empty() && !port.starts_with(':'))
-            return std::unexpected("nothing but a port may follow the address");
+            return std::unexpected("only a port may follow the IPv6 address");
         if (!port.empty()) port.remove_prefix(1);
     } else {
         const auto colon = text.find(':');
         into.host = std::string(text.substr(0, colon));
         if (colon != std::string_view::npos) port = text.substr(colon + 1);
     }
-    if (!is_host(into.host)) return std::unexpected("the host is missing or no name");
+    if (!is_host(into.host)) return std::unexpected("the host is missing or invalid");
     if (!port.empty() && !is_port(port)) return std::unexpected("the port is not in 1..65535");
     into.port = port.empty() ? (into.tls ? "443" : "80") : std::string(port);
     return {};
@@ -91,7 +92,7 @@ std::string url::shown() const {
 
 std::expected<url, std::string> parse_url(std::string_view text) {
     if (text.size() > url_bytes_max) return std::unexpected("is longer than 16 KiB");
-    if (!is_printable(text)) return std::unexpected("has a space or a control character in it");
+    if (!is_printable(text)) return std::unexpected("contains a space or a control character");
     url out;
     if (text.starts_with("https://")) {
         out.tls = true;
@@ -99,7 +100,7 @@ std::expected<url, std::string> parse_url(std::string_view text) {
     } else if (text.starts_with("http://")) {
         text.remove_prefix(7);
     } else {
-        return std::unexpected("begins neither with http:// nor with https://");
+        return std::unexpected("must begin with http:// or https://");
     }
     text = text.substr(0, text.find('#'));
     const auto path = text.find_first_of("/?");
@@ -132,7 +133,7 @@ std::expected<url, std::string> resolved(const url& from, std::string_view locat
         text = from.origin() + path.substr(0, path.rfind('/') + 1);
     }
     auto to = parse_url(text.append(location));
-    if (!to) return std::unexpected("redirect to a location that " + to.error());
+    if (!to) return std::unexpected("redirect to an invalid location: " + to.error());
     to->user.clear();
     to->password.clear();
     return to;
@@ -144,10 +145,12 @@ std::expected<url, std::string> redirected(const url& from, std::string_view loc
     const auto refused = [&to](std::string_view why) {
         return std::unexpected("redirect to " + to->shown() + ", " + std::string(why));
     };
-    if (to->host != from.host) return refused("which is another host");
-    if (from.tls && !to->tls) return refused("which is without TLS");
+    if (to->host != from.host)
+        return refused("which is not followed because it is on another host");
+    if (from.tls && !to->tls) return refused("which is not followed because it does not use TLS");
     const bool is_upgrade = to->tls && !from.tls;
-    if (to->port != from.port && !is_upgrade) return refused("which is another port");
+    if (to->port != from.port && !is_upgrade)
+        return refused("which is not followed because it is on another port");
     to->user = from.user;
     to->password = from.password;
     return to;

@@ -56,7 +56,7 @@ class judgement {
         if (auto problem = standby_problem(settings_, server, own_slot()))
             error("dsn", std::move(*problem));
         if (!found_.rights.replication) {
-            error("dsn", "the user may not replicate: ALTER ROLE " + user_ +
+            error("dsn", "the user lacks the REPLICATION attribute; run ALTER ROLE " + user_ +
                              " REPLICATION (Amazon RDS: GRANT rds_replication TO " + user_ + ")");
         }
         for (auto& each : notes_on(server, own_slot()))
@@ -76,29 +76,30 @@ class judgement {
         const auto* slot = own_slot();
         if (slot == nullptr) return judge_free_slots();
         if (!slot->logical || slot->plugin != "pgoutput") {
-            return error("slot.name", "slot " + name +
-                                          " is there, but not of pgoutput: choose "
-                                          "another name, or drop it: " +
-                                          drop_slot(name));
+            return error(
+                "slot.name",
+                "slot " + name +
+                    " exists but does not use pgoutput; choose another name, or drop it: " +
+                    drop_slot(name));
         }
         if (slot->database != found_.server.database) {
-            return error("slot.name", "slot " + name + " is of database " + slot->database +
+            return error("slot.name", "slot " + name + " belongs to database " + slot->database +
                                           ": choose another name");
         }
         if (slot->wal_status == "lost") {
-            error("slot.name",
-                  "slot " + name +
-                      " is lost: the server removed WAL that was not read. on_gap = \"resnapshot\" "
-                      "reads the tables again; on_gap = \"accept\" goes on with what is missing");
+            error("slot.name", "slot " + name +
+                                   " is lost: the server removed WAL that was not read. Set on_gap "
+                                   "= \"resnapshot\" to read the tables again, or on_gap = "
+                                   "\"accept\" to continue without the missing changes");
         } else if (slot->wal_status == "unreserved") {
             warn("slot.name", "slot " + name +
                                   " may be lost at the next checkpoint: raise "
                                   "max_slot_wal_keep_size, or let the pipeline catch up");
         }
         if (slot->active) {
-            warn("slot.name", "slot " + name + " is in use by the process " +
+            warn("slot.name", "slot " + name + " is in use by server process " +
                                   std::to_string(slot->active_pid) +
-                                  " of the server: fine if that is this pipeline");
+                                  "; this is expected if the pipeline is already running");
         }
         if (found_.server.senders_used >= found_.server.senders_max && !slot->active) no_sender();
     }
@@ -122,7 +123,7 @@ class judgement {
                       " replication slots are in use: raise max_replication_slots (needs a restart "
                       "of the server)" +
                       (idle.empty() ? ""
-                                    : ", or drop one that nobody reads (inactive: " + idle +
+                                    : ", or drop an unused slot (inactive: " + idle +
                                           ") with SELECT pg_drop_replication_slot('NAME')"));
         }
         if (server.senders_used >= server.senders_max) no_sender();
@@ -132,8 +133,9 @@ class judgement {
         for (const auto& each : found_.slots) {
             if (each.name == settings_.slot.name || each.active || each.kept_bytes < kept_much)
                 continue;
-            warn("", "slot " + each.name + " is inactive and keeps " + mebibytes(each.kept_bytes) +
-                         " of WAL: if nobody needs it any more, " + drop_slot(each.name));
+            warn("", "slot " + each.name + " is inactive and retains " +
+                         mebibytes(each.kept_bytes) + " of WAL; if it is no longer needed, run " +
+                         drop_slot(each.name));
         }
     }
 
@@ -146,7 +148,7 @@ class judgement {
                                           .rights = found_.rights});
         const bool via_root = publishes_via_root(settings_.publication, found_.publication);
         if (captured_tables(found_.tables, via_root).empty()) {
-            error("tables", "no table of the database " + found_.server.database + " matches");
+            error("tables", "no table in database " + found_.server.database + " matches");
         }
         out_.insert(out_.end(), found.begin(), found.end());
         topic_owners topics;
@@ -212,7 +214,7 @@ void reach_out(const source_settings& settings, const std::vector<string>& globs
     const auto session = connection::open(options);
     if (!session) return into.add("dsn", explain(session.error()));
     if ((*session)->server_version() < oldest_version) {
-        return into.add("dsn", "the server is older than Postgres 13, which is needed");
+        return into.add("dsn", "the server is too old; Postgres 13 or newer is needed");
     }
     string trouble;
     const auto found = survey(**session, settings, globs, trouble);
@@ -229,7 +231,7 @@ void reach_out(const source_settings& settings, const std::vector<string>& globs
     options.at = (*session)->place();
     const auto replication = connection::open(options);
     if (!replication)
-        into.add("dsn", "no session for replication: " + explain(replication.error()));
+        into.add("dsn", "cannot open a replication connection: " + explain(replication.error()));
 }
 
 bool has(const string& text, std::string_view part) {
@@ -238,48 +240,49 @@ bool has(const string& text, std::string_view part) {
 
 string advice_of_network(const string& text) {
     if (has(text, "could not translate host name") || has(text, "Name or service not known"))
-        return "no such host: see host in dsn";
+        return "no such host: check host in dsn";
     if (has(text, "does not support SSL"))
-        return "the server has no TLS: sslmode=prefer or disable in dsn, or turn ssl on there";
+        return "the server does not support TLS: enable ssl on the server, or set sslmode=prefer "
+               "or disable in dsn";
     if (has(text, "certificate"))
-        return "TLS: the certificate is not accepted: see sslmode, sslrootcert, sslcert in dsn";
-    if (has(text, "no password supplied")) return "a password is needed: password=... in dsn";
+        return "a TLS certificate was rejected: check sslmode, sslrootcert and sslcert in dsn";
+    if (has(text, "no password supplied")) return "a password is needed: add password=... to dsn";
     if (has(text, "Connection refused"))
-        return "nobody listens there: see host and port in dsn, and listen_addresses of the server";
+        return "no server is listening at this address: check host and port in dsn, and "
+               "listen_addresses on the server";
     if (has(text, "No such file or directory"))
-        return "no server has its socket there: see host and port in dsn";
+        return "the server's socket does not exist: check host and port in dsn";
     if (has(text, "read-only") || has(text, "hot standby") || has(text, "read-write"))
-        return "no server of dsn is what target_session_attrs asks for";
+        return "no server in dsn matches target_session_attrs";
     if (has(text, "no connection within") || has(text, "timed out") || has(text, "timeout"))
-        return "no answer: see host and port in dsn, and firewalls between";
+        return "the server did not respond: check host and port in dsn, and any firewalls";
     return {};
 }
 
 string advice_of(const database_error& error) {
     const auto& state = error.sqlstate;
     if (state.empty()) return advice_of_network(error.text);
-    if (state == "28P01") return "the password is wrong, or there is no such user: see dsn";
+    if (state == "28P01") return "the password is wrong or the user does not exist: check dsn";
     if (state == "28000") {
         if (has(error.text, "no encryption") || has(error.text, "SSL off"))
-            return "the server takes no session without TLS, or none from here: sslmode=require in "
-                   "dsn; else an entry in pg_hba.conf";
+            return "the server requires TLS or rejects connections from this host: set "
+                   "sslmode=require in dsn, or add an entry to pg_hba.conf";
         if (has(error.text, "pg_hba.conf"))
             return "the server's pg_hba.conf has no entry for this user, database and address";
-        return "the server does not let this user in: see user in dsn";
+        return "the server rejected this user: check user in dsn";
     }
-    if (state == "3D000") return "there is no such database: see dbname in dsn";
+    if (state == "3D000") return "there is no such database: check dbname in dsn";
     if (state == "53300") return "the server has no free connection: raise max_connections";
-    if (state == "57P03") return "the server starts or stops: try again";
+    if (state == "57P03") return "the server is starting up or shutting down: try again later";
     if (state == "57014")
         return "the statement was cancelled, by a user or by a statement_timeout in dsn";
     if (state == "25006")
-        return "the server takes no writes, as a standby until it is promoted; to read from a "
-               "standby, "
-               "make the publication on its primary";
+        return "the server is read-only, for example a standby that has not been promoted; to "
+               "capture from a standby, create the publication on its primary";
     if (state == "08P01" && has(error.text, "startup parameter"))
-        return "dsn leads to a pooler, as PgBouncer is one, that does not replicate: write the "
-               "server's own host and port";
-    if (state == "42501") return "the user may not do that";
+        return "dsn points to a connection pooler, such as PgBouncer, that does not support "
+               "replication: use the server's own host and port";
+    if (state == "42501") return "the user lacks a required privilege";
     return {};
 }
 

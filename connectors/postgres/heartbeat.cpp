@@ -38,7 +38,7 @@ void heartbeat::run(const std::stop_token& stop) {
         }
         session_.reset();
         if (!std::exchange(complained, true) && !stop.stop_requested())
-            host_.warn("heartbeat: " + failed->text);
+            host_.warn("heartbeat failed: " + failed->text);
     }
 }
 

@@ -62,38 +62,39 @@ void metrics::state::publish_stream(const stream_counts& of, std::int64_t now_us
     const auto since_us = std::max(of.last_commit_us, current_us);
     const auto behind_us = std::max<std::int64_t>(now_us - since_us, 0);
     gauge("debezium_metrics_MilliSecondsBehindSource", streaming,
-          "Milliseconds since the commit of the last change, or since there was none to come; it "
-          "grows while the server is away. -1: no change was seen.",
+          "Milliseconds since the last change was committed or the source was last caught up. "
+          "Grows while the server is unreachable; -1 before the first change.",
           since_us > 0 ? number(behind_us) / 1000 : -1);
     gauge("debezium_metrics_MilliSecondsSinceLastEvent", streaming,
-          "Milliseconds since the last event was made; -1: none was.",
+          "Milliseconds since the last event; -1 before the first event.",
           of.last_event_us > 0 ? number(now_us - of.last_event_us) / 1000 : -1);
-    counter("debezium_metrics_TotalNumberOfEventsSeen", streaming, "Events since the start.",
-            number(of.events));
+    counter("debezium_metrics_TotalNumberOfEventsSeen", streaming,
+            "Events produced since the task started.", number(of.events));
     counter("debezium_metrics_NumberOfCommittedTransactions", streaming,
-            "Transactions of the stream since the start.", number(of.transactions));
-    counter("debezium_metrics_NumberOfEventsFiltered", streaming,
-            "Changes that no event was made of.", number(of.filtered));
+            "Transactions streamed since the task started.", number(of.transactions));
+    counter("debezium_metrics_NumberOfEventsFiltered", streaming, "Changes that were filtered out.",
+            number(of.filtered));
     counter("debezium_metrics_NumberOfErroneousEvents", streaming,
-            "Rows that could not be made events.", number(of.erroneous));
-    gauge("debezium_metrics_Connected", streaming, "1: the stream is there.", truth(of.connected));
+            "Rows that could not be converted to events.", number(of.erroneous));
+    gauge("debezium_metrics_Connected", streaming, "1 if the replication stream is connected.",
+          truth(of.connected));
 }
 
 void metrics::state::publish_queue(const stream_counts& of) const {
     constexpr std::string_view streaming = "streaming";
     const auto left = of.queue_bytes_max - std::min(of.queue_bytes, of.queue_bytes_max);
     gauge("debezium_metrics_QueueTotalCapacity", streaming,
-          "Bytes that may wait between server and converter.", number(of.queue_bytes_max));
+          "Capacity of the queue of received changes, in bytes.", number(of.queue_bytes_max));
     gauge("debezium_metrics_QueueRemainingCapacity", streaming,
-          "Bytes that may still wait between server and converter.", number(left));
+          "Free space in the queue of received changes, in bytes.", number(left));
     gauge("debezium_metrics_CurrentQueueSizeInBytes", streaming,
-          "Bytes that wait between server and converter.", number(of.queue_bytes));
+          "Bytes in the queue of received changes.", number(of.queue_bytes));
     gauge("debezium_metrics_MaxQueueSizeInBytes", streaming,
-          "Bytes that may wait between server and converter.", number(of.queue_bytes_max));
+          "Capacity of the queue of received changes, in bytes.", number(of.queue_bytes_max));
     host.counter("weir_postgres_spilled_transactions_total",
-                 "Transactions that went to a file for their size.",
+                 "Transactions spilled to disk because of transaction.memory.",
                  number(of.spilled_transactions), {{"name", name}});
-    host.counter("weir_postgres_spilled_bytes_total", "Bytes of transactions that went to files.",
+    host.counter("weir_postgres_spilled_bytes_total", "Bytes of transactions spilled to disk.",
                  number(of.spilled_bytes), {{"name", name}});
 }
 
@@ -101,21 +102,21 @@ void metrics::state::publish_tables() {
     for (auto& [table, count] : tables) {
         if (count.changes == count.published) continue;
         count.published = count.changes;
-        host.counter("weir_postgres_table_changes_total", "Changes of a table since the start.",
+        host.counter("weir_postgres_table_changes_total",
+                     "Changes captured from the table since the task started.",
                      number(count.changes), {{"name", name}, {"table", table}});
     }
 }
 
 void metrics::state::publish_rows(const snapshot_progress& now) const {
     for (const auto& each : now.tables) {
-        host.gauge("debezium_metrics_RowsScanned", "Rows of a table that were read.",
-                   number(each.rows),
+        host.gauge("debezium_metrics_RowsScanned", "Rows read from the table.", number(each.rows),
                    {{"context", "snapshot"},
                     {"name", name},
                     {"plugin", "postgres"},
                     {"table", each.name}});
         host.gauge("weir_postgres_snapshot_rows_estimated",
-                   "Rows of a table as Postgres estimates them; -1: not known.",
+                   "Number of rows in the table as estimated by Postgres; -1 if unknown.",
                    each.rows_estimated, {{"name", name}, {"table", each.name}});
     }
 }
@@ -123,14 +124,14 @@ void metrics::state::publish_rows(const snapshot_progress& now) const {
 // Debezium's are texts, which no sample can be: numbers are told, other keys are not.
 void metrics::state::publish_chunk(const backfill_progress& now) const {
     constexpr std::string_view snapshot = "snapshot";
-    gauge("debezium_metrics_ChunkId", snapshot, "Number of the last chunk of an added table.",
+    gauge("debezium_metrics_ChunkId", snapshot, "Number of the latest back-fill chunk.",
           number(now.chunks));
     if (now.chunk_from)
-        gauge("debezium_metrics_ChunkFrom", snapshot, "The key before that chunk, if a number.",
-              *now.chunk_from);
+        gauge("debezium_metrics_ChunkFrom", snapshot,
+              "Last key before the latest back-fill chunk, if numeric.", *now.chunk_from);
     if (now.chunk_to)
-        gauge("debezium_metrics_ChunkTo", snapshot, "The last key of that chunk, if a number.",
-              *now.chunk_to);
+        gauge("debezium_metrics_ChunkTo", snapshot,
+              "Last key in the latest back-fill chunk, if numeric.", *now.chunk_to);
 }
 
 metrics::metrics(const sdk::host& host, std::string name)
@@ -161,19 +162,20 @@ void metrics::publish_snapshot(const snapshot_progress& now) {
     const auto at = std::chrono::steady_clock::now();
     if (now.running && at - to.snapshot_published < std::chrono::seconds(1)) return;
     to.snapshot_published = at;
-    to.gauge("debezium_metrics_SnapshotRunning", snapshot, "1: a snapshot runs.",
+    to.gauge("debezium_metrics_SnapshotRunning", snapshot, "1 if a snapshot is running.",
              truth(now.running));
-    to.gauge("debezium_metrics_SnapshotCompleted", snapshot, "1: the snapshot is complete.",
+    to.gauge("debezium_metrics_SnapshotCompleted", snapshot, "1 if the snapshot is complete.",
              truth(now.completed));
-    to.gauge("debezium_metrics_SnapshotAborted", snapshot, "1: the snapshot failed.",
+    to.gauge("debezium_metrics_SnapshotAborted", snapshot, "1 if the snapshot failed.",
              truth(now.aborted));
-    to.gauge("debezium_metrics_SnapshotPaused", snapshot, "A snapshot is never paused.", 0);
-    to.gauge("debezium_metrics_TotalTableCount", snapshot, "Tables of the snapshot.",
+    to.gauge("debezium_metrics_SnapshotPaused", snapshot, "Always 0; snapshots are never paused.",
+             0);
+    to.gauge("debezium_metrics_TotalTableCount", snapshot, "Tables in the snapshot.",
              number(now.tables.size()));
-    to.gauge("debezium_metrics_RemainingTableCount", snapshot, "Tables that are not read yet.",
+    to.gauge("debezium_metrics_RemainingTableCount", snapshot, "Tables that remain to be read.",
              number(now.tables_left()));
-    to.gauge("debezium_metrics_SnapshotDurationInSeconds", snapshot, "Since its start.",
-             number(now.duration_ms) / 1000);
+    to.gauge("debezium_metrics_SnapshotDurationInSeconds", snapshot,
+             "Duration of the snapshot in seconds.", number(now.duration_ms) / 1000);
     to.publish_rows(now);
 }
 
@@ -185,12 +187,12 @@ void metrics::publish_backfill(const backfill_progress& now) {
     to.backfill_published = at;
     to.backfill_left = now.tables_left;
     to.host.counter("weir_postgres_backfill_rows_total",
-                    "Rows of tables that were added beside the stream.", number(now.rows),
-                    {{"name", to.name}});
+                    "Rows back-filled from tables that were added while streaming.",
+                    number(now.rows), {{"name", to.name}});
     to.host.counter("weir_postgres_backfill_chunks_total",
-                    "Chunks of tables that were added beside the stream.", number(now.chunks),
-                    {{"name", to.name}});
-    to.host.gauge("weir_postgres_backfill_tables_left", "Added tables that are not read yet.",
+                    "Chunks back-filled from tables that were added while streaming.",
+                    number(now.chunks), {{"name", to.name}});
+    to.host.gauge("weir_postgres_backfill_tables_left", "Tables that remain to be back-filled.",
                   number(now.tables_left), {{"name", to.name}});
     to.publish_chunk(now);
 }

@@ -56,11 +56,11 @@ given_pages sight_of(const std::optional<visible_transactions>& seen) {
 
 std::string standing_in_the_way(const std::string& slot) {
     return "replication slot \"" + slot +
-           "\" is there already, and not of this source: a snapshot would need it anew, and what "
-           "waits in it for somebody else would be lost. Set slot.name to another name; or drop "
-           "it, if nobody needs it: " +
+           "\" already exists and was not created by this source. A snapshot would have to "
+           "recreate it, which would discard changes that another consumer has not read. Set "
+           "slot.name to another name; or drop the slot if it is unused: " +
            drop_slot(slot) +
-           "; or set snapshot.mode = \"never\" to go on from it without a snapshot";
+           "; or set snapshot.mode = \"never\" to continue from the slot without a snapshot";
 }
 
 class opener {
@@ -87,12 +87,12 @@ class opener {
         auto plain = connection::open(server);
         if (!plain) return failed(plain.error(), "no connection");
         auto rights = read_rights(**plain);
-        if (!rights) return failed(rights.error(), "the user's rights");
+        if (!rights) return failed(rights.error(), "cannot read the user's privileges");
         user_ = rights->user;
         if (!rights->replication)
             return for_good("user \"" + user_ +
-                            "\" may not replicate; a DBA must run: ALTER ROLE " + written(user_) +
-                            " REPLICATION");
+                            "\" lacks the REPLICATION attribute; a DBA must run: ALTER ROLE " +
+                            written(user_) + " REPLICATION");
         server.replication = true;
         server.at = (*plain)->place();
         auto replication = connection::open(server);
@@ -104,11 +104,11 @@ class opener {
 
     step survey() {
         auto server = read_server_facts(*out_.catalogue);
-        if (!server) return failed(server.error(), "the server's settings");
+        if (!server) return failed(server.error(), "cannot read the server's settings");
         out_.server = std::move(*server);
         if (out_.server.version < oldest_version)
             return for_good("Postgres " + out_.server.version_text +
-                            " is older than 13, the oldest that is supported");
+                            " is not supported; 13 or newer is needed");
         if (out_.server.wal_level != "logical")
             return for_good("wal_level is \"" + out_.server.wal_level +
                             "\"; a DBA must run: ALTER SYSTEM SET wal_level = 'logical'; and "
@@ -120,7 +120,7 @@ class opener {
         out_.server.now = identity->now;
         if (auto ready = wait_for_promotion(); !ready) return ready;
         auto types = read_types(*out_.catalogue);
-        if (!types) return failed(types.error(), "the types");
+        if (!types) return failed(types.error(), "cannot read the data types");
         out_.types = std::move(*types);
         return survey_tables();
     }
@@ -129,7 +129,7 @@ class opener {
     step wait_for_promotion() {
         if (!out_.server.in_recovery) return {};
         const auto slot = read_slot(*out_.catalogue, settings_.slot.name);
-        if (!slot) return failed(slot.error(), "the slot");
+        if (!slot) return failed(slot.error(), "cannot read the state of the slot");
         const auto problem = standby_problem(settings_, out_.server, *slot ? &**slot : nullptr);
         if (!problem) return {};
         return std::unexpected(open_failure{.text = *problem, .retriable = true});
@@ -149,7 +149,7 @@ class opener {
     step find_position() {
         if (settings_.snapshot.mode == snapshot_mode::initial_only) return read_without_stream();
         auto slot = read_slot(*out_.catalogue, settings_.slot.name);
-        if (!slot) return failed(slot.error(), "the slot");
+        if (!slot) return failed(slot.error(), "cannot read the state of the slot");
         has_slot_ = slot->has_value();
         if (has_slot_) out_.flushed = (*slot)->confirmed_flush;
         if (request_.is_first) {
@@ -206,17 +206,17 @@ class opener {
         // An OID is that of its server: pg_upgrade makes others.
         if (from.system_id != now.system_id) from.publication_id = 0;
         auto chosen = choose_publication(*out_.catalogue, wanted, from, request_.lacks_publication);
-        if (!chosen) return failed(chosen.error(), "the publications");
+        if (!chosen) return failed(chosen.error(), "cannot read the publications");
         streamed_ = std::move(*chosen);
         now.publication_gap = streamed_.gap;
         if (streamed_.gap.empty() || settings_.slot.on_gap != gap_action::accept) return {};
         const auto place = place_behind(*out_.catalogue, wanted);
-        if (!place) return failed(place.error(), "the transactions");
+        if (!place) return failed(place.error(), "cannot check for open transactions");
         if (!*place)
-            return std::unexpected(
-                open_failure{.text = "a transaction is open that began before publication \"" +
-                                     wanted.name + "\" was made: its end is waited for",
-                             .retriable = true});
+            return std::unexpected(open_failure{
+                .text = "waiting for the end of a transaction that began before publication \"" +
+                        wanted.name + "\" was created",
+                .retriable = true});
         now.now = **place;
         return {};
     }
@@ -282,10 +282,10 @@ class opener {
                        written(each.of.table);
         }
         if (missing.empty()) return {};
-        return for_good("user \"" + user_ +
-                        "\" may not read tables that are captured; a DBA must run: GRANT SELECT "
-                        "ON " +
-                        missing + " TO " + written(user_));
+        return for_good(
+            "user \"" + user_ +
+            "\" lacks the SELECT privilege on captured tables; a DBA must run: GRANT SELECT ON " +
+            missing + " TO " + written(user_));
     }
 
     step make_slot(bool exported) {
@@ -294,11 +294,11 @@ class opener {
         }
         if (has_slot_ && !is_ours_) return for_good(standing_in_the_way(settings_.slot.name));
         if (exported && !mark_.set(out_.server.system_id, stored_at()))
-            host_.warn("no file can be written in " + settings_.data_dir +
-                       ": if this start is cut off, the slot has to be dropped by hand");
+            host_.warn("cannot write a file in " + settings_.data_dir +
+                       ": if this start is interrupted, you will have to drop the slot manually");
         if (has_slot_) {
             const auto dropped = out_.catalogue->query(drop_slot(settings_.slot.name));
-            if (!dropped) return failed(dropped.error(), "the slot cannot be dropped");
+            if (!dropped) return failed(dropped.error(), "cannot drop the slot");
         }
         auto begin = create(*out_.replication,
                             create_slot(settings_.slot, out_.server.version, exported), exported);
@@ -336,17 +336,18 @@ class opener {
         const auto made = by.query(statement, patience);
         if (!made) {
             if (made.error().sqlstate == "53400" || made.error().sqlstate.starts_with("42"))
-                return for_good(made.error().text + "; a DBA must help: " + statement);
-            return failed(made.error(), "the slot cannot be made");
+                return for_good(made.error().text +
+                                "; ask a DBA to allow this command: " + statement);
+            return failed(made.error(), "cannot create the slot");
         }
         const auto begin = lsn_from(made->text(0, 1));
-        if (!begin) return for_good("the server made a slot without a place in its log");
+        if (!begin) return for_good("the server created the slot but returned no valid LSN");
         if (!exported) return *begin;
         out_.exported = made->text(0, 2);
         out_.exported_at = *begin;
         if (auto seen = look_at_snapshot(); !seen) return std::unexpected(std::move(seen.error()));
         const auto again = read_again(settings_, *out_.catalogue, out_.captured);
-        if (!again) return failed(again.error(), "the tables");
+        if (!again) return failed(again.error(), "cannot read the table definitions");
         return *begin;
     }
 
@@ -384,17 +385,17 @@ class opener {
         // Debezium gives a snapshot's rows a transaction of their own.
         const auto id = out_.catalogue->query(
             "SELECT CASE WHEN pg_is_in_recovery() THEN 0 ELSE txid_current() & 4294967295 END");
-        if (!id) return failed(id.error(), "no transaction id for the snapshot");
+        if (!id) return failed(id.error(), "cannot get a transaction ID for the snapshot");
         out_.snapshot_transaction = number_at<std::uint32_t>(*id, 0, 0);
         const auto seen = out_.catalogue->query(
             "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT " +
             connection::literal(out_.exported) + "; SELECT txid_current_snapshot()");
-        if (!seen) return failed(seen.error(), "the exported snapshot");
+        if (!seen) return failed(seen.error(), "cannot read the exported snapshot");
         const auto visible = visible_transactions::from_text(seen->text(0, 0));
         out_.sight = sight_of(visible);
         if (visible) out_.begins_after = static_cast<std::uint32_t>(visible->next);
         const auto ended = out_.catalogue->query("COMMIT");
-        if (!ended) return failed(ended.error(), "the exported snapshot");
+        if (!ended) return failed(ended.error(), "cannot read the exported snapshot");
         return {};
     }
 
@@ -438,7 +439,7 @@ std::expected<void, open_failure> start_stream(const source_settings& settings,
                                                connection& on_replication, const position& from) {
     auto began = on_replication.start_replication(
         start_replication(settings, on_replication.server_version(), from.publication, from.at));
-    if (!began) return failed(began.error(), "the stream cannot begin");
+    if (!began) return failed(began.error(), "cannot start replication");
     return {};
 }
 

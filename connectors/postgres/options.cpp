@@ -87,16 +87,17 @@ class settings_reader {
                 wrong(each.name, "is not served: " + std::string(each.instead));
         }
         if (from_.has("topic.creation"))
-            wrong("topic.creation", "is not served: partitions says how many a topic gets");
+            wrong("topic.creation",
+                  "is not served: use partitions to set the partition count of new topics");
         if (from_.has("openlineage.integration"))
             wrong("openlineage.integration",
-                  "is not served: leave it out; `weir top` and /metrics show what a source does");
+                  "is not served: remove it; use `weir top` or /metrics to monitor the source");
     }
 
     // Ours and Debezium's name for one thing: both are a contradiction, unless ours is its default.
     bool both(std::string_view ours, std::string_view theirs, bool ours_is_default) const {
         if (!from_.has(ours) || !from_.has(theirs) || ours_is_default) return false;
-        wrong(theirs, "says the same as " + std::string(ours) + ": leave one of them out");
+        wrong(theirs, "duplicates " + std::string(ours) + "; remove one of them");
         return true;
     }
 
@@ -128,10 +129,10 @@ class settings_reader {
             out_.dsn = made;
             if (!from_.has("database.hostname"))
                 wrong("dsn",
-                      "is needed: \"host=... dbname=... user=...\", or database.hostname "
-                      "and its like");
+                      "is required: set it to \"host=... dbname=... user=...\", or use "
+                      "database.hostname and the other database.* options");
             if (from_.has("database.hostname") && !from_.has("database.dbname"))
-                wrong("database.dbname", "is needed: a slot is of one database");
+                wrong("database.dbname", "is required, because a slot belongs to one database");
         }
         statements();
     }
@@ -194,7 +195,7 @@ class settings_reader {
             const auto include = std::string(of) + ".include.list";
             const auto exclude = std::string(of) + ".exclude.list";
             if (from_.has(include) && from_.has(exclude))
-                wrong(exclude, "cannot stand beside " + include + ": choose one");
+                wrong(exclude, "cannot be combined with " + include + ": choose one");
         }
         add_tables("schema.include.list", {.of_schema = true}, out_.tables);
         add_tables("schema.exclude.list", {.of_schema = true, .exclude = true}, out_.tables);
@@ -220,7 +221,9 @@ class settings_reader {
         const bool fits =
             to.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == to.name.npos &&
             !to.name.empty() && to.name.size() <= 63;
-        if (!fits) wrong("slot.name", "a slot's name has up to 63 of a to z, 0 to 9 and _");
+        if (!fits)
+            wrong("slot.name",
+                  "must be 1 to 63 characters long and contain only a to z, 0 to 9 and _");
         to.max_lag_bytes = from_.integer("slot.max_lag");
         to.on_max_lag = from_.text("slot.on_max_lag") == "drop_slot" ? lag_action::drop_slot
                                                                      : lag_action::alert;
@@ -242,7 +245,7 @@ class settings_reader {
             const auto equals = one.find('=');
             if (one.empty()) continue;
             if (equals == one.npos || equals == 0) {
-                wrong("slot.stream.params", "is \"name=value;name=value\"");
+                wrong("slot.stream.params", "must have the form \"name=value;name=value\"");
                 return;
             }
             to.parameters.emplace_back(one.substr(0, equals), one.substr(equals + 1));
@@ -256,14 +259,14 @@ class settings_reader {
         const auto theirs = from_.text("publication.autocreate.mode");
         if (theirs == "no_tables")
             wrong("publication.autocreate.mode",
-                  "no_tables is not served: make the publication, and use publication.mode = "
-                  "existing");
+                  "no_tables is not served: create the publication yourself and set "
+                  "publication.mode = existing");
         if (ours == "existing" || theirs == "disabled") to.mode = publication_mode::existing;
         if (ours == "all_tables" || theirs == "all_tables") to.mode = publication_mode::all_tables;
         to.is_named_by_slot = !from_.has("publication.name");
         to.name = to.is_named_by_slot ? out_.slot.name : from_.text("publication.name");
         if (to.name.empty() || to.name.size() > 63)
-            wrong("publication.name", "a publication's name has 1 to 63 bytes");
+            wrong("publication.name", "must be 1 to 63 bytes long");
         to.via_partition_root = from_.boolean("publish.via.partition.root");
     }
 
@@ -294,7 +297,8 @@ class settings_reader {
             constexpr std::string_view overrides = "overrides.";
             if (key == "overrides") continue;  // the list of tables that have one
             if (!key.starts_with(overrides)) {
-                wrong("snapshot.select.statement", "has overrides.SCHEMA.TABLE alone");
+                wrong("snapshot.select.statement",
+                      "accepts only overrides and overrides.SCHEMA.TABLE");
                 continue;
             }
             // It becomes a part of ours.
@@ -367,7 +371,7 @@ class settings_reader {
         for (const auto& each : split_list(from_.text("skipped.operations"))) {
             if (each == "none") continue;
             const bool known = each.size() == 1 && std::string_view("cudtm").contains(each[0]);
-            if (!known) wrong("skipped.operations", "'" + each + "' is none of c, u, d, t, m");
+            if (!known) wrong("skipped.operations", "'" + each + "' is not one of c, u, d, t, m");
             if (known) out_.events.skipped += each;
         }
     }
@@ -399,7 +403,8 @@ class settings_reader {
              {"hex", binary_mode::hex}}};
         if (from_.text("time.precision.mode") == "structured")
             wrong("time.precision.mode",
-                  "structured is not served: isostring has all fields of a value in one text");
+                  "structured is not served: use isostring, which keeps the whole value in one "
+                  "string");
         to.decimal = word_of(from_.text("decimal.handling.mode"), decimals, to.decimal);
         to.time = word_of(from_.text("time.precision.mode"), times, to.time);
         to.binary = word_of(from_.text("binary.handling.mode"), binaries, to.binary);
@@ -444,8 +449,8 @@ class settings_reader {
         add_columns("columns.hash", language::glob, hashed);
         if (!hashed.empty() && from_.text("columns.hash_salt").empty())
             wrong("columns.hash_salt",
-                  "is needed for columns.hash: without it values are found "
-                  "by trying");
+                  "is required for columns.hash, because unsalted hashes can be reversed by "
+                  "guessing values");
         for (const auto& each : hashed)
             add_change("columns.hash_algorithm", each,
                        {.is = column_change::kind::hash,
@@ -456,7 +461,8 @@ class settings_reader {
         for (const auto& [name, text] : from_.map("columns.truncate")) {
             auto made = pattern("columns.truncate", name, language::glob);
             const auto characters = number_of(text);
-            if (!characters) wrong("columns.truncate", name + ": a number of characters is needed");
+            if (!characters)
+                wrong("columns.truncate", name + ": the value must be a number of characters");
             if (made && characters)
                 add_change("columns.truncate", *made,
                            {.is = column_change::kind::truncate, .characters = *characters});
@@ -468,9 +474,9 @@ class settings_reader {
         for (const auto& [name, text] : from_.map("column")) {
             const auto change = change_of(name);
             if (!change) {
-                wrong("column", "there is no column." + rule_name(name) +
-                                    ": mask.with.N.chars, truncate.to.N.chars, "
-                                    "mask.hash.ALGORITHM.with.salt.SALT and mask.hash.v2...");
+                wrong("column", "unknown rule column." + rule_name(name) +
+                                    "; use mask.with.N.chars, truncate.to.N.chars, "
+                                    "mask.hash.ALGORITHM.with.salt.SALT or mask.hash.v2...");
                 continue;
             }
             for (const auto& each : split_list(text)) {
@@ -524,7 +530,8 @@ class settings_reader {
             const auto names =
                 colon == one.npos ? std::vector<std::string>() : split_list(one.substr(colon + 1));
             if (names.empty()) {
-                wrong("message.key.columns", "is \"schema.table:column,column;...\"");
+                wrong("message.key.columns",
+                      "must have the form \"schema.table:column,column;...\"");
                 return;
             }
             const auto table = split_list(one.substr(0, colon));

@@ -4,7 +4,8 @@
 #include "connectors/postgres/options.hpp"
 #include "connectors/postgres/source.hpp"
 
-WEIR_PLUGIN("postgres", weir::sdk::source_of<weir::connectors::postgres::postgres_source>(
-                            "postgres", "1.0",
-                            "Every committed change of a Postgres database, and its rows before.",
-                            weir::connectors::postgres::option_table()))
+WEIR_PLUGIN("postgres",
+            weir::sdk::source_of<weir::connectors::postgres::postgres_source>(
+                "postgres", "1.0",
+                "Captures the existing rows and every committed change of a Postgres database.",
+                weir::connectors::postgres::option_table()))

@@ -84,22 +84,24 @@ struct server_watch::state {
 };
 
 void server_watch::state::publish(const slot_facts& of) const {
-    gauge("weir_postgres_slot_lag_bytes",
-          "WAL that was written and that the slot has not confirmed.", number(of.lag_bytes));
-    gauge("weir_postgres_slot_kept_bytes", "WAL that the server keeps for the slot.",
+    gauge("weir_postgres_slot_lag_bytes", "Bytes of WAL that the slot has not confirmed.",
+          number(of.lag_bytes));
+    gauge("weir_postgres_slot_kept_bytes", "Bytes of WAL that the server retains for the slot.",
           number(of.kept_bytes));
     gauge("weir_postgres_slot_safe_wal_bytes",
-          "WAL that may be written before the slot may be lost; -1: no limit.",
+          "Bytes of WAL that can be written before the slot risks being lost; -1 if unlimited.",
           of.safe_wal_size ? number(*of.safe_wal_size) : -1);
-    gauge("weir_postgres_slot_restart_lsn", "restart_lsn, in bytes.", number(of.restart.bytes));
-    gauge("weir_postgres_slot_confirmed_flush_lsn", "confirmed_flush_lsn, in bytes.",
-          number(of.confirmed_flush.bytes));
-    gauge("weir_postgres_slot_active", "1: a walsender uses the slot.", truth(of.active));
+    gauge("weir_postgres_slot_restart_lsn", "The slot's restart_lsn as a byte position.",
+          number(of.restart.bytes));
+    gauge("weir_postgres_slot_confirmed_flush_lsn",
+          "The slot's confirmed_flush_lsn as a byte position.", number(of.confirmed_flush.bytes));
+    gauge("weir_postgres_slot_active", "1 if a WAL sender is using the slot.", truth(of.active));
     gauge("weir_postgres_slot_streaming",
-          "1: its walsender has caught up with the log (state streaming).",
+          "1 if the slot's WAL sender has caught up (state streaming).",
           truth(of.sender_state == "streaming"));
     for (const auto each : wal_statuses) {
-        host.gauge("weir_postgres_slot_wal_status", "1: the slot's wal_status is this one.",
+        host.gauge("weir_postgres_slot_wal_status",
+                   "1 for the slot's current wal_status, 0 for the others.",
                    truth(of.wal_status == each),
                    {{"name", name}, {"slot", slot_name}, {"status", each}});
     }
@@ -124,9 +126,10 @@ void server_watch::state::warn_of(const slot_facts& of, std::int64_t keep_size_m
     wal_status = of.wal_status;
     const bool is_half = keep_size_max > 0 && of.kept_bytes > keep_size_max / 2;
     if (is_half && !is_half_full) {
-        host.warn("slot " + slot_name + " keeps " + std::to_string(of.kept_bytes >> 20) +
+        host.warn("slot " + slot_name + " retains " + std::to_string(of.kept_bytes >> 20) +
                   " MiB of WAL, more than half of max_slot_wal_keep_size (" +
-                  std::to_string(keep_size_max >> 20) + " MiB): beyond that it is lost");
+                  std::to_string(keep_size_max >> 20) +
+                  " MiB); the slot will be lost if it exceeds that limit");
     }
     is_half_full = is_half;
 }
@@ -240,7 +243,7 @@ void server_watch::state::work() {
             if (!looked && !server_ends) at.reset();
         }
         if (!looked && !is_failing)
-            host.warn("slot " + slot_name + " cannot be watched: " + looked.error().text);
+            host.warn("slot " + slot_name + " cannot be monitored: " + looked.error().text);
         is_failing = !looked;
     } while (!wait(look_every));
 }

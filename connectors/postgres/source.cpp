@@ -77,7 +77,7 @@ postgres_source::~postgres_source() {
                                  : std::unexpected(session.error());
     if (!dropped)
         host_.warn("replication slot " + settings_.slot.name +
-                   " stays and holds back WAL: " + dropped.error().text);
+                   " could not be dropped and still retains WAL: " + dropped.error().text);
 }
 
 void postgres_source::request_stop() {
@@ -169,8 +169,9 @@ void postgres_source::choose_record_form() {
     settings_.events.form = form;
     if (form == record_form::first_release && !settings_.form)
         host_.info(
-            "this source began with an earlier release of Weir: it keeps that release's keys and "
-            "names of topics. For Debezium's set records.version = 2, see docs/POSTGRES.md");
+            "this source was created by an earlier release of Weir and keeps that release's record "
+            "keys and topic names. To use Debezium's, set records.version = 2; see "
+            "docs/POSTGRES.md");
 }
 
 void postgres_source::tell_notices() {
@@ -241,7 +242,7 @@ void postgres_source::forget_confirmed() {
 open_failure postgres_source::count_try(open_failure why) {
     if (!why.is_in_use) return why;
     if (settings_.slot.retries && slot_tries_++ >= *settings_.slot.retries) {
-        why.text += "; slot.max.retries says to end";
+        why.text += "; giving up because slot.max.retries was reached";
         why.retriable = false;
     } else if (settings_.slot.retry_delay > milliseconds(0)) {
         wait(settings_.slot.retry_delay);
@@ -263,11 +264,11 @@ sdk::outcome postgres_source::end_former() {
     if (stored_.tables) {
         auto handed =
             hand_over(*opened_.catalogue, opened_.at.publication, now.name, *stored_.tables);
-        if (!handed) return fail(failure_from(handed.error(), "the publications"));
+        if (!handed) return fail(failure_from(handed.error(), "cannot read the publications"));
         tables_are_due_ = true;
     }
     host_.info("all changes of publication " + opened_.at.publication +
-               " were read; the stream goes on with " + now.name);
+               " were read; switching to publication " + now.name);
     given_ = events_->reached();
     given_->publication_id = now.id;
     given_->publication = now.name;
@@ -349,9 +350,9 @@ void postgres_source::begin_backfill() {
     for (const auto& each : owed.unread)
         report({{true, "tables",
                  "table " + each +
-                     " came or was published since: its changes are captured, its rows from before "
-                     "are not read; that needs Postgres 14, or a source of its own for a "
-                     "snapshot"}});
+                     " was created or published after the source started: its changes are "
+                     "captured, but its existing rows are not read. To read them, upgrade to "
+                     "Postgres 14 or take a snapshot with a separate source"}});
     if (owed.to_read.empty() || opened_.server.version < 140000) return;
     events_->set_backfill(std::make_unique<backfill>(host_, options_of_backfill(settings_, opened_),
                                                      std::move(owed.to_read)));
@@ -374,7 +375,7 @@ void postgres_source::take_other_tables() {
     auto now = survey_beside();
     if (!now) {
         tables_due_ = clock::now() + tables_again;
-        report({{true, "tables", "the tables cannot be looked at: " + now.error().text}});
+        report({{true, "tables", "cannot check the tables: " + now.error().text}});
         return;
     }
     opened_.captured = std::move(*now);
@@ -402,7 +403,7 @@ sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_ba
         const auto step = next_row(has_some ? milliseconds(0) : std::max(left, milliseconds(0)));
         if (step == snapshot_step::ended) return end_snapshot(into);
         if (step == snapshot_step::failed) {
-            const auto why = fail(failure_from(snapshot_->error(), "the snapshot"));
+            const auto why = fail(failure_from(snapshot_->error(), "the snapshot failed"));
             return why.status == WEIR_RETRY ? sdk::restart(why.reason) : why;
         }
         if (step == snapshot_step::nothing_yet) break;
@@ -562,10 +563,10 @@ std::optional<sdk::outcome> postgres_source::end_beyond_lag() {
     const auto ended = watch_.ended();
     if (!ended) return std::nullopt;
     if (!ended->dropped)
-        return fail({.text = ended->reason + ": it is dropped", .retriable = true});
+        return fail({.text = ended->reason + ": dropping the slot", .retriable = true});
     return fail({.text = ended->reason +
-                         ": it was dropped, so that the server's disk does not fill. Set on_gap to "
-                         "\"resnapshot\" or \"accept\" to begin again"});
+                         ": the slot was dropped to keep the server's disk from filling "
+                         "up. Set on_gap to \"resnapshot\" or \"accept\" to resume"});
 }
 
 }  // namespace weir::connectors::postgres

@@ -1,4 +1,4 @@
-// What happens on the server when a component changes in the file or leaves it.
+// Handles the slot and the publication when a source is reconfigured or removed.
 #include <algorithm>
 
 #include "connectors/postgres/publication/publication_plan.hpp"
@@ -34,10 +34,11 @@ void drop_publication(const sdk::host& host, const source_settings& settings, co
     if (found && !*found) return;
     const auto statement = "DROP PUBLICATION " + connection::identifier(name);
     if (found && !is_this_sources_alone(settings, **found))
-        return host.warn("publication " + name +
-                         " stays: others may read it. If nobody does: " + statement);
+        return host.warn(
+            "publication " + name +
+            " was kept because other consumers may use it. If it is unused, run: " + statement);
     const auto gone = found ? on.query(statement) : std::unexpected(found.error());
-    if (!gone) host.warn("publication " + name + " stays: " + gone.error().text);
+    if (!gone) host.warn("publication " + name + " could not be dropped: " + gone.error().text);
 }
 
 }  // namespace
@@ -48,8 +49,8 @@ sdk::outcome postgres_source::updated(const sdk::host& host, const sdk::settings
     const auto is = settings_from(now);
     if (was.slot.name != is.slot.name || was.dsn != is.dsn)
         host.warn(
-            "the slot of the settings before stays on its server and holds back WAL; "
-            "if nobody else needs it: " +
+            "the slot of the previous configuration still exists and retains WAL; if it is no "
+            "longer needed, run: " +
             by_hand(was));
     return sdk::ok();
 }
@@ -58,15 +59,16 @@ sdk::outcome postgres_source::deleted(const sdk::host& host, const sdk::settings
     const auto settings = settings_from(before);
     if (!settings.slot.drop_on_delete) {
         host.warn("replication slot " + settings.slot.name +
-                  " stays and holds back WAL; slot.drop_on_delete would drop it. By hand: " +
+                  " was kept and still retains WAL, because slot.drop_on_delete is not set. To "
+                  "drop it, run: " +
                   by_hand(settings));
         return sdk::ok();
     }
     auto session = connection::open(server_of(settings, {}));
-    if (!session) return sdk::retry("the slot cannot be dropped: " + session.error().text);
+    if (!session) return sdk::retry("cannot drop the slot: " + session.error().text);
     const auto dropped = (*session)->query(drop_slot(settings.slot.name));
     if (!dropped && dropped.error().sqlstate != "42704")  // it is gone already
-        return sdk::retry("the slot cannot be dropped: " + dropped.error().text);
+        return sdk::retry("cannot drop the slot: " + dropped.error().text);
     drop_publication(host, settings, **session);
     host.info("dropped replication slot " + settings.slot.name);
     return sdk::ok();

@@ -31,7 +31,7 @@ std::int64_t wall_us() {
 }
 
 open_failure wrong(std::string text) {
-    return {.text = "the replication stream: " + std::move(text)};
+    return {.text = "invalid replication stream: " + std::move(text)};
 }
 
 }  // namespace
@@ -110,7 +110,8 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
         const bool waits = !stream_->has_next();
         const auto message = stream_->next(waits ? patience(until) : milliseconds(0));
         if (!message) {
-            if (auto failed = stream_->error()) return failure_from(*failed, "the stream");
+            if (auto failed = stream_->error())
+                return failure_from(*failed, "the replication stream failed");
             break;
         }
         if (waits) now_us_ = wall_us();
@@ -136,7 +137,7 @@ milliseconds stream_events::patience(clock::time_point until) const {
 std::optional<open_failure> stream_events::take(std::string_view message) {
     const auto copied = parse_copy_message(message);
     auto& received = with_.counted->counts().received;
-    if (!copied) return wrong("a message that is neither data nor a keepalive");
+    if (!copied) return wrong("a message is neither data nor a keepalive");
     if (const auto* alive = std::get_if<keepalive>(&*copied)) {
         received = std::max(received, alive->sent);
         be_alive(alive->sent);
@@ -145,7 +146,9 @@ std::optional<open_failure> stream_events::take(std::string_view message) {
     const auto& data = std::get<log_data>(*copied);
     received = std::max(received, data.at);
     auto item = assembler_.take(data.at, data.body);
-    if (!item) return open_failure{"the stream: " + item.error().text, item.error().retriable};
+    if (!item)
+        return open_failure{"the replication stream failed: " + item.error().text,
+                            item.error().retriable};
     return handle(*item);
 }
 
@@ -212,15 +215,14 @@ std::optional<open_failure> stream_events::change(const pgoutput::change& of,
                                                   const stream_item& item) {
     const auto* known = relations_.find(of.relation);
     if (known == nullptr)
-        return wrong("a row of relation " + std::to_string(of.relation) +
-                     ", which was not described");
+        return wrong("received a row of relation " + std::to_string(of.relation) +
+                     " before its Relation message");
     const auto columns = known->columns.size();
     const bool fits = (of.after.empty() || of.after.size() == columns) &&
                       (of.before.empty() || of.before.size() == columns);
     if (!fits)
         return wrong("a row of " + known->schema + "." + known->table +
-                     " has other columns than "
-                     "the table");
+                     " does not match the table's columns");
     write({.op = of.op,
            .of = known,
            .has_before = of.has_before,
@@ -235,8 +237,8 @@ std::optional<open_failure> stream_events::truncate(const pgoutput::truncate& of
     for (const auto each : of.relations) {
         const auto* known = relations_.find(each);
         if (known == nullptr)
-            return wrong("a truncate of relation " + std::to_string(each) +
-                         ", which was not described");
+            return wrong("received a truncate of relation " + std::to_string(each) +
+                         " before its Relation message");
         write({.op = operation::truncate,
                .of = known,
                .has_before = before_image::none,
@@ -288,12 +290,12 @@ bool stream_events::read_labels() {
 
 std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of) {
     auto live = read_table(*catalogue_, of.id);
-    if (!live) return failure_from(live.error(), "the catalogue");
+    if (!live) return failure_from(live.error(), "cannot read the table definition");
     for (const auto& each : of.columns)
         types_are_stale_ |= each.type >= first_type_of_users && !with_.types->contains(each.type);
     if (std::exchange(types_are_stale_, false)) {
         auto types = read_types(*catalogue_);
-        if (!types) return failure_from(types.error(), "the types");
+        if (!types) return failure_from(types.error(), "cannot read the data types");
         *with_.types = std::move(*types);
         with_.writer->types_changed();
     }

@@ -140,8 +140,8 @@ const char* reader::take_comment(std::string_view line) {
     }
     if (keyword != "TYPE" && keyword != "HELP") return nullptr;
     const auto name = take_name(line);
-    if (name.empty()) return "no name of a metric";
-    if (!line.empty() && !is_blank(line.front())) return "no name of a metric";
+    if (name.empty()) return "invalid metric name";
+    if (!line.empty() && !is_blank(line.front())) return "invalid metric name";
     skip_blanks(line);
     if (into_.families.size() >= limits_.samples_max) return "too many metrics";
     if (keyword == "HELP") {
@@ -151,18 +151,18 @@ const char* reader::take_comment(std::string_view line) {
         return nullptr;
     }
     const auto type = take_word(line);
-    if (type.empty() || type.size() > 32 || !line.empty()) return "no type of a metric";
+    if (type.empty() || type.size() > 32 || !line.empty()) return "invalid metric type";
     family_named(name).type = type == "untyped" ? std::string_view("unknown") : type;
     return nullptr;
 }
 
 // A quoted text, up to behind its end.
 const char* reader::take_text(std::string_view& line, std::string_view& out) {
-    if (!line.starts_with('"')) return "a label's value is not quoted";
+    if (!line.starts_with('"')) return "label value is not quoted";
     std::size_t at = 1;
     while (at < line.size() && line[at] != '"')
         at += line[at] == '\\' ? 2 : 1;
-    if (at >= line.size()) return "a label's value does not end";
+    if (at >= line.size()) return "unterminated label value";
     out = unescaped(line.substr(1, at - 1), true);
     line.remove_prefix(at + 1);
     return nullptr;
@@ -176,10 +176,10 @@ const char* reader::take_labels(std::string_view& line, sample& of) {
         if (line.starts_with('}')) break;
         label each;
         each.name = take_name(line);
-        if (each.name.empty()) return "no name of a label";
+        if (each.name.empty()) return "invalid label name";
         if (of.label_count == limits_.labels_max) return "too many labels";
         skip_blanks(line);
-        if (!line.starts_with('=')) return "no = after a label's name";
+        if (!line.starts_with('=')) return "expected = after a label name";
         line.remove_prefix(1);
         skip_blanks(line);
         if (const auto* wrong = take_text(line, each.value)) return wrong;
@@ -189,7 +189,7 @@ const char* reader::take_labels(std::string_view& line, sample& of) {
         if (line.starts_with(',')) {
             line.remove_prefix(1);
         } else if (!line.starts_with('}')) {
-            return "no , or } after a label";
+            return "expected , or } after a label";
         }
     }
     line.remove_prefix(1);
@@ -200,7 +200,7 @@ const char* reader::take_timestamp(std::string_view text, sample& of) {
     const auto number = parse_value(text);
     constexpr double ms_max = 253402300799999.0;  // the year 9999
     const auto ms = number ? *number * (is_openmetrics_ ? 1000 : 1) : 0;
-    if (!number || !std::isfinite(ms) || std::abs(ms) > ms_max) return "no timestamp";
+    if (!number || !std::isfinite(ms) || std::abs(ms) > ms_max) return "invalid timestamp";
     of.has_timestamp = true;
     of.timestamp_ms = static_cast<std::int64_t>(std::llround(ms));
     return nullptr;
@@ -210,22 +210,22 @@ const char* reader::take_sample(std::string_view line) {
     if (into_.samples.size() == limits_.samples_max) return "too many samples";
     sample out;
     out.name = take_name(line);
-    if (out.name.empty()) return "no name of a metric";
+    if (out.name.empty()) return "invalid metric name";
     if (!line.empty() && !is_blank(line.front()) && line.front() != '{')
-        return "no name of a metric";
+        return "invalid metric name";
     skip_blanks(line);
     if (line.starts_with('{')) {
         if (const auto* wrong = take_labels(line, out)) return wrong;
     }
     const auto value = parse_value(take_word(line));
-    if (!value) return "no value";
+    if (!value) return "missing or invalid value";
     out.value = *value;
     // What follows a # is an exemplar, which belongs to a trace and not to the sample.
     if (!line.empty() && line.front() != '#') {
         if (const auto* wrong = take_timestamp(take_word(line), out)) return wrong;
     }
-    if (!line.empty() && line.front() != '#') return "something follows the timestamp";
-    if (!line.empty() && !is_openmetrics_) return "something follows the value";
+    if (!line.empty() && line.front() != '#') return "unexpected text after the timestamp";
+    if (!line.empty() && !is_openmetrics_) return "unexpected text after the value";
     out.family = family_of(out.name);
     into_.samples.push_back(out);
     return nullptr;
@@ -257,7 +257,7 @@ std::expected<void, std::string> parse_exposition(std::string_view text, bool is
         text.remove_prefix(std::min(end + 1, text.size()));
     }
     if (is_openmetrics && !lines.has_ended())
-        return std::unexpected("the end (# EOF) is missing: the response was cut");
+        return std::unexpected("the response is truncated: # EOF is missing");
     return {};
 }
 

@@ -14,37 +14,38 @@ constexpr std::array own_options = {
     sdk::option{.name = "targets",
                 .type = WEIR_OPTION_LIST,
                 .required = true,
-                .text = "What to scrape: \"host:9100\" as in Prometheus' static_configs, or a URL. "
-                        "Default scheme and path are http and /metrics."},
+                .text = "Targets to scrape: \"host:9100\" as in Prometheus' static_configs, or a "
+                        "URL. The default scheme is http and the default path is /metrics."},
     sdk::option{.name = "interval",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "15s",
                 .valid = "10..86400000",
-                .text = "Between scrapes, which are at multiples of it."},
+                .text = "Time between scrapes. Scrapes start at multiples of this interval."},
     sdk::option{.name = "timeout",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "10s",
                 .valid = "1..",
-                .text = "Of a scrape; no longer than the interval."},
+                .text = "Maximum duration of a scrape, limited to interval."},
     sdk::option{.name = "per",
                 .initial = "sample",
                 .valid = "sample|family",
-                .text = "What a record is of. A family too large for one record becomes several."},
+                .text = "Whether a record holds one sample or one metric family. A family too "
+                        "large for one record is split."},
     sdk::option{.name = "body_max",
                 .type = WEIR_OPTION_BYTES,
                 .initial = "16MiB",
                 .valid = "1..1073741824",
-                .text = "Bytes of a response; a larger one fails the scrape."},
+                .text = "Maximum size of a response; a larger one fails the scrape."},
     sdk::option{.name = "samples_max",
                 .type = WEIR_OPTION_INTEGER,
                 .initial = "1000000",
                 .valid = "1..",
-                .text = "Samples of a scrape; more fail it."},
+                .text = "Maximum number of samples per scrape; exceeding it fails the scrape."},
     sdk::option{.name = "labels_max",
                 .type = WEIR_OPTION_INTEGER,
                 .initial = "64",
                 .valid = "1..1000",
-                .text = "Labels of a sample; more fail the scrape."},
+                .text = "Maximum number of labels per sample; exceeding it fails the scrape."},
 };
 
 constexpr auto all_options = http::joined(own_options, http::access_option_table);
@@ -66,14 +67,14 @@ constexpr std::size_t record_bytes_assumed = 900'000;
 std::optional<std::string> problem_of_place(std::string_view text) {
     const auto place = text.substr(0, text.find('/'));
     if (text.find('@') != std::string_view::npos)
-        return "has a user in it; use auth.user and auth.password, or a URL with http://";
+        return "contains a user name; use auth.user and auth.password, or a URL with http://";
     if (text.find(',') != std::string_view::npos)
-        return "has a comma in it; several targets are a list: [\"a:9100\", \"b:9100\"]";
+        return "contains a comma; write several targets as a list: [\"a:9100\", \"b:9100\"]";
     if (place == "http" || place == "https" || place == "http:" || place == "https:")
         return "has a scheme without ://";
     const bool has_colons = place.find(':') != place.rfind(':');
     if (has_colons && !place.starts_with('['))
-        return "has more than one ':'; an IPv6 address stands in brackets: \"[::1]:9100\"";
+        return "has more than one ':'; put an IPv6 address in brackets: \"[::1]:9100\"";
     return std::nullopt;
 }
 
@@ -110,8 +111,8 @@ source_options read_options(const sdk::settings& given, const http::report_funct
         const auto shown = text.substr(text.rfind('@') + 1);  // without a password
         report("targets", "\"" + shown + "\" " + parsed.error());
     }
-    if (given.list("targets").empty()) report("targets", "there is none");
-    if (out.targets.size() > 10'000) report("targets", "there are more than 10000");
+    if (given.list("targets").empty()) report("targets", "must list at least one target");
+    if (out.targets.size() > 10'000) report("targets", "must not list more than 10000 targets");
     out.interval_ms = std::max<std::int64_t>(given.integer("interval"), 1);
     out.by_family = given.text("per") == "family";
     const auto record_bytes = given.record_bytes_max();
@@ -124,7 +125,7 @@ source_options read_options(const sdk::settings& given, const http::report_funct
     out.client.body_bytes_max = static_cast<std::size_t>(given.integer("body_max"));
     const auto auth = http::read_auth(given, report);
     if (auth.kind == http::auth_kind::oauth2)
-        report("auth.type", "is none, basic or bearer for scrapes");
+        report("auth.type", "must be none, basic or bearer for this source");
     if (auth.kind == http::auth_kind::basic)
         out.authorization = http::basic_credentials(auth.user, auth.password);
     if (auth.kind == http::auth_kind::bearer) out.authorization = "Bearer " + auth.token;
@@ -227,10 +228,10 @@ void prometheus_source::add_records(target_state& target, const scrape_origin& f
     left_out_ += static_cast<double>(left_out);
     if (std::exchange(target.left_out, left_out) == left_out) return;
     host_.counter("weir_prometheus_source_left_out_samples_total",
-                  "Samples that are larger than a record may be.", left_out_);
+                  "Samples skipped because they exceed record_bytes_max.", left_out_);
     if (left_out == 0) return;
     host_.warn(target.name + ": " + std::to_string(left_out) +
-               " samples are left out: each is larger than a record may be (record_bytes_max)");
+               " samples were skipped because each exceeds record_bytes_max");
 }
 
 sdk::outcome prometheus_source::poll(std::chrono::milliseconds timeout, sdk::source_batch& into) {

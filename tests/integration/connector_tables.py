@@ -39,21 +39,24 @@ def row(option):
         kind += f", `{valid}`"
     elif valid:
         low, high = valid.split("..")
-        kind += f", {low} to {high}" if high else f", from {low}" if low != "0" else ""
+        kind += f", {low} to {high}" if high else f", at least {low}" if low != "0" else ""
         kind += " ms" if option["type"] == "duration" and "," in kind else ""
     default = option["default"]
     if option["required"]:
-        default = "needed"
+        default = "required"
     elif default in (None, ""):
         default = ""
     else:
         default = "`" + default.replace("\n", "\\n") + "`"
     text = option["text"].replace("|", "\\|").replace("*", "\\*")
+    if not text.endswith("."):  # An option without effect has a reason instead of a sentence.
+        text = f"Has no effect: {text}."
     return f"| `{option['name']}` | {kind} | {default} | {text} |\n"
 
 
 def table(options):
-    return "| option | type | default | |\n|---|---|---|---|\n" + "".join(map(row, options))
+    header = "| Option | Type | Default | Description |\n|---|---|---|---|\n"
+    return header + "".join(map(row, options))
 
 
 def with_tables(text):

@@ -53,7 +53,7 @@ def what_weir_writes_is_no_input():
         pipeline.start()
         append(log, "third\n")
         assert lines_of(pipeline, 3) == ["first", "second", "third"]
-        assert "is left out: Weir itself writes the files of a sink" in pipeline.log()
+        assert "is skipped: it is the output of a sink" in pipeline.log()
 
 
 def generations_of_any_name_are_read_and_other_logs_are_not():

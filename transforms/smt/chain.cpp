@@ -57,10 +57,11 @@ std::expected<found_step, std::string> find_step(std::string_view type) {
     }
     const auto where = dollar == std::string_view::npos ? "" : type.substr(dollar);
     if (found->sided && where != "$Key" && where != "$Value")
-        return std::unexpected(std::string(name) + " is for the key or for the value: write " +
+        return std::unexpected(std::string(name) +
+                               " applies to either the key or the value: write " +
                                std::string(name) + "$Key or " + std::string(name) + "$Value");
     if (!found->sided && !where.empty())
-        return std::unexpected(std::string(name) + " has neither $Key nor $Value");
+        return std::unexpected(std::string(name) + " does not accept the suffix $Key or $Value");
     return found_step{found->make, where == "$Key" ? side::key : side::value};
 }
 

@@ -201,12 +201,12 @@ class parser {
         return names();
     }
     node predicate() {
-        if (!take("[?(")) fail("[?( and what is asked of the fields, as [?(@.level == 'error')]");
+        if (!take("[?(")) fail("[?( followed by a test, such as [?(@.level == 'error')]");
         auto out = any(0);
         if (!take(")")) fail("an operator (== != < <= > >= =~ && ||) or )");
         if (!take("]")) fail("]");
         skip_spaces();
-        if (at_ != text_.size()) fail("the end");
+        if (at_ != text_.size()) fail("the end of the condition");
         return out;
     }
 
@@ -272,7 +272,9 @@ class parser {
         out.right = value();
         const bool pattern = std::holds_alternative<regex>(out.right);
         if (std::holds_alternative<regex>(out.left) || pattern != (out.how == relation::fits)) {
-            fail_at(begin, "=~ with /an expression/ on its right, and no other operator with one");
+            fail_at(begin,
+                    "=~ together with a /regular expression/ on its right; neither is valid "
+                    "without the other");
         }
         return out;
     }
@@ -300,7 +302,7 @@ class parser {
                 const auto begin = at_;
                 while (at_ < text_.size() && is_name(text_[at_]))
                     ++at_;
-                if (at_ == begin) fail("a field's name, as .level or ['log level']");
+                if (at_ == begin) fail("a field name, such as .level or ['log level']");
                 out.emplace_back(text_.substr(begin, at_ - begin));
             } else {
                 return out;
@@ -325,7 +327,7 @@ class parser {
             if (text_[at_] == '\\' && at_ + 1 < text_.size()) ++at_;
             out += text_[at_];
         }
-        fail_at(begin, "a closing quote for this one");
+        fail_at(begin, "a closing quote for this string");
         return out;
     }
 
@@ -347,7 +349,8 @@ class parser {
         if (const auto real = parse<double>(word); real && std::isfinite(*real))
             return literal(*real);
         fail_at(begin,
-                "a field as @.name, a 'text', a number, true, false, null or /an expression/");
+                "a field such as @.name, a 'string', a number, true, false, null or a /regular "
+                "expression/");
         return literal(null{});
     }
 
@@ -359,7 +362,7 @@ class parser {
             out += text_[at_++];
         }
         if (at_ == text_.size()) {
-            fail_at(begin, "a closing / for this expression");
+            fail_at(begin, "a closing / for this regular expression");
             return literal(null{});
         }
         ++at_;
@@ -369,7 +372,7 @@ class parser {
         if (!flags.empty()) out.insert(0, "(?" + flags + ")");
         auto made = regex::of_pattern(out);
         if (made) return std::move(*made);
-        fail_at(begin, "another expression: " + made.error());
+        fail_at(begin, "a valid regular expression: " + made.error());
         return literal(null{});
     }
 

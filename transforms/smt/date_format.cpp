@@ -134,7 +134,7 @@ std::expected<date_format, std::string> date_format::of_pattern(std::string_view
         }
         if (!known_letters.contains(letter))
             return std::unexpected(std::string("Illegal pattern character '") + letter +
-                                   "'; there are " + std::string(known_letters));
+                                   "'; the supported letters are " + std::string(known_letters));
         const bool goes_on = !elements.empty() && elements.back().letter == letter && at > 0 &&
                              pattern[at - 1] == letter;
         if (!goes_on) elements.push_back({.letter = letter});

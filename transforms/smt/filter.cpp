@@ -1,5 +1,5 @@
-// Filter: drops what its predicate lets through to it. Filter$Value and Filter$Key: Confluent's,
-// which keep or drop by the values of fields.
+// Filter drops the records that match its predicate. Filter$Value and Filter$Key follow Confluent's
+// transforms, which keep or drop records by field values.
 #include <array>
 
 #include "transforms/smt/condition.hpp"
@@ -35,8 +35,8 @@ class value_filter final : public sided_step {
             return (found == condition::verdict::yes) == keeps_;
         if (missing_ == "fail")
             return std::unexpected(
-                "there is nothing that filter.condition could look at; missing.or.null.behavior = "
-                "\"include\" or \"exclude\" says what happens to such a record");
+                "the data that filter.condition tests is missing or null; set "
+                "missing.or.null.behavior to \"include\" or \"exclude\" to handle such records");
         return missing_ == "include";
     }
 
@@ -52,8 +52,8 @@ made_step make_filter(const making& from) {
     for (const auto& [name, value] : from.options) {
         if (name != "filter.condition") continue;
         from.refuse("type",
-                    "Filter has a predicate; the one with filter.condition is Filter$Value, "
-                    "or Filter$Key");
+                    "Filter uses a predicate; to use filter.condition, set type to Filter$Value or "
+                    "Filter$Key");
         return nullptr;
     }
     const settings given(from.options, {}, from.problems);

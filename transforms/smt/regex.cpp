@@ -33,7 +33,7 @@ std::expected<std::string, std::string> translated(std::string_view pattern) {
         }
         if (in_class) {
             if (rest.starts_with("&&") || (rest.front() == '[' && !rest.starts_with("[:")))
-                return std::unexpected("classes within classes are not supported");
+                return std::unexpected("nested character classes are not supported");
             in_class = rest.front() != ']';
         } else if (rest.front() == '[') {
             in_class = true;

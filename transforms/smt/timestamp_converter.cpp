@@ -1,4 +1,4 @@
-// TimestampConverter: moments between text, unix time and Connect's Date, Time and Timestamp.
+// TimestampConverter: converts between strings, Unix time and Connect's Date, Time and Timestamp.
 #include <array>
 #include <limits>
 
@@ -230,7 +230,8 @@ class timestamp_converter final : public sided_step {
         };
         if (from == WEIR_STRING) {
             if (of.kind != WEIR_STRING) return expected("string timestamp to be a String");
-            if (!format_) return refusal("A timestamp that is a string needs the option format");
+            if (!format_)
+                return refusal("The format option is required to parse string timestamps");
             const auto ms = format_->parse(data::text(of));
             if (!ms)
                 return refusal("Could not parse timestamp: value (" + std::string(data::text(of)) +

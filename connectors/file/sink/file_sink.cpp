@@ -223,7 +223,8 @@ result<> file_sink::begin_reading(partition& of, std::int64_t offset) {
     if (!*set_back) return {};
     host_.warn(of.topic + "-" + std::to_string(of.number) + ": reading begins at offset " +
                std::to_string(offset) +
-               ", before what was committed: records that are in finished files are written again");
+               ", before the committed offset; records that are already in finished files will be "
+               "written again");
     for (const auto& [name, each] : of.slots)
         each->before.clear();
     return {};
@@ -232,9 +233,9 @@ result<> file_sink::begin_reading(partition& of, std::int64_t offset) {
 // Offsets that go back while a partition is read are those of another topic of this name.
 result<> file_sink::read_anew(const weir_record& record) {
     const auto& of = *at_partition_;
-    host_.warn(of.topic + "-" + std::to_string(of.number) + ": offsets go back from " +
+    host_.warn(of.topic + "-" + std::to_string(of.number) + ": offsets went back from " +
                std::to_string(of.taken) + " to " + std::to_string(record.offset) +
-               ": the topic was made again; its files of before stay");
+               ": the topic was recreated; its existing files are kept");
     const auto found =
         std::ranges::find(partitions_, at_partition_, &std::unique_ptr<partition>::get);
     const auto id = of.topic_id;
@@ -256,7 +257,7 @@ result<bool> file_sink::is_finished_already(const weir_record& record) {
         record.offset != before.front().first || time_of(record) == before.front().first_ms;
     if (same) return true;
     host_.warn(at_partition_->topic + "-" + std::to_string(at_partition_->number) +
-               ": another topic of this name was here before; its files stay");
+               ": the topic was recreated; its existing files are kept");
     for (const auto& [name, each] : at_partition_->slots)
         each->before.clear();
     if (const auto done = at_partition_->files->forget(); !done)
@@ -299,7 +300,7 @@ result<std::unique_ptr<writable>> file_sink::open_appended(const std::string& pa
         back *= 2;
     }
     if (end < at.size_bytes()) {
-        host_.warn(path + ": a torn row at the end is cut off");
+        host_.warn(path + ": removed an incomplete row from the end of the file");
         if (const auto cut = at.cut(end); !cut) return std::unexpected(cut.error());
     }
     has_header = end > 0;
@@ -482,14 +483,15 @@ void file_sink::report() {
     host_.gauge("weir_file_sink_files_open", "Files that are being written.",
                 static_cast<double>(open_.size()));
     host_.counter("weir_file_sink_files_finished_total",
-                  "Files that are whole and have their name.",
+                  "Files that were finished and renamed to their final name.",
                   static_cast<double>(finished_count_));
-    host_.counter("weir_file_sink_written_bytes_total", "Bytes handed to the system.",
+    host_.counter("weir_file_sink_written_bytes_total", "Bytes written to files.",
                   static_cast<double>(bytes_count_));
     host_.counter("weir_file_sink_records_skipped_total",
-                  "Records that came again and were in a finished file already.",
+                  "Redelivered records that were skipped because a finished file contains them.",
                   static_cast<double>(skipped_count_));
-    host_.counter("weir_file_sink_fields_left_out_total", "Fields of CSV that no column has.",
+    host_.counter("weir_file_sink_fields_left_out_total",
+                  "Fields omitted from CSV rows because they have no column.",
                   static_cast<double>(left_out_count_));
 }
 

@@ -30,12 +30,12 @@ row_format format_of(const std::string& chosen, std::string_view path) {
 void check_rows(const row_options& rows, bool has_offset, std::vector<finding>& wrong) {
     const auto size = rows.delimiter.size();
     if (rows.format == row_format::raw && (size == 0 || size > delimiter_bytes_max))
-        wrong.emplace_back("delimiter", "has 1 to 64 bytes");
+        wrong.emplace_back("delimiter", "must be 1 to 64 bytes long");
     if (rows.format != row_format::csv) return;
     if (!has_offset && rows.columns.empty())
         wrong.emplace_back("columns",
-                           "are needed where CSV is appended to a file: name them, or put "
-                           "{partition} and {offset} into path");
+                           "is required when CSV is appended to a file; list the columns, or add "
+                           "{partition} and {offset} to path");
     auto sorted = rows.columns;
     std::ranges::sort(sorted);
     if (std::ranges::adjacent_find(sorted) != sorted.end())
@@ -45,13 +45,13 @@ void check_rows(const row_options& rows, bool has_offset, std::vector<finding>& 
 void check_path(const sink_options& options, std::vector<finding>& wrong) {
     if (options.path.has_offset() && !options.path.has_partition())
         wrong.emplace_back("path",
-                           "with {offset} needs {partition}, too: each partition counts its own "
-                           "offsets");
+                           "must contain {partition} if it contains {offset}, because offsets are "
+                           "unique only within a partition");
     if (options.path.has_offset()) return;
     if (options.packing != compression::none)
-        wrong.emplace_back("compression",
-                           "needs {offset} in path: a compressed file is finished once and not "
-                           "appended to");
+        wrong.emplace_back(
+            "compression",
+            "needs {offset} in path, because the sink cannot append to a compressed file");
     if (options.keep > 0)
         wrong.emplace_back("keep", "needs {offset} in path: without it no file is ever finished");
 }
@@ -84,11 +84,12 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     if (fits)
         out.rows.separator = separator[0];
     else
-        wrong.emplace_back("csv.separator", "is one character, and no quote or line break");
+        wrong.emplace_back("csv.separator",
+                           "must be one character other than a quote or a line break");
     out.rows.header = from.boolean("csv.header");
     const auto at_least_one = [&from, &wrong](const char* name) {
         const auto number = from.integer(name);
-        if (number < 1) wrong.emplace_back(name, "is at least 1");
+        if (number < 1) wrong.emplace_back(name, "must be at least 1");
         return std::max<std::int64_t>(number, 1);
     };
     out.roll_size_bytes = static_cast<std::uint64_t>(at_least_one("roll.size"));

@@ -1,5 +1,5 @@
-// options: what the pipeline file says about a file sink: the table, and its typed form. Pure but
-// for the home directory and the zone that a path may ask for.
+// options: the file sink's option table and its parsed form. Pure, except that it looks up the home
+// directory and the time zone if the path needs them.
 #pragma once
 
 #include <array>
@@ -18,62 +18,66 @@ namespace weir::connectors::file::sink {
 inline constexpr std::array<sdk::option, 14> option_table = {{
     {.name = "path",
      .required = true,
-     .text =
-         "The files, with {topic}, {partition}, {offset}, {key} and dates as %Y-%m-%d in it. With "
-         "{offset}, the first offset of a file, each record is on the disk exactly once; "
-         "without it lines are appended, at least once.",
+     .text = "Path of the output files; may contain {topic}, {partition}, {offset}, {key} and "
+             "dates such as %Y-%m-%d. With {offset} (the first offset in the file), each record is "
+             "written exactly once. Without it, records are appended at least once.",
      .writes_files = true},
     {.name = "timezone",
      .initial = "UTC",
-     .text = "Of the dates in the path: UTC, local, or a name as Europe/Berlin."},
+     .text = "Time zone of the dates in path: UTC, local, or a name such as Europe/Berlin."},
     {.name = "format",
      .initial = "auto",
      .valid = "auto|json|csv|raw",
-     .text = "JSON Lines, CSV, or the bytes of the value with a delimiter; auto is CSV for a path "
-             "that ends in .csv, else JSON Lines."},
+     .text = "File format: JSON Lines, CSV, or raw values followed by delimiter. auto selects CSV "
+             "if path ends in .csv and JSON Lines otherwise."},
     {.name = "compression",
      .initial = "auto",
      .valid = "auto|none|gzip|zstd",
-     .text = "auto follows the path's ending: .gz, .zst. Needs {offset} in the path."},
-    {.name = "delimiter", .initial = "\n", .text = "What ends a record of format raw."},
+     .text = "Compression of the files; requires {offset} in path. auto selects it by the "
+             "extension, .gz or .zst."},
+    {.name = "delimiter",
+     .initial = "\n",
+     .text = "Text written after each record in the raw format."},
     {.name = "columns",
      .type = WEIR_OPTION_LIST,
-     .text = "The columns of CSV; without it the fields of a file's first record."},
-    {.name = "csv.separator", .initial = ",", .text = "One character between cells."},
+     .text = "CSV columns. Default: the fields of the first record in each file."},
+    {.name = "csv.separator", .initial = ",", .text = "Character that separates CSV fields."},
     {.name = "csv.header",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",
-     .text = "Whether a file of CSV begins with the names of its columns."},
+     .text = "Whether each CSV file begins with a row of column names."},
     {.name = "roll.size",
      .type = WEIR_OPTION_BYTES,
      .initial = "128MiB",
      .valid = "1..",
-     .text = "A file that has so much is finished (as it is on the disk, compressed)."},
+     .text = "Size on disk, after compression, at which a file is finished."},
     {.name = "roll.every",
      .type = WEIR_OPTION_DURATION,
      .initial = "10m",
      .valid = "1..",
-     .text = "A file is finished so long after it was begun."},
+     .text = "Age at which a file is finished."},
     {.name = "roll.idle",
      .type = WEIR_OPTION_DURATION,
      .initial = "1m",
      .valid = "1..",
-     .text = "A file that has got no record for so long is finished (without {offset}: closed)."},
+     .text = "Time without a new record after which a file is finished (or closed, if path has no "
+             "{offset})."},
     {.name = "keep",
      .type = WEIR_OPTION_INTEGER,
      .initial = "0",
      .valid = "0..1000000",
-     .text = "Only so many finished files of each partition stay, the oldest go; 0: all stay."},
+     .text = "Number of finished files to keep per partition; the oldest are deleted. 0 keeps all "
+             "files."},
     {.name = "max_open",
      .type = WEIR_OPTION_INTEGER,
      .initial = "64",
      .valid = "1..10000",
-     .text = "At most so many files are open; the one whose last record is longest ago goes."},
+     .text = "Maximum number of open files; the least recently written one is closed first."},
     {.name = "fsync",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",
-     .text = "Whether data is on the medium before its offset is committed. Without it a power "
-             "failure, not a crash of the program, may lose records."},
+     .text = "Whether data is synced to disk before its offset is committed. If false, a power "
+             "failure can lose records; a crash of Weir cannot."},
 }};
 
 struct sink_options {

@@ -4,7 +4,7 @@ namespace weir::connectors::file::sink {
 namespace {
 
 std::unexpected<failure> no_memory() {
-    return std::unexpected(failure{"no memory to compress"});
+    return std::unexpected(failure{"out of memory during compression"});
 }
 
 }  // namespace

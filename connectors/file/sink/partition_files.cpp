@@ -55,7 +55,8 @@ result<> partition_files::read_index(partition_index& into) {
         if (piece->empty()) break;
         text += *piece;
         if (text.size() > index_bytes_limit)
-            return std::unexpected(failure{index_path_ + ".index is too large to be an index"});
+            return std::unexpected(
+                failure{index_path_ + ".index is too large to be a valid index"});
     }
     into = parse_index(text);
     return {};
@@ -92,8 +93,8 @@ void partition_files::choose_name(finished_file& file) {
         ++file.number;
     if (file.number == 0 || told_ || wanted == place_of(file)) return;
     told_ = true;
-    notice_ = wanted + " is there already and stays; the records of now are in " + place_of(file) +
-              ", and so on";
+    notice_ = wanted + " already exists and is kept; new records are written to " + place_of(file) +
+              ", and later files are numbered in the same way";
 }
 
 // Files that another topic of this name had begun: nobody will write their records again. They stay
@@ -141,7 +142,7 @@ result<std::string> partition_files::open(origin from) {
     partition_index found;
     if (const auto done = read_index(found); !done) return std::unexpected(done.error());
     if (!found.topic.empty() && found.topic != topic_)
-        return std::unexpected(failure{"the files of topic " + found.topic + " and of " + topic_ +
+        return std::unexpected(failure{"the files of topics " + found.topic + " and " + topic_ +
                                        " would have the same names: put {topic} into path"});
     std::string warning;
     begun_ = std::move(found.begun);
@@ -154,15 +155,15 @@ result<std::string> partition_files::open(origin from) {
     if (const auto done = complete_renames(); !done) return std::unexpected(done.error());
     const bool set_back = from.start >= 0 && from.start < found.floor;
     if (other || set_back) {
-        warning = other ? "another topic of this name was here before; its files stay"
+        warning = other ? "the topic was recreated; its existing files are kept"
                         : "reading begins before offset " + std::to_string(found.floor) +
-                              ", which was committed: files are written again";
+                              ", which was already committed; records will be written again";
         finished_.clear();
         floor_ = from.start;
     }
     // After a power failure the last line may be torn; its file was begun, or is not renamed.
     if (found.damaged_lines > 1 && warning.empty())
-        warning = index_path_ + ".index has damaged lines, which were left out";
+        warning = index_path_ + ".index has damaged lines, which were ignored";
     if (options_.keep > 0) kept_.assign(finished_.begin(), finished_.end());
     prune(from.start);
     for (const auto& each : finished_)

@@ -180,7 +180,7 @@ std::expected<void, std::string> path_template::add(std::string_view placeholder
         for (std::size_t at = 0; at < format.size(); ++at) {
             if (format[at] != '%') continue;
             const auto unit = at + 1 < format.size() ? unit_ms(format[++at]) : 0;
-            if (unit == 0) return wrong("only %Y %y %m %d %j %F %H %M %S %% are known");
+            if (unit == 0) return wrong("only %Y %y %m %d %j %F %H %M %S %% are supported");
             span_ms_ = std::min(span_ms_, unit);
         }
         parts_.push_back({part_kind::time, std::string(format)});
@@ -191,14 +191,17 @@ std::expected<void, std::string> path_template::add(std::string_view placeholder
         const auto* end = format.data() + format.size();
         const auto read = std::from_chars(format.data(), end, digits);
         if (!format.empty() && (read.ptr != end || digits < 1 || digits > offset_digits_max))
-            return wrong("the number of digits is 1 to 20");
+            return wrong("the number of digits must be 1 to 20");
         has_offset_ = true;
         parts_.push_back({part_kind::offset, "{" + std::string(placeholder) + "}"});
         return {};
     }
-    if (!format.empty()) return wrong("has no format");
+    if (!format.empty()) return wrong("does not accept a format");
     const bool known = name == "topic" || name == "partition" || name == "key";
-    if (!known) return wrong("known are topic, partition, offset, key and a date as ts:%Y-%m-%d");
+    if (!known)
+        return wrong(
+            "unknown placeholder; use topic, partition, offset, key, or a date such as "
+            "ts:%Y-%m-%d");
     has_topic_ |= name == "topic";
     has_partition_ |= name == "partition";
     has_key_ |= name == "key";
@@ -212,8 +215,8 @@ std::expected<void, std::string> path_template::add(std::string_view placeholder
 std::expected<path_template, std::string> path_template::parse(std::string_view text) {
     path_template out;
     if (std::ranges::any_of(text, is_control))
-        return std::unexpected("has a control character in it");
-    if (text.empty() || text.ends_with('/')) return std::unexpected("has no file name at its end");
+        return std::unexpected("contains a control character");
+    if (text.empty() || text.ends_with('/')) return std::unexpected("must end with a file name");
     const auto slash = text.substr(0, text.find('{')).rfind('/');
     const auto fixed = slash == text.npos ? 0 : slash + 1;
     out.directory_ = fixed == 0 ? "./" : std::string(text.substr(0, fixed));
@@ -231,7 +234,8 @@ std::expected<path_template, std::string> path_template::parse(std::string_view 
         rest.remove_prefix(close + 1);
     }
     if (!out.bucket({.topic = "t", .key = "k"}))
-        return std::unexpected("has an empty part, or a part . or .., after its first placeholder");
+        return std::unexpected(
+            "must not have an empty, \".\" or \"..\" component after its first placeholder");
     return out;
 }
 
@@ -261,7 +265,7 @@ std::expected<std::string, std::string> path_template::bucket(const path_facts& 
         }
     }
     if (!is_safe(out) || !is_safe(name_of(out, INT64_MAX)))
-        return std::unexpected("the record's file would have the impossible name " + out);
+        return std::unexpected("the record produces the invalid file name " + out);
     return out;
 }
 

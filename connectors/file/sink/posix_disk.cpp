@@ -1,5 +1,5 @@
-// posix_disk: the disk of the machine. Directories are synced after a file was made or renamed in
-// them, so that a name is as durable as what it names.
+// posix_disk: the disk interface on POSIX calls. A directory is synced after a file is created or
+// renamed in it, so that the name is as durable as the content.
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -74,7 +74,7 @@ result<> make_directories(const std::string& path) {
         missing.push_back(at);
     for (auto each = missing.rbegin(); each != missing.rend(); ++each) {
         if (::mkdir(each->c_str(), 0755) != 0 && errno != EEXIST)
-            return failed("cannot make directory", *each, errno);
+            return failed("cannot create directory", *each, errno);
         if (const auto synced = sync_directory(parent_of(*each)); !synced) return synced;
     }
     return {};
@@ -113,7 +113,8 @@ class posix_file final : public writable {
     result<> cut(std::uint64_t size_bytes) override {
         const auto size = static_cast<off_t>(size_bytes);
         if (uninterrupted([&] { return ::ftruncate(at_.number(), size); }) != 0)
-            return std::unexpected(failure{"cannot cut " + path_ + ": " + std::strerror(errno)});
+            return std::unexpected(
+                failure{"cannot truncate " + path_ + ": " + std::strerror(errno)});
         size_ = size_bytes;
         return {};
     }
@@ -136,7 +137,7 @@ class posix_disk final : public disk {
         if (at.number() < 0) return failed("cannot open", path, errno);
         if (mode.exclusive && ::flock(at.number(), LOCK_EX | LOCK_NB) != 0) {
             if (errno == EWOULDBLOCK)
-                return std::unexpected(failure{path + " is held by another task", true});
+                return std::unexpected(failure{path + " is locked by another task", true});
             return failed("cannot lock", path, errno);
         }
         // Whoever makes an empty one says when its name has to be durable.
@@ -145,7 +146,7 @@ class posix_disk final : public disk {
                 return std::unexpected(synced.error());
         }
         struct stat facts = {};
-        if (::fstat(at.number(), &facts) != 0) return failed("cannot look at", path, errno);
+        if (::fstat(at.number(), &facts) != 0) return failed("cannot access", path, errno);
         if (!S_ISREG(facts.st_mode))
             return std::unexpected(failure{path + " is not a regular file"});
         auto made = std::make_unique<posix_file>(std::move(at), path,
@@ -204,7 +205,7 @@ result<> may_write_below(const std::string& directory) {
     while (::access(at.c_str(), F_OK) != 0 && at != "." && at != "/")
         at = parent_of(at);
     struct stat facts = {};
-    if (::stat(at.c_str(), &facts) != 0) return failed("cannot look at", at, errno);
+    if (::stat(at.c_str(), &facts) != 0) return failed("cannot access", at, errno);
     if (!S_ISDIR(facts.st_mode)) return std::unexpected(failure{at + " is not a directory"});
     if (::faccessat(AT_FDCWD, at.c_str(), W_OK | X_OK, AT_EACCESS) != 0)
         return failed("cannot write to directory", at, errno);

@@ -33,7 +33,7 @@ std::string_view row_writer::append_json_line(std::string& out, const weir_value
     } else if (value.kind == WEIR_NULL) {
         out += "null";
     } else {
-        return "the value is not in JSON form";
+        return "the value is not JSON";
     }
     out += '\n';
     return {};
@@ -45,7 +45,7 @@ std::string_view row_writer::append_raw(std::string& out, const weir_value& valu
     if (text)
         out.append(value.of.data, value.count);
     else if (value.kind != WEIR_NULL)
-        return "the value is not in the form of bytes";
+        return "the value is not a byte string";
     out += options_->delimiter;
     return {};
 }
@@ -104,11 +104,13 @@ std::string_view row_writer::append_csv(std::string& out, const weir_value& valu
     if (is_null)
         fields_.clear();
     else if (!read_fields(value))
-        return "a row of CSV needs a value with fields: a struct, a map or a JSON object";
+        return "a CSV row needs a value with fields: a struct, a map or a JSON object";
     if (columns_.empty()) {
         columns_ = options_->columns;
         if (columns_.empty()) {
-            if (fields_.empty()) return "the first record of a file has no fields to be columns";
+            if (fields_.empty())
+                return "cannot determine the CSV columns: the first record of the file has no "
+                       "fields";
             for (const auto& each : fields_)
                 columns_.emplace_back(each.name);
         }

@@ -48,15 +48,16 @@ std::expected<std::string, std::string> of_java(std::string_view format) {
         if (rest.starts_with('\'')) {
             // '' is a quote.
             const auto end = rest.find('\'', 1);
-            if (end == rest.npos) return std::unexpected("has a quote without an end");
+            if (end == rest.npos) return std::unexpected("has an unterminated quote");
             out += end == 1 ? "'" : rest.substr(1, end - 1);
             at += end + 1;
         } else if (is_letter(rest[0])) {
             const auto size = std::min(rest.find_first_not_of(rest[0]), rest.size());
             const auto made = strftime_of(rest.substr(0, size));
             if (made.empty())
-                return std::unexpected("has " + std::string(rest.substr(0, size)) +
-                                       " in it; write a format such as {ts:%Y-%m-%d}");
+                return std::unexpected("contains the unsupported pattern " +
+                                       std::string(rest.substr(0, size)) +
+                                       "; use a format such as {ts:%Y-%m-%d}");
             out += made;
             at += size;
         } else {
@@ -118,7 +119,7 @@ std::expected<std::string, std::string> path_of(std::string_view written, std::s
 
 std::string doubt_of(std::string_view written) {
     if (written.starts_with('~') && !written.starts_with("~/"))
-        return "only ~/ stands for a home directory; write the whole path";
+        return "only ~/ is expanded to a home directory; use the full path";
     std::string outside;
     for (bool inside = false; const auto each : written) {
         inside = each == '{' || (inside && each != '}');
@@ -126,8 +127,8 @@ std::string doubt_of(std::string_view written) {
     }
     for (const std::string_view year : {"yyyy", "YYYY"}) {
         if (outside.contains(year) && outside.contains("MM"))
-            return "a date is written as {ts:%Y-%m-%d} or {ts:yyyy-MM-dd}; without the braces the "
-                   "letters stay as they are";
+            return "write a date as {ts:%Y-%m-%d} or {ts:yyyy-MM-dd}; letters outside braces are "
+                   "not replaced";
     }
     return {};
 }

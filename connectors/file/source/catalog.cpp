@@ -26,7 +26,8 @@ catalog::catalog(const settings_of_source& settings, sdk::host host)
         globs_.emplace_back(each);
     for (const auto& each : settings.exclude)
         excluded_.emplace_back(each);
-    if (!watch_.works()) told_once("there is no inotify: files are looked at every rescan only");
+    if (!watch_.works())
+        told_once("inotify is not available; changes to files are detected only at each rescan");
 }
 
 void catalog::told_once(const std::string& line) {
@@ -113,14 +114,15 @@ bool catalog::is_own_directory(const std::string& path) {
 bool catalog::tell_own(const std::string& path, std::string_view writer) {
     if (writer.empty()) return false;
     if (told_.insert(std::string(writer)).second)
-        host_.warn(path + " is left out: Weir itself writes " + own_files::what_is(writer));
+        host_.warn(path + " is skipped: " + own_files::what_is(writer));
     return true;
 }
 
 void catalog::leave_out(const std::string& path, catalog_entry& entry) {
     if (entry.wanted)
-        told_once(path + " is left out: it is " + std::string(entry.foreign) +
-                  "; text is read, also compressed by gzip, zstd, xz or bzip2");
+        told_once(
+            path + " is skipped: it is " + std::string(entry.foreign) +
+            "; only text files are supported, plain or compressed with gzip, zstd, xz or bzip2");
     entry.log.clear();
     entry.guesses.clear();
     entry.globbed = entry.wanted = false;
@@ -149,7 +151,7 @@ void catalog::report_missing() {
         });
         if (!found)
             host_.warn("paths: " + written + " matches no file: " + why_missing(patterns) +
-                       ". Files that come later are read");
+                       ". Matching files will be read when they appear");
     }
 }
 
@@ -238,7 +240,7 @@ void catalog::list(const std::string& directory, walk_state& state) {
     if (!watched && watch_.works()) {
         watch_failed_ = true;
         told_once("cannot watch " + directory +
-                  " (fs.inotify.max_user_watches?): it is looked at every rescan only");
+                  " (check fs.inotify.max_user_watches); changes are detected only at each rescan");
     }
     for (const auto& name : *names) {
         auto path = join_path(directory, name);

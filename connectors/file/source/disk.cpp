@@ -74,7 +74,7 @@ std::optional<file_facts> facts_of(const descriptor& open) {
 std::string refusal_of(const std::string& path) {
     struct statx raw = {};
     if (::statx(AT_FDCWD, path.c_str(), 0, STATX_TYPE, &raw) == 0) return {};
-    return errno == ENOENT || errno == ENOTDIR ? std::string() : reason_of("cannot look at", path);
+    return errno == ENOENT || errno == ENOTDIR ? std::string() : reason_of("cannot access", path);
 }
 
 std::string real_path(const std::string& path) {

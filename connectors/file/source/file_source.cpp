@@ -23,7 +23,7 @@ sdk::outcome file_source::create(const sdk::host& host, const sdk::settings& giv
                                  std::span<const weir_position> positions,
                                  std::unique_ptr<sdk::source>& task) {
     auto settings = read_settings(given);
-    if (settings.paths.empty()) return sdk::fatal("paths: names no file");
+    if (settings.paths.empty()) return sdk::fatal("paths: must list at least one file");
     const auto encoding = text_encoding(settings.encoding).problem();
     if (!encoding.empty()) return sdk::fatal("encoding: " + encoding);
     if (!settings.start_pattern.empty()) {
@@ -46,7 +46,7 @@ sdk::outcome file_source::create(const sdk::host& host, const sdk::settings& giv
             known.push_back(std::move(*at));
         } else if (!offset.empty()) {
             // Going on without it would read a file again, or skip it.
-            return sdk::fatal("a stored position is none of a file source: " +
+            return sdk::fatal("a stored position is not a valid position of a file source: " +
                               std::string(partition));
         }
     }
@@ -110,9 +110,9 @@ void file_source::warn_of_old_records() {
     if (warned_ || batch_.empty() || wall_ms() - batch_.oldest_ms() < usual_retention_ms) return;
     warned_ = true;
     host_.warn(
-        "the log has lines that are more than 7 days old, and their time is that of their records: "
-        "a topic deletes records that are older than its retention.ms (7 days by default) soon "
-        "after they were written. To keep them, raise retention.ms, or set time_key = []");
+        "the log has lines that are more than 7 days old, and their records carry these "
+        "timestamps. A topic deletes records older than its retention.ms (7 days by default) soon "
+        "after they are written. To keep them, raise retention.ms or set time_key = []");
 }
 
 void file_source::request_stop() {
@@ -125,25 +125,28 @@ void file_source::show(steady_time now) {
     const auto& lines = tracker_.lines();
     const auto& files = tracker_.counts();
     const auto as_real = [](std::uint64_t count) { return static_cast<double>(count); };
-    host_.gauge("weir_file_source_files", "Files with a position.", as_real(tracker_.files()));
-    host_.gauge("weir_file_source_open_files", "Files open.", as_real(tracker_.open_files()));
+    host_.gauge("weir_file_source_files", "Files whose position is tracked.",
+                as_real(tracker_.files()));
+    host_.gauge("weir_file_source_open_files", "Open files.", as_real(tracker_.open_files()));
     host_.gauge("weir_file_source_waiting_files",
-                "Files that wait for older generations of their log.", as_real(tracker_.waiting()));
-    host_.gauge("weir_file_source_lag_bytes", "Bytes seen and not delivered.",
+                "Files waiting until older rotated files of the same log have been read.",
+                as_real(tracker_.waiting()));
+    host_.gauge("weir_file_source_lag_bytes",
+                "Bytes in the files that have not been delivered yet.",
                 as_real(tracker_.lag_bytes()));
     host_.counter("weir_file_source_read_bytes_total", "Bytes read.", as_real(lines.bytes));
-    host_.counter("weir_file_source_lines_total", "Lines, or events of several lines.",
+    host_.counter("weir_file_source_lines_total", "Lines or multiline events read.",
                   as_real(lines.lines));
     host_.counter("weir_file_source_long_lines_total", "Lines longer than max_line_bytes.",
                   as_real(lines.long_lines));
-    host_.counter("weir_file_source_skipped_bytes_total", "Bytes of long lines left out.",
-                  as_real(lines.skipped_bytes));
+    host_.counter("weir_file_source_skipped_bytes_total",
+                  "Bytes skipped in lines that were too long.", as_real(lines.skipped_bytes));
     host_.counter("weir_file_source_rotations_total", "Files that were renamed.",
                   as_real(files.rotations));
     host_.counter("weir_file_source_truncations_total", "Files that were truncated.",
                   as_real(files.truncations));
     host_.counter("weir_file_source_lost_bytes_total",
-                  "Bytes that were seen, and gone before they were read.",
+                  "Bytes that were deleted or truncated before they could be read.",
                   as_real(files.lost_bytes));
     host_.counter("weir_file_source_failures_total", "Files that could not be opened or read.",
                   as_real(files.failures));

@@ -49,12 +49,12 @@ bool has_file(const glob& pattern) {
 }
 
 std::string why_missing(std::span<const glob> patterns) {
-    if (patterns.empty()) return "it is empty";
+    if (patterns.empty()) return "the pattern is empty";
     const auto& first = patterns.front();
     const auto& text = first.pattern();
     if (is_directory(text))
         return "it is a directory; write " + join_path(text, "*") + " for its files, or " +
-               join_path(text, "**") + " for those in all directories below it, too";
+               join_path(text, "**") + " to include its subdirectories";
     auto root = first.root();
     std::string missing;
     while (root != "." && root != "/" && !facts_of(root)) {
@@ -70,8 +70,8 @@ std::string why_missing(std::span<const glob> patterns) {
         first.depth() >= 0 && any_below(first, [&](const std::string& path, bool directory) {
             return directory && first.matches(path);
         });
-    if (only_directories) return "only directories have such names; write " + text + "/*";
-    return "no file has such a name";
+    if (only_directories) return "only directories match; write " + text + "/*";
+    return "no file name matches";
 }
 
 }  // namespace weir::connectors::file

@@ -18,89 +18,91 @@ constexpr option table[] = {
     {.name = "paths",
      .type = WEIR_OPTION_LIST,
      .required = true,
-     .text =
-         "Files to follow: paths with *, ?, [a-z], {a,b} and ** (any number of directories); ~/ "
-         "is the home directory, %Y-%m-%d any day.",
+     .text = "Files to follow. Patterns may contain *, ?, [a-z], {a,b} and ** (any number of "
+             "directories). ~/ is the home directory; %Y-%m-%d matches any date.",
      .reads_files = true},
     {.name = "exclude",
      .type = WEIR_OPTION_LIST,
-     .text = "Patterns of files that are left out; without a slash they are about the file name."},
+     .text =
+         "Patterns of files to skip. A pattern without a slash is matched against the file name."},
     {.name = "rotated",
      .type = WEIR_OPTION_LIST,
-     .text = "Names of the rotated generations of a log, which are read to their end even when "
-             "they came while nobody watched: {path}, {dir}, {name}, {stem}, {ext} and wildcards. "
-             "By default counters and dates behind the log's name or within it, and .old, "
+     .text = "Name patterns of a log's rotated files, with {path}, {dir}, {name}, {stem}, {ext} "
+             "and wildcards. These files are read to the end, even if they appeared while Weir was "
+             "stopped. Default: a counter or date after or within the log's name, or .old, "
              "compressed or not."},
     {.name = "read_from",
      .initial = "beginning",
      .valid = "beginning|end",
-     .text =
-         "Where files begin that are there at the very first start; later ones are read whole."},
+     .text = "Where to start in files that exist at the first start. Files that appear later are "
+             "read from the beginning."},
     {.name = "ignore_older",
      .type = WEIR_OPTION_DURATION,
-     .text = "Files that were not changed for so long are left alone until they are changed."},
+     .text = "Files that have not been modified for this long are skipped until they change."},
     {.name = "max_line_bytes",
      .type = WEIR_OPTION_BYTES,
      .initial = "1MiB",
      .valid = "16..67108864",
-     .text = "The longest line, or event of several lines; at most what the topic takes."},
+     .text = "Maximum size of a line or multiline event. record_bytes_max also limits it."},
     {.name = "long_lines",
      .initial = "cut",
      .valid = "cut|dead_letter|skip",
-     .text = "A longer line: its beginning is the record; or it is a bad record, with path and "
-             "offset; or it is left out and counted."},
+     .text = "How to handle a line over max_line_bytes. cut: truncate it; dead_letter: report a "
+             "bad record with path and offset; skip: drop and count it."},
     {.name = "encoding",
      .initial = "utf-8",
-     .text = "The character encoding of files without a byte order mark, as utf-16le or "
-             "windows-1252; records are UTF-8."},
+     .text = "Character encoding of files without a byte order mark, such as utf-16le or "
+             "windows-1252. Records are UTF-8."},
     {.name = "format",
      .initial = "auto",
      .valid = "auto|text|json|docker|cri",
-     .text = "What lines are: logs of containers (docker, cri) are joined to whole lines; with "
-             "fields, the members of a JSON object stand beside them. auto knows them by their "
-             "lines; text: just lines."},
+     .text = "Line format. docker, cri: container logs, whose partial lines are joined; json: if "
+             "fields is set, the members of each object become fields of the record; text: no "
+             "parsing; auto: detected from the lines."},
     {.name = "time_key",
      .type = WEIR_OPTION_LIST,
      .initial = "@timestamp,timestamp,time,ts",
-     .text = "With fields: the members of a JSON object that may have its time, which becomes the "
-             "record's. []: the record has the time of reading."},
+     .text = "JSON members from which to take the record's timestamp if fields is set. [] uses the "
+             "time of reading."},
     {.name = "multiline.start",
-     .text = "A regular expression (RE2): lines that match begin an event, others continue it."},
+     .text = "Regular expression (RE2) that matches the first line of an event. Other lines "
+             "continue the current event."},
     {.name = "multiline.timeout",
      .type = WEIR_OPTION_DURATION,
      .initial = "1s",
      .valid = "1..",
-     .text = "An event is complete when nothing was appended for so long."},
+     .text = "Time without a new line after which an event is complete."},
     {.name = "multiline.max_lines",
      .type = WEIR_OPTION_INTEGER,
      .initial = "1000",
      .valid = "1..1000000",
-     .text = "The most lines of one event; more are an event of their own."},
+     .text = "Maximum number of lines in an event; further lines begin a new event."},
     {.name = "fields",
      .type = WEIR_OPTION_LIST,
-     .text = "What is added to each line: path, host, offset."},
+     .text = "Fields to add to each record: path, host, offset."},
     {.name = "into",
      .initial = "value",
      .valid = "value|headers",
-     .text = "Where fields go: a struct with the line as message, or headers."},
+     .text = "Where to put the fields. value: in a struct that holds the line as message; headers: "
+             "in record headers."},
     {.name = "open_files_max",
      .type = WEIR_OPTION_INTEGER,
      .initial = "512",
      .valid = "4..100000",
-     .text = "The most files open at once; those idle longest are closed."},
+     .text = "Maximum number of open files; the least recently active one is closed first."},
     {.name = "rescan",
      .type = WEIR_OPTION_DURATION,
      .initial = "10s",
      .valid = "10..",
-     .text = "How often the directories are listed, besides what the system reports."},
+     .text = "Interval between directory scans, which supplement inotify events."},
     {.name = "rotate_wait",
      .type = WEIR_OPTION_DURATION,
      .initial = "1s",
-     .text = "How long a rotated or deleted file may be silent before it counts as complete."},
+     .text = "Time without new data after which a rotated or deleted file is considered complete."},
     {.name = "forget_after",
      .type = WEIR_OPTION_DURATION,
      .initial = "1m",
-     .text = "How long the position of a file that is gone is kept, in case it comes back."},
+     .text = "How long to keep the position of a missing file in case it reappears."},
 };
 
 constexpr std::array<std::string_view, 3> field_names = {"path", "host", "offset"};
@@ -167,7 +169,7 @@ settings_of_source read_settings(const sdk::settings& from) {
 
 void check_settings(const sdk::settings& from, sdk::problems& into) {
     const auto paths = from.list("paths");
-    if (paths.empty()) into.add("paths", "names no file");
+    if (paths.empty()) into.add("paths", "must list at least one file");
     for (const auto& each : paths) {
         if (each.empty()) into.add("paths", "has an empty path");
         const auto doubt = doubt_of(each);

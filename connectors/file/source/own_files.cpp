@@ -87,11 +87,11 @@ std::string_view own_files::writer_of(std::string_view real_path) const {
 }
 
 std::string own_files::what_is(std::string_view pattern) {
-    if (pattern.ends_with("/**")) return "its data";
+    if (pattern.ends_with("/**")) return "it is in Weir's data directory";
     const auto real = real_path(std::string(pattern));
     if (real == real_path("/proc/self/fd/1") || real == real_path("/proc/self/fd/2"))
-        return "its log";
-    return "the files of a sink, " + std::string(pattern);
+        return "it is Weir's own log";
+    return "it is the output of a sink, " + std::string(pattern);
 }
 
 bool own_files::has_all_of(std::string_view real_directory) const {

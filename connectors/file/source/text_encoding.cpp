@@ -110,9 +110,9 @@ text_encoding& text_encoding::operator=(text_encoding&& other) noexcept {
 std::string text_encoding::problem() const {
     if (known_) return {};
     return "\"" + name_ +
-           "\" is no encoding that can be read here; there are utf-8, utf-16le, utf-16be, latin1 "
-           "(iso-8859-1) to iso-8859-16, windows-1250 to windows-1258, koi8-r, koi8-u, shift-jis, "
-           "euc-jp, euc-kr, gbk, gb18030, big5, and others that `iconv -l` lists";
+           "\" is not a supported encoding; use utf-8, utf-16le, utf-16be, latin1 (iso-8859-1) to "
+           "iso-8859-16, windows-1250 to windows-1258, koi8-r, koi8-u, shift-jis, euc-jp, euc-kr, "
+           "gbk, gb18030, big5, or another one that `iconv -l` lists";
 }
 
 void text_encoding::append(std::string& out, std::string_view text) const {

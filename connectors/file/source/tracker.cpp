@@ -256,7 +256,7 @@ void tracker::keep(tracked& file, const seen_file& seen, catalog_entry* entry, s
     file.at.rotated = !file.current && (file.at.rotated || file.at.path == file.at.log);
     if (file.at.path != seen.path) {
         if (was_current || first) ++counts_.rotations;
-        host_.debug(file.at.path + " is now " + seen.path);
+        host_.debug(file.at.path + " was renamed to " + seen.path);
         file.at.path = seen.path;
         touch(file);
         queue(file);
@@ -289,8 +289,9 @@ void tracker::move(tracked& file, const seen_file& seen, catalog_entry* entry, b
     file.at.copied = file.at.copied || seen.as == encoding::plain;
     file.cut_off = file.trusted = file.at_end = file.current = false;
     file.read_to = file.rest = 0;
-    host_.info(file.at.path + " goes on in " + seen.path + " at " + std::to_string(file.at.offset) +
-               (spent ? ", all of which was read" : ""));
+    host_.info(file.at.path + " continues in " + seen.path + " at offset " +
+               std::to_string(file.at.offset) +
+               (spent ? ", which has already been read to the end" : ""));
     keep(file, seen, entry, now);
     touch(file);
     queue(file);
@@ -349,7 +350,7 @@ void tracker::begin(seen_file seen, catalog_entry* entry, const tracked* before,
     // known what became of each.
     touch(kept);
     queue(kept);
-    host_.debug(seen.path + " begins: generation " + std::to_string(file.at.generation) + " of " +
+    host_.debug(seen.path + " is new: generation " + std::to_string(file.at.generation) + " of " +
                 file.at.log);
     if (very_first_ && first_round_ && settings_.from_end && open(kept)) begin_at_end(kept, seen);
 }
@@ -402,11 +403,11 @@ void tracker::lose(tracked& file, const std::vector<seen_file>& begun, steady_ti
         const auto seen = std::max(file.read_to, file.at.as == encoding::plain ? file.at.size : 0);
         if (seen > file.at.offset && !is_read_anew(file.at, begun)) {
             counts_.lost_bytes += seen - file.at.offset;
-            host_.warn(file.at.path + " is gone with at least " +
-                       std::to_string(seen - file.at.offset) + " bytes that were not read, after " +
-                       std::to_string(file.at.offset));
+            host_.warn(file.at.path + " disappeared with at least " +
+                       std::to_string(seen - file.at.offset) +
+                       " bytes that were not read, after offset " + std::to_string(file.at.offset));
         } else {
-            host_.info(file.at.path + " is gone, or truncated; it was read up to " +
+            host_.info(file.at.path + " was removed or truncated; it was read up to offset " +
                        std::to_string(file.at.offset));
         }
     }

@@ -1,4 +1,5 @@
-// tracker_reading: the tracker's other half: opening, reading in order, and what has no end yet.
+// tracker_reading: the part of the tracker that opens files, reads them in order and handles
+// incomplete lines and events.
 #include <algorithm>
 
 #include "connectors/file/source/content_hash.hpp"
@@ -268,7 +269,7 @@ void tracker::failed(tracked& file, const std::string& why) {
     if (file.refused) return;
     file.refused = true;
     ++counts_.failures;
-    host_.warn(why + " (read up to " + std::to_string(file.at.offset) + ")");
+    host_.warn(why + " (read up to offset " + std::to_string(file.at.offset) + ")");
 }
 
 }  // namespace weir::connectors::file

@@ -151,11 +151,11 @@ std::string doubt_of(std::string_view written) {
     for (const std::string_view each : {"{date}", "{day}", "{time}", "{topic}", "{yyyy", "{YYYY"}) {
         if (written.contains(each))
             return std::string(each) + (each.ends_with('}') ? "" : "...}") +
-                   " stands for nothing here; write * in its place, or %Y-%m-%d";
+                   " is not a supported placeholder; use * or %Y-%m-%d instead";
     }
     if (written.starts_with("~") && written.size() > 1 && written[1] != '/')
-        return "only ~/ stands for a home directory; write the whole path";
-    if (written.starts_with("file:")) return "is a path, not a URL; leave out file://";
+        return "only ~/ is expanded to a home directory; use the full path";
+    if (written.starts_with("file:")) return "must be a path, not a URL; remove file://";
     return {};
 }
 

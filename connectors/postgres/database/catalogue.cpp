@@ -1,5 +1,5 @@
-// Server, slots, rights and types; tables are in catalogue_tables.cpp, publications in
-// catalogue_publications.cpp.
+// Catalog queries for the server, slots, privileges and types. See catalogue_tables.cpp for tables
+// and catalogue_publications.cpp for publications.
 #include "connectors/postgres/database/catalogue.hpp"
 
 #include "connectors/postgres/database/cells.hpp"
@@ -76,7 +76,8 @@ database_result<server_facts> read_server_facts(connection& on) {
         "current_setting('block_size'), current_setting('synchronous_standby_names'), "
         "pg_backend_pid()");
     if (!got) return std::unexpected(got.error());
-    if (got->size() != 1) return std::unexpected(database_error{{}, "no answer", false});
+    if (got->size() != 1)
+        return std::unexpected(database_error{{}, "the query returned no result", false});
     server_facts out;
     out.version = on.server_version();
     out.version_text = got->text(0, 0);
@@ -103,7 +104,7 @@ database_result<system_identity> identify_system(connection& on_replication) {
     const auto got = on_replication.query("IDENTIFY_SYSTEM");
     if (!got) return std::unexpected(got.error());
     if (got->size() != 1)
-        return std::unexpected(database_error{{}, "IDENTIFY_SYSTEM gave no answer", false});
+        return std::unexpected(database_error{{}, "IDENTIFY_SYSTEM returned no result", false});
     return system_identity{.system_id = number_at<std::uint64_t>(*got, 0, 0),
                            .timeline = number_at<std::uint32_t>(*got, 0, 1),
                            .now = lsn_at(*got, 0, 2),
@@ -139,7 +140,9 @@ database_result<user_rights> read_rights(connection& on) {
         "has_database_privilege(current_database(), 'CREATE') "
         "FROM pg_roles r WHERE r.rolname = session_user");
     if (!got) return std::unexpected(got.error());
-    if (got->size() != 1) return std::unexpected(database_error{{}, "the user has no role", false});
+    if (got->size() != 1)
+        return std::unexpected(
+            database_error{{}, "the role of the current user was not found", false});
     return user_rights{.user = string(got->text(0, 0)),
                        .superuser = truth_at(*got, 0, 1),
                        .replication = truth_at(*got, 0, 1) || truth_at(*got, 0, 2),

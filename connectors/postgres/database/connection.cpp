@@ -181,7 +181,7 @@ struct connection::state {
             if (is == waited::interrupted) return std::unexpected(interrupted_error());
             if (is == waited::timeout)
                 return std::unexpected(database_error{
-                    .text = "the server takes nothing from the connection", .retriable = true});
+                    .text = "timed out sending data to the server", .retriable = true});
             if (PQconsumeInput(session.get()) == 0) return std::unexpected(broken());
         }
     }
@@ -225,7 +225,7 @@ struct connection::state {
         auto began = last_result();
         if (!began) return std::unexpected(began.error());
         if (PQresultStatus(began->get()) == expected) return {};
-        return std::unexpected(database_error{.text = "the server began no COPY"});
+        return std::unexpected(database_error{.text = "the server did not start COPY"});
     }
     // The next message of a COPY: empty when none came in time, nothing at the end.
     database_result<std::optional<std::string_view>> next_message(

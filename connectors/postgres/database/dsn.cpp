@@ -91,13 +91,13 @@ void dsn_options::set_default(std::string_view name, std::string_view value) {
 
 std::optional<std::string> dsn_problem(const std::string& dsn) {
     if (has_bare_password(dsn))
-        return "the user or the password in the URL has a letter that ends it there: write %40 for "
-               "@, %2F for /, %3A for :, %3F for ?, %23 for # and %25 for %";
+        return "the user or password in the URL contains a character that must be percent-encoded: "
+               "write %40 for @, %2F for /, %3A for :, %3F for ?, %23 for # and %25 for %";
     // libpq's reason has parts of the DSN, maybe of a password.
     if (options_pointer(PQconninfoParse(dsn.c_str(), nullptr))) return std::nullopt;
     return "the DSN is neither \"host=... dbname=... user=...\" nor "
-           "\"postgresql://user@host/database\", or has an option that libpq does not know; values "
-           "with blanks stand in single quotes, and a % in a URL is written %25";
+           "\"postgresql://user@host/database\", or has an option that libpq does not know; put "
+           "values with spaces in single quotes, and write % in a URL as %25";
 }
 
 std::expected<dsn_options, std::string> complete_dsn(const std::string& dsn) {

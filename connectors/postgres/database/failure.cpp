@@ -86,7 +86,7 @@ database_error failure_of(std::string_view message, std::span<const std::string>
             for_good, [&](std::string_view each) { return text.find(each) != text.npos; });
     }
     out.text = one_line(text, secrets);
-    if (out.text.empty()) out.text = "the connection failed without a reason";
+    if (out.text.empty()) out.text = "the connection failed for an unknown reason";
     return out;
 }
 

@@ -71,10 +71,10 @@ database_result<holders> read_holders(connection& on, const std::optional<std::s
 
 std::string text_of(const holders& from) {
     if (from.in_recovery)
-        return "the primary to name its open transactions; if that one is idle, run there: SELECT "
-               "pg_log_standby_snapshot()";
-    if (from.some.empty()) return "transactions that end just now";
-    std::string out = "transactions that are open:";
+        return "the primary to log its running transactions; if the primary is idle, run on it: "
+               "SELECT pg_log_standby_snapshot()";
+    if (from.some.empty()) return "transactions that have just ended";
+    std::string out = "these open transactions:";
     for (const auto& each : from.some)
         out += (&each == from.some.data() ? " " : "; ") + text_of(each);
     const auto others = from.count - static_cast<std::int64_t>(from.some.size());

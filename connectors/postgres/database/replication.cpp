@@ -192,12 +192,12 @@ std::optional<database_error> replication::report_if_due(bool asked) {
     const auto now = clock::now();
     if (holds_up_server(now))
         return database_error{.text =
-                                  "the server shuts down and waited for changes that are not "
-                                  "stored yet; they are read again when it is back",
+                                  "disconnected so that the server can shut down; changes that are "
+                                  "not stored yet will be read again after it restarts",
                               .retriable = true};
     const auto silent = now - heard_at_;
     if (silent > options_.silence_max)
-        return database_error{.text = "the server has said nothing for " +
+        return database_error{.text = "no message received from the server for " +
                                       std::to_string(options_.silence_max.count()) + " ms",
                               .retriable = true};
     const bool advanced = flushed_ != reported_.bytes;

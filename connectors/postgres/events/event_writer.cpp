@@ -261,7 +261,7 @@ class event_writer::state {
         }
         if (why == no_placeholder)
             notices_.lost(*table_, {problem_.column, why},
-                          "the event" + place_text() + " has none");
+                          "the event" + place_text() + " omits the column");
         table_->use(std::move(shape));
         return true;
     }

@@ -7,12 +7,12 @@
 
 namespace weir::connectors::postgres {
 
-const failure left_out = "did not change, and is left out";
-const failure null_in_required = "is null, but NOT NULL by now";
+const failure left_out = "is unchanged and was omitted";
+const failure null_in_required = "is null, but the column is now NOT NULL";
 
 namespace {
 
-constexpr failure is_binary = "came in binary format, which is not read";
+constexpr failure is_binary = "was sent in binary format, which is not supported";
 
 constexpr cell null_cell;
 

@@ -30,10 +30,9 @@ std::optional<std::string> topic_owners::add(const relation& of, const event_opt
     const auto [found, is_first] = tables_.try_emplace(topic_of(of, by), name);
     if (is_first || found->second == name) return std::nullopt;
     return "tables " + found->second + " and " + name + " share the topic " + found->first +
-           ": rows with the same key replace each other for whoever reads it by key. To tell them "
-           "apart, set topic.naming.strategy = "
-           "\"io.debezium.schema.SchemaUnicodeTopicNamingStrategy\", or capture one of them by a "
-           "source of its own with another `topic`";
+           ": consumers cannot distinguish their rows by key. To separate them, set "
+           "topic.naming.strategy = \"io.debezium.schema.SchemaUnicodeTopicNamingStrategy\", or "
+           "capture one of them with a separate source that has a different `topic`";
 }
 
 void table_notices::begins(const table_schema& table) {
@@ -54,9 +53,9 @@ void table_notices::look_at_key(const table_schema& table) {
     }
     if (!has_deletes || unknown.empty()) return;
     const auto name = name_of(of);
-    texts_.push_back("table " + name + ": its REPLICA IDENTITY is without " + unknown +
-                     " of the records' key: in keys of deleted rows that is null. To have it: "
-                     "ALTER TABLE " +
+    texts_.push_back("table " + name + ": its REPLICA IDENTITY does not include " + unknown +
+                     " of the record key, so that part of the key is null in delete events. To "
+                     "include it, run ALTER TABLE " +
                      name + " REPLICA IDENTITY " + (is_primary ? "DEFAULT" : "FULL"));
 }
 

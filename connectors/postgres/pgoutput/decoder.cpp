@@ -121,7 +121,7 @@ message message_from(wire_reader& in) {
 }
 
 std::unexpected<std::string> damaged(char kind) {
-    return std::unexpected(std::string("a message of pgoutput is damaged, kind '") + kind + "'");
+    return std::unexpected(std::string("damaged pgoutput message of kind '") + kind + "'");
 }
 
 }  // namespace

@@ -44,8 +44,8 @@ class judgement {
             judge_grants(table);
         if (!table.logged) {
             warn("tables", table.name() +
-                               " is UNLOGGED: its changes are not in the WAL, only a "
-                               "snapshot has its rows; ALTER TABLE " +
+                               " is UNLOGGED, so snapshots read its rows but its changes are not "
+                               "captured; to capture them, run ALTER TABLE " +
                                name_of(table.of) + " SET LOGGED");
         }
         judge_identity(table);
@@ -67,7 +67,7 @@ class judgement {
         }
         error("tables", table.name() + " has columns that cannot be read (" + names +
                             "): GRANT SELECT (" + grants + ") ON " + name_of(table.of) + " TO " +
-                            user_ + ", or leave them out with columns.exclude");
+                            user_ + ", or exclude them with columns.exclude");
     }
 
     // Once it is published, the server refuses what it could not describe.
@@ -92,9 +92,10 @@ class judgement {
         for (const auto& root : now_.tables) {
             if (root.kind != 'p' || !root.captured || root.root != 0) continue;
             if (with_leaf.contains(root.of.id)) continue;
-            warn("tables", root.name() +
-                               " is partitioned, and none of its partitions is captured: set "
-                               "publish.via.partition.root = true, or name them");
+            warn("tables",
+                 root.name() +
+                     " is partitioned, and none of its partitions is captured: set "
+                     "publish.via.partition.root = true, or add the partitions to tables");
         }
     }
 
@@ -109,38 +110,44 @@ class judgement {
         }
         const auto missing = statement_for_owner(wanted, now_.tables, there);
         if (!there && is_existing_)
-            return error("publication.name",
-                         "there is no publication " + wanted.name + ": a DBA runs " + missing);
+            return error(
+                "publication.name",
+                "there is no publication " + wanted.name +
+                    "; after checking that each table has a replica identity, a DBA must run: " +
+                    missing);
         if (missing.empty() || (!is_existing_ && may_publish())) return;
         if (there) {
-            return warn("publication.name",
-                        "publication " + wanted.name +
-                            " does not have all tables that are captured, and their changes do "
-                            "not come: " +
-                            missing);
+            return warn(
+                "publication.name",
+                "publication " + wanted.name +
+                    " lacks some of the captured tables, so their changes are not received; after "
+                    "checking that each table has a replica identity, a DBA must run: " +
+                    missing);
         }
         error("publication.name",
-              "the user may not make the publication: its owner must own the tables, and have "
-              "CREATE on the database (all tables: be a superuser). A DBA runs " +
-                  missing + "; then publication.mode = \"existing\" leaves it as it is");
+              "the user cannot create the publication, which requires owning the tables and CREATE "
+              "on the database (a superuser for all_tables). After checking that each table has a "
+              "replica identity, a DBA must run: " +
+                  missing + "; then set publication.mode = \"existing\"");
     }
 
     void judge_operations(const publication_facts& there) {
         if (there.inserts && there.updates && there.deletes) return;
         warn("publication.name",
              "publication " + there.name +
-                 " does not publish all of insert, update and delete: ALTER PUBLICATION " +
+                 " does not publish all of insert, update and delete; after checking that each of "
+                 "its tables has a replica identity, run ALTER PUBLICATION " +
                  connection::identifier(there.name) +
                  " SET (publish = 'insert, update, delete, truncate')");
     }
 
     void judge_root_option(const publication_facts& there) {
         if (!settings_.publication.via_partition_root || via_root()) return;
-        warn("publish.via.partition.root",
-             "publication " + there.name +
-                 " was not made by Weir and publishes partitions by their own names: ALTER "
-                 "PUBLICATION " +
-                 connection::identifier(there.name) + " SET (publish_via_partition_root = true)");
+        warn("publish.via.partition.root", "publication " + there.name +
+                                               " was not created by Weir and publishes partitions "
+                                               "under their own names; run ALTER PUBLICATION " +
+                                               connection::identifier(there.name) +
+                                               " SET (publish_via_partition_root = true)");
     }
 
     bool may_publish() const {

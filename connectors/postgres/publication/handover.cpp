@@ -62,9 +62,10 @@ database_result<streamed_publication> choose_publication(connection& on,
     if (!former) return std::unexpected(former.error());
     if (!*former) {
         if (!is_missing && !is_known) return out;
-        out.gap = "publication \"" + now.name + "\" was made after the position " +
-                  to_text(stored.at) + ", and the one before it is gone: what was changed in " +
-                  "between is not in the stream";
+        out.gap = "publication \"" + now.name + "\" was created after the stored position " +
+                  to_text(stored.at) +
+                  ", and the previous publication no longer exists: changes made in " +
+                  "between are missing";
         return out;
     }
     out = std::move(**former);

@@ -42,15 +42,15 @@ class surveyor {
   private:
     step read() {
         auto listed = read_published(on_, settings_.publication.name);
-        if (!listed) return failed(listed.error(), "the published tables");
+        if (!listed) return failed(listed.error(), "cannot list the published tables");
         listed_ = std::move(*listed);
         auto found = read_publication(on_, settings_.publication.name);
-        if (!found) return failed(found.error(), "the publication");
+        if (!found) return failed(found.error(), "cannot read the publication");
         found_ = std::move(*found);
         auto tables = read_tables(on_, [this](auto schema, auto table) {
             return settings_.tables.captures(schema, table);
         });
-        if (!tables) return failed(tables.error(), "the tables");
+        if (!tables) return failed(tables.error(), "cannot read the table definitions");
         out_.tables = std::move(*tables);
         mark_published(listed_, out_.tables);
         return {};
@@ -63,10 +63,12 @@ class surveyor {
             {.captured = out_.tables, .found = found_, .listed = listed_, .added = added_});
         out_.listed.added = std::move(plan.added);
         if (!found_ && settings_.publication.mode == publication_mode::existing)
-            return std::unexpected(open_failure{.text = "there is no publication \"" +
-                                                        settings_.publication.name +
-                                                        "\"; a DBA must run: " + for_owner(),
-                                                .is_for_owner = true});
+            return std::unexpected(open_failure{
+                .text =
+                    "there is no publication \"" + settings_.publication.name +
+                    "\"; after checking that each table has a replica identity, a DBA must run: " +
+                    for_owner(),
+                .is_for_owner = true});
         if (plan.statements.empty() || is_last) {
             is_settled_ = true;
             return {};
@@ -92,8 +94,11 @@ class surveyor {
             return {};
         }
         if (why.sqlstate.starts_with("42"))
-            return for_good(why.text + "; a DBA must run: " + for_owner());
-        return failed(why, "the publication");
+            return for_good(
+                why.text +
+                "; after checking that each table has a replica identity, a DBA must run: " +
+                for_owner());
+        return failed(why, "cannot create or alter the publication");
     }
 
     std::string for_owner() const {
@@ -102,7 +107,7 @@ class surveyor {
 
     step judge() {
         auto rights = read_rights(on_);
-        if (!rights) return failed(rights.error(), "the user's rights");
+        if (!rights) return failed(rights.error(), "cannot read the user's privileges");
         out_.publication = *found_;
         out_.via_root = found_->via_root;
         // What its column lists and row filters leave out, no snapshot may read either.
@@ -114,7 +119,7 @@ class surveyor {
                                        .rights = *rights});
         if (out_.tables.empty())
             out_.findings.push_back(
-                {true, "tables", "no table is captured: `tables` matches none that is there"});
+                {true, "tables", "no table is captured: `tables` matches no existing table"});
         out_.listed.listed_at = listed_.listed_at;
         const column_change digest = {.algorithm = "SHA-256"};
         out_.listed.filter = hash_text(digest, settings_.tables.text()).value_or("").substr(0, 16);

@@ -28,7 +28,8 @@ std::string serialized_head(std::size_t size) {
 
 std::optional<std::string> check_algorithm(std::string_view name) {
     if (digest_of(name) != nullptr) return std::nullopt;
-    return "there is no digest '" + std::string(name) + "': MD5, SHA-1, SHA-256, SHA-512 ...";
+    return "unknown hash algorithm '" + std::string(name) +
+           "'; use, for example, MD5, SHA-1, SHA-256 or SHA-512";
 }
 
 std::optional<std::string> hash_text(const column_change& of, std::string_view text) {

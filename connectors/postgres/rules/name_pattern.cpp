@@ -78,7 +78,8 @@ std::expected<name_pattern, std::string> name_pattern::compile(std::string_view 
         made->expression =
             std::make_unique<re2::RE2>(re2::StringPiece(text.data(), text.size()), options);
         if (!made->expression->ok())
-            return std::unexpected("'" + std::string(text) + "' is no regular expression (" +
+            return std::unexpected("'" + std::string(text) +
+                                   "' is not a valid regular expression (" +
                                    made->expression->error() + ")");
     }
     name_pattern out;

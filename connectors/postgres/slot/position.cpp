@@ -12,8 +12,8 @@ namespace {
 
 std::unexpected<std::string> wrong(std::string_view key) {
     return std::unexpected(
-        "the stored position has no usable \"" + std::string(key) +
-        "\"; correct it, or delete the position and drop the slot for a snapshot");
+        "the stored position has no valid \"" + std::string(key) +
+        "\"; correct it, or delete the position and drop the slot to start over with a snapshot");
 }
 
 std::optional<std::uint64_t> unsigned_from(std::string_view digits) {

@@ -10,11 +10,11 @@ namespace {
 std::string misfit_of(const slot_facts& slot, const std::string& database) {
     const auto name = "replication slot \"" + slot.name + "\"";
     const std::string otherwise = "; set slot.name to another name, or drop that slot";
-    if (!slot.logical) return name + " is a physical one" + otherwise;
+    if (!slot.logical) return name + " is a physical slot" + otherwise;
     if (slot.plugin != "pgoutput")
-        return name + " is of plugin " + slot.plugin + ", not of pgoutput" + otherwise;
+        return name + " uses the plugin " + slot.plugin + ", not pgoutput" + otherwise;
     if (!database.empty() && slot.database != database)
-        return name + " is of database \"" + slot.database + "\"" + otherwise;
+        return name + " belongs to database \"" + slot.database + "\"" + otherwise;
     return {};
 }
 
@@ -26,24 +26,24 @@ std::string between(lsn from, lsn to) {
 std::string history_gap(const position& stored, const server_situation& now) {
     const auto at = to_text(stored.at);
     if (stored.system_id != 0 && now.system_id != 0 && stored.system_id != now.system_id)
-        return "the server is another one, as after pg_upgrade: its system identifier is " +
-               std::to_string(now.system_id) + ", that of the position " + at + " is " +
-               std::to_string(stored.system_id) + "; its log is at " + to_text(now.now) +
-               (now.slot ? "; it has the slot: if pg_upgrade took it along (from version 17 on), "
-                           "which it does only when all was read, nothing is missing"
-                         : "; the slot is not there: pg_upgrade takes slots along from version 17 "
-                           "on");
+        return "this is a different server, possibly after pg_upgrade: its system identifier is " +
+               std::to_string(now.system_id) + ", but that of the stored position " + at + " is " +
+               std::to_string(stored.system_id) + "; the server's WAL is at " + to_text(now.now) +
+               (now.slot ? "; the slot exists, and no changes are missing if pg_upgrade migrated "
+                           "it (from version 17 on, it migrates slots that were read to the end)"
+                         : "; the slot does not exist (pg_upgrade migrates slots only from version "
+                           "17 on)");
     if (stored.timeline != 0 && now.timeline != 0 && now.timeline < stored.timeline)
         return "the server is on timeline " + std::to_string(now.timeline) +
                ", which is older than timeline " + std::to_string(stored.timeline) +
-               " of the position " + at + "; its log is at " + to_text(now.now);
+               " of the stored position " + at + "; the server's WAL is at " + to_text(now.now);
     if (now.timeline_end && stored.at > *now.timeline_end)
         return "the server was promoted at " + to_text(*now.timeline_end) +
-               ", before the position " + at + ": what was captured between " +
-               to_text(*now.timeline_end) + " and " + at + " is not in its history";
+               ", before the stored position " + at + ": the changes captured between " +
+               to_text(*now.timeline_end) + " and " + at + " do not exist on this server";
     if (!now.in_recovery && now.now.is_set() && stored.at > now.now)
-        return "the server's log ends at " + to_text(now.now) + ", before the position " + at +
-               ": it was restored from a backup";
+        return "the server's WAL ends at " + to_text(now.now) + ", before the stored position " +
+               at + ": it was restored from a backup";
     return {};
 }
 
@@ -52,9 +52,9 @@ std::string slot_gap(const source_settings& settings, const position& stored,
     const auto name = "replication slot \"" + settings.slot.name + "\"";
     if (!now.slot) {
         const bool was_promoted = stored.timeline != 0 && now.timeline > stored.timeline;
-        return name + " is gone" +
-               (was_promoted ? ", as after a failover to a standby that had no copy of it "
-                               "(slot.failover makes one, from Postgres 17 on)"
+        return name + " no longer exists" +
+               (was_promoted ? ", probably after a failover to a standby without a copy of it "
+                               "(slot.failover keeps a copy on Postgres 17 and newer)"
                              : "") +
                ": " + between(stored.at, now.now);
     }
@@ -66,8 +66,8 @@ std::string slot_gap(const source_settings& settings, const position& stored,
         return name + " is lost (" + reason + "): " + between(stored.at, now.now);
     }
     if (slot.confirmed_flush > stored.at)
-        return name + " was made again or moved by somebody else, it begins at " +
-               to_text(slot.confirmed_flush) + ", behind the position " + to_text(stored.at) +
+        return name + " was recreated or advanced by another client; it begins at " +
+               to_text(slot.confirmed_flush) + ", after the stored position " + to_text(stored.at) +
                ": " + between(stored.at, slot.confirmed_flush);
     return {};
 }
@@ -90,7 +90,7 @@ slot_verdict settle_gap(const source_settings& settings, const server_situation&
     return {.is = kind::refuse,
             .text = std::move(gap) +
                     ". Set on_gap = \"resnapshot\" to read all tables again, or on_gap = "
-                    "\"accept\" to go on without what is missing"};
+                    "\"accept\" to continue without the missing changes"};
 }
 
 // The slot has the changes, but the publication does not: the stream goes on behind them.
@@ -112,12 +112,12 @@ slot_verdict judge_slot(const source_settings& settings, const std::optional<pos
             return {.is = kind::wait,
                     .text = "replication slot \"" + settings.slot.name +
                             "\" is in use by process " + std::to_string(now.slot->active_pid) +
-                            " of the server"};
+                            " on the server"};
     }
     if (!stored) {
         if (!now.slot) return {.is = kind::create};
         if (now.slot->wal_status == "lost" || !now.slot->confirmed_flush.is_set())
-            return {.is = kind::replace, .text = "a slot that is lost stands in the way"};
+            return {.is = kind::replace, .text = "the existing slot is lost and must be replaced"};
         if (!now.publication_gap.empty()) return settle_publication_gap(settings, now);
         return {.is = kind::go_on, .from = now.slot->confirmed_flush};
     }
@@ -128,8 +128,8 @@ slot_verdict judge_slot(const source_settings& settings, const std::optional<pos
         if (settled.is != kind::refuse || !now.in_recovery || now.slot) return settled;
         return {.is = kind::promote,
                 .text =
-                    "the server is a standby: if it is about to be promoted, this is waited "
-                    "for. Else: " +
+                    "the server is a standby; waiting for it to be promoted. If no promotion is "
+                    "planned, the problem is: " +
                     settled.text};
     }
     if (!now.publication_gap.empty()) return settle_publication_gap(settings, now);
@@ -142,40 +142,41 @@ std::optional<std::string> standby_problem(const source_settings& settings,
     const auto name = "replication slot \"" + settings.slot.name + "\"";
     std::string why;
     if (server.version < 160000) {
-        why = "Postgres " + server.version_text + " cannot decode there (16 and newer can)";
+        why = "Postgres " + server.version_text +
+              " does not support logical decoding on a standby (16 and newer do)";
     } else if (slot != nullptr && slot->synced) {
-        why = name + " is there as a copy of the primary's";
+        why = name + " is a synchronized copy of the primary's slot";
     } else if (slot == nullptr && settings.slot.failover) {
-        why = name + " was not copied to it yet";
+        why = name + " has not been synchronized to it yet";
     } else {
         return std::nullopt;
     }
     return "the server is a standby, and " + why +
-           ": tried again until it is promoted. With several hosts in dsn, "
-           "target_session_attrs=read-write chooses the primary";
+           "; retrying until it is promoted. If dsn lists several hosts, add "
+           "target_session_attrs=read-write to select the primary";
 }
 
 std::vector<server_note> notes_on(const server_facts& server, const slot_facts* slot) {
     std::vector<server_note> out;
     if (server.synchronous_standbys.find('*') != std::string::npos) {
         out.push_back({"", "synchronous_standby_names is \"" + server.synchronous_standbys +
-                               "\", and * stands for this source, too: commits on the server may "
-                               "wait until it has stored them, and hang while it is paused. Name "
-                               "the standbys there instead of *"});
+                               "\", and * also matches this source: commits on the server may wait "
+                               "until the source has stored them, and block while it is paused. "
+                               "List the standbys by name instead of *"});
     }
     if (server.pooled) {
         out.push_back({"dsn",
-                       "leads to a connection pooler, as PgBouncer is one; replication and "
-                       "snapshots need sessions with the server itself: write its own host and "
-                       "port"});
+                       "points to a connection pooler such as PgBouncer; replication and snapshots "
+                       "need direct connections, so use the server's own host and port"});
     }
     if (slot != nullptr && slot->two_phase) {
-        out.push_back({"slot.name",
-                       "slot " + slot->name +
-                           " was made with two_phase: a PREPARE TRANSACTION that changes captured "
-                           "tables ends the source. Use a slot that was made without it; Postgres "
-                           "18 turns it off on a replication connection: ALTER_REPLICATION_SLOT " +
-                           connection::identifier(slot->name) + " (TWO_PHASE false)"});
+        out.push_back(
+            {"slot.name",
+             "slot " + slot->name +
+                 " was created with two_phase: the source will fail at a PREPARE TRANSACTION that "
+                 "changes captured tables. Use a slot without two_phase, or on Postgres 18 run on "
+                 "a replication connection: ALTER_REPLICATION_SLOT " +
+                 connection::identifier(slot->name) + " (TWO_PHASE false)"});
     }
     return out;
 }

@@ -156,7 +156,7 @@ void backfill::inner::place(table_chunk chunk) {
         return;
     }
     host.info("back-filled " + table.schema + "." + table.name + ": " +
-              std::to_string(rows_of_table) + " rows since the start");
+              std::to_string(rows_of_table) + " rows since the task started");
     state.tables.erase(state.tables.begin());
     begin_table();
 }

@@ -187,11 +187,11 @@ database_result<void> chunk_reader::open() {
     auto session = open_reading_session(options_.server, false);
     if (!session) return std::unexpected(session.error());
     if ((*session)->server_version() < messages_since) {
-        return std::unexpected(database_error{
-            .sqlstate = {},
-            .text = "tables are added beside the stream from Postgres 14 on, whose pgoutput has "
-                    "logical messages; take a snapshot of them with a source of their own",
-            .retriable = false});
+        return std::unexpected(
+            database_error{.sqlstate = {},
+                           .text = "back-filling added tables requires Postgres 14 or newer; use a "
+                                   "separate source to take a snapshot of them",
+                           .retriable = false});
     }
     const auto named = (*session)->query(
         "SELECT pg_backend_pid() || '.' || (extract(epoch FROM clock_timestamp()) * 1000)::int8");
@@ -278,7 +278,7 @@ database_result<void> chunk_reader::prepare() {
     auto found = find_table();
     if (!found) return std::unexpected(found.error());
     if (!*found) {
-        host_.warn("back-fill: " + table_->schema + "." + table_->name + " is gone");
+        host_.warn("back-fill: " + table_->schema + "." + table_->name + " no longer exists");
         table_chunk nothing;
         nothing.ends_table = true;
         return write_high(std::move(nothing));
@@ -355,7 +355,9 @@ database_result<void> chunk_reader::read_chunk() {
         session_->query("SELECT pg_current_snapshot(), pg_relation_filenode($1::oid)", parameters);
     if (!now) return std::unexpected(now.error());
     const auto seen = visible_transactions::from_text(now->text(0, 0));
-    if (!seen) return std::unexpected(database_error{{}, "no snapshot's text", false});
+    if (!seen)
+        return std::unexpected(
+            database_error{{}, "the server returned an invalid transaction snapshot", false});
     place.after = table_->after;
     place.rows = rows_next_;
     place.file = now->text(0, 1);
@@ -424,7 +426,7 @@ database_result<void> chunk_reader::read_rows(const chunk_query& query, table_ch
     std::vector<cell> cells(into.of->of.columns.size());
     if (parse_copy_row(last_row.data(), last_row.data() + last_row.size(), cells) == 0)
         return std::unexpected(
-            database_error{{}, "a row with other columns than asked for", false});
+            database_error{{}, "the server returned a row with unexpected columns", false});
     into.last_key.clear();
     for (const auto index : query.key)
         into.last_key.emplace_back(cells[index].data);

@@ -35,25 +35,30 @@ std::optional<snapshot_state> snapshot_state_from(std::string_view text) {
 snapshot_decision decide_snapshot(const snapshot_situation& now) {
     if (now.mode == snapshot_mode::never) return {.reason = "no snapshot: snapshot.mode is never"};
     if (now.mode == snapshot_mode::always)
-        return make_snapshot(now, "a snapshot: snapshot.mode is always");
-    if (!now.has_position) return make_snapshot(now, "a snapshot: there is no position");
+        return make_snapshot(now, "taking a snapshot: snapshot.mode is always");
+    if (!now.has_position)
+        return make_snapshot(now, "taking a snapshot: there is no stored position");
     const bool was_interrupted = now.state == snapshot_state::running;
     // Without a stream, nothing tells what became of the rows that were given.
     if (was_interrupted && now.mode != snapshot_mode::initial_only && now.slot_continues)
-        return {.snapshot = true,
-                .only_rest = true,
-                .reason = "the rest of a snapshot that was interrupted, behind the changes since"};
+        return {
+            .snapshot = true,
+            .only_rest = true,
+            .reason =
+                "resuming an interrupted snapshot after streaming the changes made since it began"};
     if (was_interrupted)
-        return make_snapshot(now, "a snapshot from the beginning: the one before did not end");
+        return make_snapshot(now, "restarting the snapshot: the previous one did not finish");
     if (now.mode == snapshot_mode::initial_only)
         return {.stream = false,
                 .reason = "the snapshot is complete: snapshot.mode is initial_only"};
     if (now.mode == snapshot_mode::when_needed) {
-        if (!now.has_slot) return make_snapshot(now, "a snapshot: the slot is gone");
+        if (!now.has_slot)
+            return make_snapshot(now, "taking a snapshot: the slot no longer exists");
         if (!now.slot_continues)
-            return make_snapshot(now, "a snapshot: the slot does not go on from the position");
+            return make_snapshot(
+                now, "taking a snapshot: the slot cannot resume from the stored position");
     }
-    return {.reason = "no snapshot: there is a position"};
+    return {.reason = "no snapshot: resuming from the stored position"};
 }
 
 }  // namespace weir::connectors::postgres

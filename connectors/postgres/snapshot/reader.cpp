@@ -19,7 +19,9 @@ database_error stopped() {
 }
 
 database_error let_go() {
-    return {.sqlstate = {}, .text = "the table was unlocked meanwhile", .retriable = true};
+    return {.sqlstate = {},
+            .text = "the table lock was released while the snapshot was stalled",
+            .retriable = true};
 }
 
 bool is_snapshot_gone(const database_error& error) {
@@ -73,7 +75,7 @@ bool reader::read_range(std::size_t index) {
         const bool may_heal = why.retriable && why.sqlstate != "57014";
         const bool goes_on = may_heal && ++attempt < attempts_max && (done == 0 || range.resumable);
         if (!goes_on && why.sqlstate == lock_not_available && shared_.leaves_out) {
-            const auto left = leave_out(range, "was locked by somebody else");
+            const auto left = leave_out(range, "was locked by another session");
             return flush(index, true, left.has_value());
         }
         if (!goes_on) {
@@ -107,9 +109,10 @@ database_result<rows> reader::ask(const std::string& sql) {
     auto answer = session_->query(begin_in_snapshot() + sql);
     if (!answer && is_snapshot_gone(answer.error())) {
         // Not to be tried again here, but as a snapshot of its own.
-        shared_.queue.fail({.sqlstate = answer.error().sqlstate,
-                            .text = "the exported snapshot is gone: " + answer.error().text,
-                            .retriable = true});
+        shared_.queue.fail(
+            {.sqlstate = answer.error().sqlstate,
+             .text = "the exported snapshot is no longer available: " + answer.error().text,
+             .retriable = true});
     }
     return answer;
 }
@@ -157,7 +160,7 @@ database_result<reader::standing> reader::judge(const snapshot_range& range,
     const auto fate = fate_in(*found);
     if (const auto ended = session_->query("COMMIT"); !ended) return std::unexpected(ended.error());
     if (fate.is_gone) {
-        shared_.host.info("the snapshot goes on without " + holder.name + ", which was dropped");
+        shared_.host.info("the snapshot skips " + holder.name + ", which was dropped");
         shared_.given_up[range.holder] = true;
         // What is left of a partitioned table is all that it has.
         return holder.is_part ? standing::gone : standing::left_out;
@@ -165,7 +168,7 @@ database_result<reader::standing> reader::judge(const snapshot_range& range,
     const bool is_refused = why.sqlstate == insufficient_privilege;
     const bool was_altered = is_refused ? !fate.had_row_security : is_unknown_name(why);
     if (holder.is_users || !was_altered) return std::unexpected(why);
-    return leave_out(range, is_refused ? "cannot be read any more (" + why.text + ")"
+    return leave_out(range, is_refused ? "became unreadable (" + why.text + ")"
                                        : "was altered (" + why.text + ")");
 }
 
@@ -175,13 +178,15 @@ database_result<reader::standing> reader::leave_out(const snapshot_range& range,
     const auto& plan = shared_.plan;
     const auto text = plan.holders[range.holder].name + " " + why + " after the snapshot had begun";
     if (!shared_.leaves_out) {
-        shared_.queue.fail(
-            {.sqlstate = {}, .text = text + ": another one reads the rest", .retriable = true});
+        shared_.queue.fail({.sqlstate = {},
+                            .text = text + ": a new snapshot will read the remaining rows",
+                            .retriable = true});
         return std::unexpected(stopped());
     }
     // Of a partitioned table, the other partitions are read all the same.
     if (!shared_.given_up[range.holder].exchange(true))
-        shared_.host.warn(text + ": its rows are read once the snapshot of the others is complete");
+        shared_.host.warn(
+            text + ": its rows will be read after the snapshot of the other tables is complete");
     return standing::left_out;
 }
 

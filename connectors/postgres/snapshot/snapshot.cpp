@@ -137,7 +137,7 @@ snapshot_step snapshot::state::give(snapshot_row& into) {
     if (size == 0) {
         return fail({.sqlstate = {},
                      .text = "a row of " + of.schema + "." + of.table + " does not have the " +
-                             std::to_string(cells.size()) + " columns that were asked for",
+                             std::to_string(cells.size()) + " expected columns",
                      .retriable = false});
     }
     run.at += size;
@@ -203,7 +203,9 @@ snapshot_step snapshot::state::next(milliseconds timeout, snapshot_row& into) {
             case block_queue::outcome::failed:
                 return fail(queue.error());
             case block_queue::outcome::finished:
-                return fail({.sqlstate = {}, .text = "the readers ended early", .retriable = true});
+                return fail({.sqlstate = {},
+                             .text = "the snapshot readers stopped unexpectedly",
+                             .retriable = true});
         }
     }
 }

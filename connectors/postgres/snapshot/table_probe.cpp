@@ -56,7 +56,7 @@ std::string probe_of(const probed_table& table) {
 std::optional<std::string> alteration_in(const rows& answer, const tables_before& before,
                                          const probed_table& table, const relation& of) {
     const auto found = before.find(table.id);
-    if (found == before.end()) return "was made anew";
+    if (found == before.end()) return "was recreated";
     const auto& [file, columns] = found->second;
     if (answer.text(0, 0) != file || !truth_at(answer, 0, 1)) return "was rewritten";
     for (std::size_t index = 0; index < of.columns.size(); ++index) {
@@ -64,7 +64,7 @@ std::optional<std::string> alteration_in(const rows& answer, const tables_before
         if (now.number <= 0) continue;
         if (now.table != table.id) {
             if (table.is_select) continue;
-            return "was replaced by another table of its name";
+            return "was replaced by another table with the same name";
         }
         const auto& name = of.columns[index].name;
         const auto was = [&](std::string_view type) {

@@ -55,7 +55,7 @@ std::expected<stream_item, stream_error> assembler::decoded(lsn at, std::string_
 std::expected<stream_item, stream_error> assembler::keep(lsn at, std::string_view bytes) {
     const auto kind = pgoutput::kind_of(bytes);
     if (!pgoutput::has_part(kind) && kind != 'O')
-        return broken("a message between Stream Start and Stream Stop that does not belong there");
+        return broken("unexpected message between Stream Start and Stream Stop");
     // An origin has no part: it is the whole transaction's.
     const auto part = kind == 'O' ? streaming_ : pgoutput::part_of(bytes);
     if (auto kept = log_.add(streaming_, part, {at, bytes}, describes(kind)); !kept)
@@ -66,11 +66,11 @@ std::expected<stream_item, stream_error> assembler::keep(lsn at, std::string_vie
 std::expected<stream_item, stream_error> assembler::control(lsn at) {
     using namespace pgoutput;
     if (const auto* of = std::get_if<pgoutput::begin>(&message_)) {
-        if (inside_) return broken("a transaction begins within another");
+        if (inside_) return broken("unexpected Begin within a transaction");
         return begin(of->transaction, of->commit, of->committed_us, at);
     }
     if (const auto* of = std::get_if<commit>(&message_)) {
-        if (!inside_ || replaying_) return broken("a commit without a transaction");
+        if (!inside_ || replaying_) return broken("unexpected Commit outside a transaction");
         return end(*of);
     }
     if (const auto* of = std::get_if<origin>(&message_)) {
@@ -80,12 +80,13 @@ std::expected<stream_item, stream_error> assembler::control(lsn at) {
         return stream_item();
     }
     if (const auto* of = std::get_if<stream_start>(&message_)) {
-        if (inside_ || of->transaction == 0) return broken("a Stream Start within a transaction");
+        if (inside_ || of->transaction == 0)
+            return broken("unexpected Stream Start within a transaction");
         streaming_ = of->transaction;
         return stream_item();
     }
     if (std::holds_alternative<stream_stop>(message_)) {
-        if (streaming_ == 0) return broken("a Stream Stop without a Stream Start");
+        if (streaming_ == 0) return broken("unexpected Stream Stop without a Stream Start");
         streaming_ = 0;
         return stream_item();
     }
@@ -95,12 +96,12 @@ std::expected<stream_item, stream_error> assembler::control(lsn at) {
         return stream_item();
     }
     if (const auto* of = std::get_if<stream_commit>(&message_)) {
-        if (inside_) return broken("a Stream Commit within a transaction");
+        if (inside_) return broken("unexpected Stream Commit within a transaction");
         return start_replay(stream_commit(*of), at);
     }
     return broken(
-        "the server sent a transaction that is prepared and not committed yet: the slot was made "
-        "with two_phase = true; use one that was made without it");
+        "the server sent a prepared transaction that is not committed yet, because the slot was "
+        "created with two_phase = true; use a slot without two_phase");
 }
 
 std::expected<stream_item, stream_error> assembler::begin(std::uint32_t transaction, lsn commit,
@@ -117,7 +118,7 @@ std::expected<stream_item, stream_error> assembler::begin(std::uint32_t transact
         // The one that was given in part comes first, since it was first.
         if (transaction != open_transaction_)
             return broken("transaction " + std::to_string(open_transaction_) +
-                          ", which was given in part, does not come again from this server");
+                          " was partly delivered, but this server did not send it again");
         repeats_ = false;
         to_drop_ = given_;
         return stream_item();

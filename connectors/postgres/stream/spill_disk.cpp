@@ -32,8 +32,8 @@ std::string spill_disk::path_of(std::uint32_t transaction) const {
 }
 
 std::string spill_disk::failure(const char* what, std::uint32_t transaction) const {
-    return std::string("a transaction that is larger than transaction.memory: cannot ") + what +
-           " " + path_of(transaction) + ": " + std::generic_category().message(errno);
+    return std::string("failed to spill a transaction larger than transaction.memory: cannot ") +
+           what + " " + path_of(transaction) + ": " + std::generic_category().message(errno);
 }
 
 std::expected<std::FILE*, std::string> spill_disk::open(std::uint32_t transaction) {

@@ -1,4 +1,4 @@
-// From Postgres's texts to values, by the codec of the column.
+// Converts Postgres's text output to values, using the column's codec.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -12,19 +12,19 @@
 
 namespace weir::connectors::postgres {
 
-const failure not_read = "is not what Postgres writes for its type";
-const failure other_dimensions = "is an array of another number of dimensions";
-const failure other_label = "is none of its type's labels";
+const failure not_read = "is not valid text for the column's type";
+const failure other_dimensions = "is an array with an unexpected number of dimensions";
+const failure other_label = "is not a label of the column's enum type";
 
 namespace {
 
 constexpr failure not_a_number =
-    "NaN and infinities are no Decimal: decimal.handling.mode string or double has them";
+    "a Decimal cannot represent NaN or infinity (set decimal.handling.mode to string or double)";
 constexpr failure too_long =
-    "has more digits than a Decimal takes: decimal.handling.mode string has them";
-constexpr failure too_far = "does not fit into 64 bits: another time.precision.mode has it";
+    "has too many digits for a Decimal (set decimal.handling.mode to string)";
+constexpr failure too_far = "does not fit into 64 bits (choose another time.precision.mode)";
 constexpr failure interval_too_long =
-    "does not fit into 64 bits of microseconds: interval.handling.mode string has it";
+    "does not fit into 64 bits of microseconds (set interval.handling.mode to string)";
 
 // Infinite timestamps of Debezium, which has them from the JDBC driver: in milliseconds; smaller
 // units have the ends of 64 bits.

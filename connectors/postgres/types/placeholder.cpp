@@ -1,4 +1,4 @@
-// What stands for a TOAST value that did not come.
+// Placeholders for unchanged TOAST values, which the server does not send.
 #include <array>
 
 #include "connectors/postgres/types/codec.hpp"
@@ -7,8 +7,8 @@
 namespace weir::connectors::postgres {
 
 const failure no_placeholder =
-    "did not change and is stored out of line (TOAST), and its type has no placeholder: "
-    "REPLICA IDENTITY FULL makes the server send it";
+    "is an unchanged TOAST value, and its type has no placeholder (set REPLICA IDENTITY FULL to "
+    "receive the value)";
 
 namespace {
 

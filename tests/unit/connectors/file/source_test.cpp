@@ -236,7 +236,7 @@ TEST_F(file_source, what_is_no_text_is_left_out_with_a_word) {
     rig.drain();
     EXPECT_EQ(rig.texts(), (lines{"text", "more"}));
     for (const auto* name : {"a.zip", "b.log", "d.tar.gz", "e"})
-        EXPECT_TRUE(rig.has_said(std::string(name) + " is left out")) << name;
+        EXPECT_TRUE(rig.has_said(std::string(name) + " is skipped")) << name;
 }
 
 TEST_F(file_source, logs_with_similar_names_are_not_asked_for) {
@@ -321,8 +321,8 @@ TEST_F(file_source, what_weir_writes_is_left_out_however_it_is_named) {
     run();
     EXPECT_EQ(rig.texts(), (lines{"mine", "mine"}));
     EXPECT_TRUE(
-        rig.has_said("Weir itself writes the files of a sink, " + rig.path("link/").string()));
-    EXPECT_TRUE(rig.has_said("state is left out: Weir itself writes its data"));
+        rig.has_said("is skipped: it is the output of a sink, " + rig.path("link/").string()));
+    EXPECT_TRUE(rig.has_said("state is skipped: it is in Weir's data directory"));
 }
 
 TEST_F(file_source, paths_without_a_file_are_reported_and_read_when_it_comes) {
@@ -335,7 +335,7 @@ TEST_F(file_source, paths_without_a_file_are_reported_and_read_when_it_comes) {
     EXPECT_TRUE(rig.has_said("nginx matches no file: it is a directory; write"));
     EXPECT_TRUE(
         rig.has_said("matches no file: there is no directory " + rig.path("ngnix").string()));
-    EXPECT_TRUE(rig.has_said("no* matches no file: no file has such a name"));
+    EXPECT_TRUE(rig.has_said("no* matches no file: no file name matches"));
     EXPECT_FALSE(rig.has_said("{x,nginx}"));
     fs::create_directories(rig.path("ngnix"));
     write_file(rig.path("ngnix/b.log"), "b\n");

@@ -48,9 +48,10 @@ TEST(url, says_where_a_redirect_leads_without_secrets) {
     EXPECT_EQ(there("/c?u=http://localhost")->target, "/c?u=http://localhost");
     EXPECT_EQ(there("//localhost/c")->password, "pass");
     EXPECT_EQ(there(scheme + "u:pw@other/login?token=t").error(),
-              "redirect to " + scheme + "other/login, which is another host");
+              "redirect to " + scheme +
+                  "other/login, which is not followed because it is on another host");
     EXPECT_THAT(there("http://localhost/a").error(),
-                HasSubstr("http://localhost/a, which is without TLS"));
+                HasSubstr("http://localhost/a, which is not followed because it does not use TLS"));
     EXPECT_THAT(there("").value_or(from).target, "/a/");
 }
 
@@ -88,7 +89,7 @@ TEST(record_template, knows_the_dates_of_other_tools) {
                              "{topic}-{ts:yyyy.MM.dd}"})
         EXPECT_EQ(written(text), "orders-2023.11.14") << text;
     EXPECT_EQ(written("a%2Fb%dd{{%"), "a%2Fb%dd{%");
-    EXPECT_THAT(written("{ts:yyyy-QQ}"), HasSubstr("{ts:...} takes"));
+    EXPECT_THAT(written("{ts:yyyy-QQ}"), HasSubstr("{ts:...} supports only"));
 }
 
 TEST(retry_after, is_seconds_or_one_of_the_three_forms_of_a_date) {

@@ -232,7 +232,8 @@ TEST(http_sink, follows_redirects_of_the_same_host_only) {
     const auto results = away.put(records.all);
     EXPECT_EQ(results[0].status, WEIR_BAD_RECORD);
     EXPECT_EQ(std::string(sdk::view(results[0].reason)),
-              "HTTP 308 (redirect to " + other.url() + "/, which is another port)");
+              "HTTP 308 (redirect to " + other.url() +
+                  "/, which is not followed because it is on another port)");
     EXPECT_TRUE(other.requests().empty());
     task turned(http_option_table(), fast({{"url", server.url() + "/d"}}));
     EXPECT_THAT(std::string(sdk::view(turned.put(records.all)[0].reason)),
@@ -309,7 +310,7 @@ TEST(http_sink, tells_what_is_wrong_with_its_options) {
                                     {"headers", "Host,x,A,{no}"},
                                     {"auth.type", "oauth2"}});
     EXPECT_EQ(sink.status, WEIR_FATAL);
-    for (const auto* part : {"behind the host", "retry.backoff", "Host is set", "{no}",
+    for (const auto* part : {"only after the host", "retry.backoff", "Host is set", "{no}",
                              "auth.client_id", "auth.token_url"})
         EXPECT_THAT(sink.reason(), HasSubstr(part));
     const std::string scheme = "http://";

@@ -103,7 +103,7 @@ TEST(check, looks_at_the_slot_that_is_there) {
     found.slots[0].active = true;
     EXPECT_THAT(said(found), ElementsAre(StartsWith("warning"), HasSubstr("in use")));
     found.slots[0].plugin = "wal2json";
-    EXPECT_THAT(said(found), ElementsAre(HasSubstr("not of pgoutput")));
+    EXPECT_THAT(said(found), ElementsAre(HasSubstr("does not use pgoutput")));
     found.slots[0].plugin = "pgoutput";
     found.slots[0].database = "other";
     EXPECT_THAT(said(found), ElementsAre(HasSubstr("of database other")));
@@ -120,12 +120,12 @@ TEST(check, looks_at_each_table) {
                             HasSubstr("UNLOGGED"), HasSubstr("REPLICA IDENTITY FULL")));
     table = good_table();
     table.kind = 'p';
-    EXPECT_THAT(said(found), ElementsAre(HasSubstr("no table of the database"),
+    EXPECT_THAT(said(found), ElementsAre(HasSubstr("no table in database"),
                                          HasSubstr("publish.via.partition.root")));
     found.tables.clear();
     found.globs_without_table = {"public.x*"};
     EXPECT_THAT(said(found), ElementsAre("warning tables: \"public.x*\" matches no table",
-                                         HasSubstr("no table of the database shop matches")));
+                                         HasSubstr("no table in database shop matches")));
 }
 
 TEST(check, says_the_statement_that_a_dba_runs) {
@@ -204,7 +204,7 @@ TEST_F(check_of_server, says_why_no_session_can_be_opened) {
     EXPECT_THAT(check(server_->dsn("no_such_place")), ElementsAre(HasSubstr("no such database")));
     EXPECT_THAT(check(server_->dsn("checks", "nobody_here")), ElementsAre(StartsWith("dsn: ")));
     EXPECT_THAT(check("host=127.0.0.1 port=1 dbname=x user=x"),
-                ElementsAre(HasSubstr("nobody listens there")));
+                ElementsAre(HasSubstr("no server is listening")));
 }
 
 TEST(check, explains_what_servers_and_networks_say) {
@@ -218,7 +218,7 @@ TEST(check, explains_what_servers_and_networks_say) {
     EXPECT_THAT(told("", "could not translate host name \"db\" to address"),
                 HasSubstr("no such host"));
     EXPECT_THAT(told("", "server does not support SSL, but SSL was required"),
-                HasSubstr("has no TLS"));
+                HasSubstr("does not support TLS"));
     EXPECT_THAT(told("XX000", "something else"), "something else");
 }
 

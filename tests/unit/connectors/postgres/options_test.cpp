@@ -117,7 +117,7 @@ TEST(options, say_what_is_not_served_and_what_to_use_instead) {
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"snapshot.locking.mode.custom.name", "mine"}}),
                 ElementsAre(HasSubstr("is not served")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"topic.creation.default.partitions", "8"}}),
-                ElementsAre(HasSubstr("partitions says")));
+                ElementsAre(HasSubstr("use partitions")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"producer.override.max.request.size", "8"}}),
                 IsEmpty());
 }
@@ -125,17 +125,17 @@ TEST(options, say_what_is_not_served_and_what_to_use_instead) {
 TEST(options, find_what_contradicts_itself) {
     EXPECT_THAT(problems_of({}), ElementsAre(HasSubstr("dsn: is needed")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"database.hostname", "y"}}),
-                ElementsAre(HasSubstr("says the same as dsn")));
+                ElementsAre(HasSubstr("duplicates dsn")));
     EXPECT_THAT(problems_of({{"database.hostname", "y"}}),
                 ElementsAre(HasSubstr("database.dbname")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"tables", "a"}, {"table.include.list", "b"}}),
-                ElementsAre(HasSubstr("says the same as tables")));
+                ElementsAre(HasSubstr("duplicates tables")));
     EXPECT_THAT(
         problems_of({{"dsn", "x"}, {"table.exclude.list", "a"}, {"table.include.list", "b"}}),
         ElementsAre(HasSubstr("choose one")));
     EXPECT_THAT(
         problems_of({{"dsn", "x"}, {"heartbeat.every", "1s"}, {"heartbeat.interval.ms", "2000"}}),
-        ElementsAre(HasSubstr("says the same as heartbeat.every")));
+        ElementsAre(HasSubstr("duplicates heartbeat.every")));
 }
 
 TEST(options, find_values_that_are_wrong) {
@@ -144,7 +144,7 @@ TEST(options, find_values_that_are_wrong) {
         all.emplace_back("dsn", "x");
         EXPECT_THAT(problems_of(all), Contains(HasSubstr(text))) << text;
     };
-    has({{"table.include.list", "a("}}, "no regular expression");
+    has({{"table.include.list", "a("}}, "not a valid regular expression");
     has({{"slot.name", "Weir"}}, "slot.name");
     has({{"skipped.operations", "c,x"}}, "'x'");
     has({{"column.mask.with.many.chars", "a"}}, "column.mask.with.many.chars");

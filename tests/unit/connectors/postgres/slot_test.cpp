@@ -216,11 +216,11 @@ TEST(verdict, a_standby_that_cannot_be_read_is_told_from_one_that_can) {
 TEST(verdict, pg_upgrade_is_named_with_whether_the_slot_came_along) {
     auto now = healthy();
     now.system_id = 5;
-    EXPECT_NE(judge_slot(settings_for_test(), sample(), now).text.find("nothing is missing"),
+    EXPECT_NE(judge_slot(settings_for_test(), sample(), now).text.find("no changes are missing"),
               std::string::npos);
     now.slot.reset();
     const auto text = judge_slot(settings_for_test(), sample(), now).text;
-    EXPECT_NE(text.find("pg_upgrade takes slots along from version 17 on"), std::string::npos);
+    EXPECT_NE(text.find("pg_upgrade migrates slots only from version 17 on"), std::string::npos);
 }
 
 TEST(verdict, notes_name_what_works_but_not_for_long) {

@@ -277,7 +277,7 @@ TEST_F(snapshot_of_server, says_that_the_exported_snapshot_is_gone) {
     given.exported = "00000003-00000002-1";
     snapshot from({}, given, plan_snapshot(tables(), planning()));
     EXPECT_EQ(read_all(from).ended, snapshot_step::failed);
-    EXPECT_THAT(from.error().text, HasSubstr("exported snapshot is gone"));
+    EXPECT_THAT(from.error().text, HasSubstr("exported snapshot is no longer available"));
     EXPECT_TRUE(from.error().retriable);
     EXPECT_TRUE(from.progress().aborted);
 }

@@ -229,7 +229,7 @@ TEST_F(options_of_source, a_slot_beyond_its_limit_is_dropped_while_nobody_polls)
     write_log();
     EXPECT_TRUE(soon([&] { return slots() == "0"; }));
     ASSERT_TRUE(fails());
-    EXPECT_THAT(rig_->error(), HasSubstr("it was dropped"));
+    EXPECT_THAT(rig_->error(), HasSubstr("the slot was dropped"));
 }
 
 TEST_F(options_of_source, a_slot_in_use_ends_the_source_after_the_tries_that_are_set) {

@@ -314,7 +314,8 @@ TEST_F(source_of_tables, treats_a_publication_that_was_made_again_as_a_gap) {
     EXPECT_THAT(rig_->error(), HasSubstr("there is no publication \"p\""));
     run("CREATE PUBLICATION p FOR ALL TABLES");
     EXPECT_TRUE(soon([&] { return !rig_->poll() && rig_->status() == WEIR_FATAL; }));
-    EXPECT_THAT(rig_->error(), HasSubstr("publication \"p\" was made after the position"));
+    EXPECT_THAT(rig_->error(),
+                HasSubstr("publication \"p\" was created after the stored position"));
     EXPECT_THAT(rig_->error(), HasSubstr("on_gap = \"resnapshot\""));
     rig_->set("on_gap", "accept");
     ASSERT_TRUE(rig_->start());

@@ -344,7 +344,7 @@ TEST_F(source_on_server, a_lost_slot_is_refused_and_both_ways_out_work) {
     ASSERT_TRUE(rig_->start());
     EXPECT_FALSE(rig_->poll());
     EXPECT_EQ(rig_->status(), WEIR_FATAL);
-    EXPECT_THAT(rig_->error(), HasSubstr("is gone: changes between"));
+    EXPECT_THAT(rig_->error(), HasSubstr("no longer exists: changes between"));
     EXPECT_THAT(rig_->error(), HasSubstr("on_gap = \"resnapshot\""));
     const auto before = rig_->positions();
     rig_->set("on_gap", "accept");
@@ -379,7 +379,7 @@ TEST_F(source_on_server, a_slot_that_somebody_moved_is_refused_with_both_places)
     ASSERT_TRUE(rig_->start());
     EXPECT_FALSE(rig_->poll());
     EXPECT_EQ(rig_->status(), WEIR_FATAL);
-    EXPECT_THAT(rig_->error(), HasSubstr("made again or moved"));
+    EXPECT_THAT(rig_->error(), HasSubstr("recreated or advanced"));
 }
 
 TEST_F(source_on_server, a_slot_in_use_is_waited_for) {

@@ -48,7 +48,7 @@ TEST_F(types, reads_decimals_in_each_mode) {
     EXPECT_EQ(read(numeric, "12.50", ten_two), R"("BOI=")");
     EXPECT_EQ(read(numeric, "12.50"), R"({"scale":1,"value":"fQ=="})");
     EXPECT_THAT(read(numeric, "NaN"), HasSubstr("NaN"));
-    EXPECT_THAT(read(numeric, "-Infinity", ten_two), HasSubstr("infinities"));
+    EXPECT_THAT(read(numeric, "-Infinity", ten_two), HasSubstr("NaN or infinity"));
     // A scale below zero: the digits before the point are not told.
     constexpr std::int32_t five_minus_two = (5 << 16) + (-2 & 0x7ff) + 4;
     EXPECT_EQ(read(numeric, "12300", five_minus_two), R"("ew==")");

@@ -40,7 +40,7 @@ TEST(chain, all_problems_are_found_at_once_with_suggestions) {
     EXPECT_EQ(found[0].reason,
               "there is no transform \"MaskFeild$Value\"; did you mean MaskField?");
     EXPECT_NE(found[1].reason.find("MaskField$Key or MaskField$Value"), std::string::npos);
-    EXPECT_EQ(found[2].reason, "RegexRouter has neither $Key nor $Value");
+    EXPECT_EQ(found[2].reason, "RegexRouter does not accept the suffix $Key or $Value");
     EXPECT_EQ(found[3].step, 3U);
     EXPECT_EQ(found[3].option, "field");
     EXPECT_EQ(found[3].reason, "unknown option; did you mean fields?");

@@ -81,7 +81,7 @@ TEST(condition, a_fault_has_its_place) {
     EXPECT_TRUE(error_of("$[?(@.a =~ /(/)]").starts_with("at character 12: expected another exp"));
     EXPECT_TRUE(error_of("$[?(@.a == /a/)]").starts_with("at character 9: expected =~"));
     EXPECT_TRUE(error_of("$[?(@.a[0] == 1)]").starts_with("at character 8: "));
-    EXPECT_TRUE(error_of("$..a[?(@.b)]").starts_with("at character 3: expected a field's name"));
+    EXPECT_TRUE(error_of("$..a[?(@.b)]").starts_with("at character 3: expected a field name"));
     EXPECT_TRUE(error_of("$[?(@.a in ['b'])]").starts_with("at character 9: "));
     EXPECT_TRUE(error_of("$[?(@.a)] x").starts_with("at character 11: expected the end"));
     const std::string whole = R"($.a['b'][?(!(@.c == "d" && @.e =~ /f/i) || 1.5 < @.g)])";
