@@ -6,7 +6,6 @@ import re
 
 import psycopg2.errors
 
-from node import wait_for
 from postgres_capture import Capture
 from postgres_server import Postgres, needs_postgres
 
@@ -73,10 +72,8 @@ def preparing_breaks_no_table(server, script):
 def first_event(server, option, slot):
     options = {"dsn": server.dsn(), "tables": ["public.prices"], "topic": "prices",
                "slot.name": slot}
-    with Capture(options, more=option + "\n") as capture:
-        reader = capture.reader()
-        wait_for(lambda: reader.poll() or reader.count, 30, "the snapshot of prices")
-        reader.close()
+    with Capture(options, more=option + "\n") as capture, capture.reader() as reader:
+        reader.until(lambda: reader.of("prices"), 30, "the snapshot of prices")
         return reader.records["prices"][0].value().decode()
 
 

@@ -390,7 +390,8 @@ TEST_F(file_source, a_file_is_read_as_soon_as_that_is_permitted) {
     as_somebody([&] { EXPECT_TRUE(rig.wait_for(3)); });
     as_somebody([&] { rig.drain(std::chrono::milliseconds(50)); });
     EXPECT_EQ(rig.texts(), (lines{"b", "a", "c"}));
-    EXPECT_FALSE(rig.has_said("gone"));
+    EXPECT_FALSE(rig.has_said("disappeared"));
+    EXPECT_FALSE(rig.has_said("removed or truncated"));
 }
 
 TEST_F(file_source, a_damaged_compressed_file_gives_what_is_whole_and_is_told) {
