@@ -237,7 +237,7 @@ TEST_P(rotation, a_file_truncated_without_a_copy_is_read_from_its_beginning) {
     expect(made("a", 3) + made("b", 1));
     EXPECT_TRUE(std::ranges::any_of(rig.log(), [](const std::string& line) {
         return line.find("truncated") != std::string::npos ||
-               line.find("gone") != std::string::npos;
+               line.find("disappeared") != std::string::npos;
     }));
 }
 

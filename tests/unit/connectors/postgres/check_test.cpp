@@ -82,7 +82,7 @@ TEST(check, says_when_no_slot_or_sender_is_free) {
     EXPECT_THAT(said(found),
                 ElementsAre(AllOf(HasSubstr("max_replication_slots"), HasSubstr("inactive: idle")),
                             HasSubstr("max_wal_senders"),
-                            AllOf(StartsWith("warning"), HasSubstr("keeps 1024 MiB"),
+                            AllOf(StartsWith("warning"), HasSubstr("retains 1024 MiB"),
                                   HasSubstr("pg_drop_replication_slot('idle')"))));
 }
 
@@ -106,7 +106,7 @@ TEST(check, looks_at_the_slot_that_is_there) {
     EXPECT_THAT(said(found), ElementsAre(HasSubstr("does not use pgoutput")));
     found.slots[0].plugin = "pgoutput";
     found.slots[0].database = "other";
-    EXPECT_THAT(said(found), ElementsAre(HasSubstr("of database other")));
+    EXPECT_THAT(said(found), ElementsAre(HasSubstr("belongs to database other")));
 }
 
 TEST(check, looks_at_each_table) {

@@ -134,7 +134,8 @@ TEST(event_writer, says_why_a_row_cannot_be_an_event) {
                         {"event.converting.failure.handling.mode", "fail"}}));
     EXPECT_EQ(rig.write(operation::create, {"1", "secret", "NaN"}), rig.error(0));
     ASSERT_EQ(rig.count(), 1U);
-    EXPECT_THAT(rig.error(0), HasSubstr("public.orders, column price: NaN"));
+    EXPECT_THAT(rig.error(0),
+                HasSubstr("public.orders, column price: a Decimal cannot represent NaN"));
     EXPECT_EQ(
         std::string(rig.writer().records()[0].value.of.data, rig.writer().records()[0].value.count),
         R"({"id":"1","name":"****","price":"NaN"})");

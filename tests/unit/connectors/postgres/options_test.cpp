@@ -123,7 +123,7 @@ TEST(options, say_what_is_not_served_and_what_to_use_instead) {
 }
 
 TEST(options, find_what_contradicts_itself) {
-    EXPECT_THAT(problems_of({}), ElementsAre(HasSubstr("dsn: is needed")));
+    EXPECT_THAT(problems_of({}), ElementsAre(HasSubstr("dsn: is required")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"database.hostname", "y"}}),
                 ElementsAre(HasSubstr("duplicates dsn")));
     EXPECT_THAT(problems_of({{"database.hostname", "y"}}),
@@ -148,7 +148,7 @@ TEST(options, find_values_that_are_wrong) {
     has({{"slot.name", "Weir"}}, "slot.name");
     has({{"skipped.operations", "c,x"}}, "'x'");
     has({{"column.mask.with.many.chars", "a"}}, "column.mask.with.many.chars");
-    has({{"column.mask.hash.NONE.with.salt.abc", "a"}}, "no digest 'NONE'");
+    has({{"column.mask.hash.NONE.with.salt.abc", "a"}}, "unknown hash algorithm 'NONE'");
     has({{"message.key.columns", "public.orders"}}, "message.key.columns");
     has({{"columns.hash", "*.password"}}, "columns.hash_salt");
     has({{"columns.truncate.a", "x"}}, "number of characters");

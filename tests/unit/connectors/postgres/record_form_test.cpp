@@ -94,7 +94,7 @@ TEST(record_keys, that_a_delete_does_not_have_are_null) {
     EXPECT_EQ(member(rig.value(0), "before"), R"({"id":null,"name":"one","price":null})");
     EXPECT_THAT(rig.value_with_schema(0), Not(HasSubstr("error")));
     EXPECT_THAT(rig.writer().take_notices(),
-                ElementsAre(AllOf(HasSubstr("public.orders"), HasSubstr("without id"),
+                ElementsAre(AllOf(HasSubstr("public.orders"), HasSubstr("does not include id"),
                                   HasSubstr("REPLICA IDENTITY DEFAULT"))));
     // The row did not move, as far as anybody can know.
     rig.write(operation::update, {"1", "two", "1.00"}, {"~", "one", "~"}, before_image::key_only);
@@ -141,8 +141,9 @@ TEST(rows, lose_one_value_and_no_more) {
     EXPECT_THAT(rig.value_with_schema(0), Not(HasSubstr("error")));
     const auto notices = rig.writer().take_notices();
     ASSERT_EQ(notices.size(), 3U) << "of the first, the tenth and the hundredth";
-    EXPECT_THAT(notices[0], AllOf(HasSubstr("public.orders, column price: NaN"),
-                                  HasSubstr("decimal.handling.mode"), HasSubstr("0/384")));
+    EXPECT_THAT(notices[0],
+                AllOf(HasSubstr("public.orders, column price: a Decimal cannot represent NaN"),
+                      HasSubstr("decimal.handling.mode"), HasSubstr("0/384")));
     EXPECT_THAT(notices[2], HasSubstr("100 times"));
     event_rig silent(with({{"event.converting.failure.handling.mode", "skip"}}));
     silent.write(operation::create, {"1", "one", "NaN"});

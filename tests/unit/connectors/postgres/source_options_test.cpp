@@ -136,8 +136,8 @@ TEST_F(options_of_source, one_value_or_delete_does_not_stop_the_other_tables) {
     ASSERT_TRUE(rig_->wait_for(5)) << rig_->error();
     EXPECT_THAT(rig_->records(), UnorderedElementsAre("r a 1 a", "r n 1 x null", "u n 1 y null",
                                                       "d n null y null", "c a 2 b"));
-    EXPECT_TRUE(rig_->has_logged("public.n, column v: NaN"));
-    EXPECT_TRUE(rig_->has_logged("without id"));
+    EXPECT_TRUE(rig_->has_logged("public.n, column v: a Decimal cannot represent NaN"));
+    EXPECT_TRUE(rig_->has_logged("does not include id"));
 }
 
 TEST_F(options_of_source, a_slot_is_dropped_on_stop_if_that_is_asked_for) {

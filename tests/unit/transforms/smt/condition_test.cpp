@@ -78,7 +78,8 @@ TEST(condition, a_fault_has_its_place) {
     EXPECT_TRUE(error_of("$[?(@.level = 'x')]").starts_with("at character 13: expected an op"));
     EXPECT_TRUE(error_of("$[?(@.level == x)]").starts_with("at character 16: expected a field"));
     EXPECT_TRUE(error_of("$[?(@.level == 'x)]").starts_with("at character 16: expected a closing"));
-    EXPECT_TRUE(error_of("$[?(@.a =~ /(/)]").starts_with("at character 12: expected another exp"));
+    EXPECT_TRUE(
+        error_of("$[?(@.a =~ /(/)]").starts_with("at character 12: expected a valid regular exp"));
     EXPECT_TRUE(error_of("$[?(@.a == /a/)]").starts_with("at character 9: expected =~"));
     EXPECT_TRUE(error_of("$[?(@.a[0] == 1)]").starts_with("at character 8: "));
     EXPECT_TRUE(error_of("$..a[?(@.b)]").starts_with("at character 3: expected a field name"));

@@ -18,7 +18,8 @@ TEST(written_path, dates_are_read_as_vector_connect_and_beats_write_them) {
     EXPECT_EQ(read("{ts:'year'=YYYY/'month'=MM/'day'=dd}/x"), "{ts:year=%Y/month=%m/day=%d}/x");
     EXPECT_EQ(read("logs-%{+yyyy.MM.dd}"), "logs-{ts:%Y.%m.%d}");
     EXPECT_EQ(read("{ts:%Y-%m-%d}"), "{ts:%Y-%m-%d}");
-    EXPECT_TRUE(read("{ts:EEE}").starts_with("error: {ts:EEE} has EEE in it"));
+    EXPECT_TRUE(
+        read("{ts:EEE}").starts_with("error: {ts:EEE} contains the unsupported pattern EEE"));
     EXPECT_TRUE(read("{ts:'a}").starts_with("error: "));
 }
 
