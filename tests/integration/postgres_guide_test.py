@@ -3,9 +3,11 @@ true. Method: run the page's SQL on a real Postgres that has tables with every k
 identity, and ask the server which of them it refuses to update."""
 import os
 import re
+import tempfile
 
 import psycopg2.errors
 
+from pipeline_process import weir
 from postgres_capture import Capture
 from postgres_server import Postgres, needs_postgres
 
@@ -59,6 +61,11 @@ def the_query_finds_the_tables_that_publishing_would_break(server):
     refused = tables_that_refuse_updates(server)
     server.sql("DROP PUBLICATION everything")
     assert "t_keyless" in listed and listed == refused, (listed, refused)
+    with tempfile.NamedTemporaryFile("w", suffix=".toml") as file:
+        print(f'[broker]\n[source.s]\ntype = "postgres"\ndsn = "{server.dsn()}"\n'
+              'tables = ["public.t_*"]', file=file, flush=True)
+        said = weir("check", "--connect", file.name).stdout
+    assert set(re.findall(r"(\w+) has no replica identity", said)) == refused, said
 
 
 def preparing_breaks_no_table(server, script):

@@ -141,6 +141,7 @@ struct table_facts {
     oid root = 0;                           // topmost partitioned table taken; 0: none
     bool captured = true;                   // by its own name
     std::vector<std::string> primary_key;   // in the key's order; empty: none
+    bool is_key_deferrable = false;         // such a key is not a replica identity
     std::vector<std::string> identity_key;  // of REPLICA IDENTITY USING INDEX, in order
     std::vector<std::string> unique_key;    // of the first unique index over whole columns and rows
     bool logged = true;                     // not UNLOGGED, not TEMPORARY

@@ -160,8 +160,8 @@ database_result<void> read_keys(connection& on, const string& ids, const tables_
     const string parameters[] = {ids};
     const auto got = on.query(
         "SELECT i.indrelid, i.indisprimary, i.indisreplident, a.attname, i.indisunique AND "
-        "i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL, i.indexrelid FROM pg_index i "
-        "JOIN pg_class x ON x.oid = i.indexrelid "
+        "i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL, i.indexrelid, i.indimmediate "
+        "FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid "
         "CROSS JOIN LATERAL unnest(i.indkey::int2[]) WITH ORDINALITY AS k(number, place) "
         "JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.number "
         "WHERE i.indrelid = ANY ($1::oid[]) AND (i.indisunique OR i.indisreplident) "
@@ -177,6 +177,7 @@ database_result<void> read_keys(connection& on, const string& ids, const tables_
         const auto name = string(got->text(row, 3));
         const bool is_primary = truth_at(*got, row, 1);
         if (is_primary) table.primary_key.push_back(name);
+        if (is_primary) table.is_key_deferrable = !truth_at(*got, row, 6);
         if (truth_at(*got, row, 2)) table.identity_key.push_back(name);
         if (is_primary || !truth_at(*got, row, 4)) continue;
         const auto index = number_at<oid>(*got, row, 5);

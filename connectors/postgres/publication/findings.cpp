@@ -73,15 +73,16 @@ class judgement {
     // Once it is published, the server refuses what it could not describe.
     void judge_identity(const table_facts& table) {
         const auto identity = table.of.identity;
-        const bool has_none =
-            identity == replica_identity::nothing ||
-            (identity == replica_identity::by_default && table.primary_key.empty()) ||
-            (identity == replica_identity::index && table.identity_key.empty());
+        const bool has_key = !table.primary_key.empty() && !table.is_key_deferrable;
+        const bool has_none = identity == replica_identity::nothing ||
+                              (identity == replica_identity::by_default && !has_key) ||
+                              (identity == replica_identity::index && table.identity_key.empty());
         if (has_none) {
             warn("tables", table.name() +
                                " has no replica identity: once it is published, Postgres refuses "
-                               "UPDATE and DELETE on it; add a primary key, or ALTER TABLE " +
-                               name_of(table.of) + " REPLICA IDENTITY FULL");
+                               "UPDATE and DELETE on it; add a primary key" +
+                               (table.is_key_deferrable ? " that is not deferrable" : "") +
+                               ", or ALTER TABLE " + name_of(table.of) + " REPLICA IDENTITY FULL");
         }
     }
 

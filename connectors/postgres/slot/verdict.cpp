@@ -66,7 +66,9 @@ std::string slot_gap(const source_settings& settings, const position& stored,
         return name + " is lost (" + reason + "): " + between(stored.at, now.now);
     }
     if (slot.confirmed_flush > stored.at)
-        return name + " was recreated or advanced by another client; it begins at " +
+        return name +
+               " was recreated or advanced by another client, or Weir's data was restored from a "
+               "backup; it begins at " +
                to_text(slot.confirmed_flush) + ", after the stored position " + to_text(stored.at) +
                ": " + between(stored.at, slot.confirmed_flush);
     return {};
