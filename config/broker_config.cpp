@@ -104,10 +104,10 @@ void read_identity(values& from, broker_config& into) {
                             : from.find("log.dir") ? from.text("log.dir")
                                                    : "data",
                             ',');
-    if (dirs.empty()) return from.error("log.dirs", "names no directory");
+    if (dirs.empty()) return from.error("log.dirs", "must name a directory");
     into.data_dir = dirs.front();
     if (dirs.size() > 1) {
-        from.error("log.dirs", "several directories (JBOD) are not served; name one");
+        from.error("log.dirs", "several directories (JBOD) are not supported; specify one");
     }
 }
 
@@ -132,13 +132,14 @@ void read_voters(values& from, const std::vector<std::string>& voters, broker_co
 void read_roles(values& from, broker_config& into) {
     const auto roles = split(from.find("process.roles") ? from.text("process.roles") : "", ',');
     const bool broker = roles.empty() || std::ranges::find(roles, "broker") != roles.end();
-    if (!broker) from.error("process.roles", "a node without the role broker is not served");
+    if (!broker)
+        from.error("process.roles", "must include broker; controller-only nodes are not supported");
     const auto voters = split(from.text("controller.quorum.voters"), ',');
     const auto servers = split(from.text("controller.quorum.bootstrap.servers"), ',');
     if (voters.size() > 1 || servers.size() > 1) {
         from.error(
             voters.size() > 1 ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers",
-            "a quorum of several nodes is not served yet; name this node alone");
+            "a quorum of several nodes is not supported yet; list only this node");
         return;
     }
     read_voters(from, voters, into);
@@ -183,9 +184,10 @@ void read_listeners(values& from, broker_config& into) {
         const auto found = protocols.find(each.name);
         const auto protocol = found == protocols.end() ? each.name : found->second;
         if (protocol != "PLAINTEXT") {
-            from.error("listeners", fmt::format("{}: the security protocol {} is not served yet; "
-                                                "use PLAINTEXT",
-                                                each.name, protocol));
+            from.error(
+                "listeners",
+                fmt::format("{}: the security protocol {} is not supported yet; use PLAINTEXT",
+                            each.name, protocol));
         } else if (!is_loopback(each.host)) {
             from.warning("listeners",
                          fmt::format("{}://{}:{} is open to the network without authentication",
@@ -199,8 +201,8 @@ void check_authorizer(values& from) {
     const auto authorizer = from.text("authorizer.class.name");
     if (authorizer.empty()) return;
     from.error("authorizer.class.name",
-               fmt::format("{}: authorisation is not served yet, every client may do everything; "
-                           "remove the option if that is meant",
+               fmt::format("{}: authorization is not supported yet; remove the option to give "
+                           "every client full access",
                            authorizer));
 }
 
@@ -275,7 +277,7 @@ void check_consumer_groups(values& from, const broker_config& made) {
                    "must be less than group.consumer.session.timeout.ms");
     }
     if (made.group_consumer_assignors.empty()) {
-        from.error("group.consumer.assignors", "names no assignor");
+        from.error("group.consumer.assignors", "must name at least one assignor");
     }
 }
 

@@ -42,7 +42,7 @@ void read_value(std::string_view table, const flat_entry& entry, settings& into)
             {.place = entry.value->place, .key = entry.name, .reason = std::move(reason)});
     };
     const auto text = text_of(*entry.value);
-    if (!text) return complain("a text, number, truth or list is needed");
+    if (!text) return complain("must be a string, number, boolean or list");
     std::string option = entry.name;
     for (const auto& each : short_names) {
         if (each.table == table && each.key == entry.name) option = each.option;
@@ -79,10 +79,10 @@ void read_toml(std::string_view text, const std::string& file, settings& into) {
         if (served && each.value.kind == value_kind::table) {
             read_broker_table(each.key, each.value, into);
         } else {
-            into.errors.push_back(
-                {.place = each.place,
-                 .key = each.key,
-                 .reason = "unknown; a broker's file has the tables [node] and [broker]"});
+            into.errors.push_back({.place = each.place,
+                                   .key = each.key,
+                                   .reason = "unknown key; a broker's file can contain only the "
+                                             "tables [node] and [broker]"});
         }
     }
     remove_echoes(parsed.unread, into.errors);

@@ -86,9 +86,10 @@ void read_properties(std::string_view text, const std::string& file, settings& i
     constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
     if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
     if (text.find('\0') != std::string_view::npos) {
-        into.errors.push_back({.place = file,
-                               .key = "syntax",
-                               .reason = "this is no UTF-8 text (UTF-16?): save it as UTF-8"});
+        into.errors.push_back(
+            {.place = file,
+             .key = "syntax",
+             .reason = "the file is not UTF-8 text (it may be UTF-16); save it as UTF-8"});
         return;
     }
     std::size_t number = 0;

@@ -280,8 +280,7 @@ std::optional<std::string> unencoded_password(std::string_view text) {
     const auto found = login_of(text, scheme + scheme_mark.size(), is_postgres);
     if (!found || found->culprit == 0) return std::nullopt;
     return fmt::format(
-        "the password in the URL has a '{0}', which has to be percent-encoded there: write "
-        "%{1:02X}",
+        "the password in the URL contains '{0}', which must be percent-encoded: write %{1:02X}",
         found->culprit, static_cast<unsigned>(found->culprit));
 }
 

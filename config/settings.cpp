@@ -120,15 +120,16 @@ void check_settings(settings& of) {
             of.errors.push_back(
                 {.place = each.place,
                  .key = name,
-                 .reason = fmt::format("{}: the quotes belong to the value; leave them out",
+                 .reason = fmt::format("{}: the quotes would be part of the value; remove them",
                                        each.value)});
         } else if (const auto reason = check_value(*known, each.value)) {
             of.errors.push_back({.place = each.place,
                                  .key = name,
                                  .reason = fmt::format("'{}': {}", each.value, *reason)});
         } else if (known->use == standing::accepted && each.value != known->initial.value_or("")) {
-            of.warnings.push_back(
-                {.place = each.place, .key = name, .reason = "has no effect: not served"});
+            of.warnings.push_back({.place = each.place,
+                                   .key = name,
+                                   .reason = "has no effect: Weir does not support this feature"});
         }
     }
 }

@@ -27,7 +27,8 @@ std::expected<std::string, std::string> variable(std::string_view written,
     }
     if (found) return std::move(*found);
     return std::unexpected(fmt::format(
-        "the environment has no {0}; set it, or write a default: ${{env:{0}:-...}}", name));
+        "the environment variable {0} is not set; set it, or write a default: ${{env:{0}:-...}}",
+        name));
 }
 
 std::expected<std::string, std::string> file(std::string_view path,
@@ -69,26 +70,28 @@ std::expected<substituted, std::string> substitute(std::string_view written,
         out.text += written.substr(0, at);
         const auto end = written.find('}', at);
         if (end == std::string_view::npos) {
-            return std::unexpected("${ without }; write $${ for the characters themselves");
+            return std::unexpected("${ without }; write $${ for a literal ${");
         }
         const auto inside = written.substr(at + 2, end - at - 2);
         const auto colon = inside.find(':');
         if (colon == std::string_view::npos) {
             if (is_variable_name(inside)) {
-                return std::unexpected(fmt::format(
-                    "${{{0}}}: write ${{env:{0}}} for the variable, $${{{0}}} for the text",
-                    inside));
+                return std::unexpected(
+                    fmt::format("${{{0}}}: write ${{env:{0}}} for the environment variable, or "
+                                "$${{{0}}} for literal text",
+                                inside));
             }
             out.text += written.substr(at, end + 1 - at);
         } else {
             const auto provider = inside.substr(0, colon);
             const auto rest = inside.substr(colon + 1);
-            auto value = provider == "env" ? variable(rest, from)
-                         : provider == "file"
-                             ? file(rest, from)
-                             : std::unexpected(fmt::format("${{{}:...}} is not known; there are "
-                                                           "${{env:NAME}} and ${{file:path}}",
-                                                           provider));
+            auto value =
+                provider == "env" ? variable(rest, from)
+                : provider == "file"
+                    ? file(rest, from)
+                    : std::unexpected(fmt::format(
+                          "${{{}:...}} is not supported; use ${{env:NAME}} or ${{file:path}}",
+                          provider));
             if (!value) return std::unexpected(std::move(value.error()));
             out.parts.push_back({.begin = out.text.size(),
                                  .size = value->size(),

@@ -1,4 +1,4 @@
-// Gateway to toml++: a text as a document. The library's types and exceptions stay here.
+// Gateway to toml++: parses a document. The library's types and exceptions stay here.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -121,7 +121,7 @@ document read_document(std::string_view text, const std::string& file) {
                 .line = at.line, .column = at.column, .reason = std::string(error.description())};
         } catch (const malformed&) {
             return syntax_fault{.line = malformed_line(of),
-                                .reason = "a key begins with a character that no key can have"};
+                                .reason = "a key begins with an invalid character"};
         }
         return std::nullopt;
     };

@@ -55,23 +55,23 @@ std::optional<statement> statement_of(std::string_view line) {
 // What somebody may have meant whose line is not TOML; empty when that is not known.
 std::string_view hint_of(std::string_view line, std::string_view reason) {
     for (const std::string_view quote : {"\u201c", "\u201d", "\u201e", "\u2018", "\u2019"}) {
-        if (line.contains(quote)) return "typographic quotes: write \" or '";
+        if (line.contains(quote)) return "replace the typographic quotes with \" or '";
     }
-    if (line.contains("\u00a0")) return "a no-break space: write a plain one";
+    if (line.contains("\u00a0")) return "replace the no-break space with an ordinary space";
     if (reason.contains("utf-8")) return "save the file as UTF-8";
     if (reason.contains("unescaped control")) return "the closing quote is missing";
     if (reason.contains("escape"))
-        return "write a text with backslashes in single quotes, as '^\\d+'";
+        return "put strings with backslashes in single quotes, for example '^\\d+'";
     const auto found = statement_of(line);
     if (!found || found->is_header) return {};
     const auto behind = trimmed(found->rest);
     if (behind.starts_with(':')) return "write key = value";
     const auto value = trimmed(behind.substr(1));
-    if (value == "{") return "write a table in braces in one line, or as [table]";
-    if (parse_boolean(value)) return "write true or false in small letters";
+    if (value == "{") return "an inline table must be on one line, or be written as [table]";
+    if (parse_boolean(value)) return "write true or false in lowercase";
     const bool letter =
         !value.empty() && is_bare(value[0]) && !(value[0] >= '0' && value[0] <= '9');
-    return letter || value.starts_with('/') ? "write a text in quotes" : "";
+    return letter || value.starts_with('/') ? "put the string in quotes" : "";
 }
 
 class repairer {
@@ -162,7 +162,7 @@ class repairer {
         if (begin < at && statement_of(lines_[at])) {
             fault = {.line = begin + 1,
                      .column = lines_[begin].find_first_not_of(" \t") + 1,
-                     .reason = "has no end: a closing quote or bracket is missing"};
+                     .reason = "unterminated value: a closing quote or bracket is missing"};
         } else if (const auto hint = hint_of(lines_[at], fault.reason); !hint.empty()) {
             fault.reason += fmt::format("; {}", hint);
         }

@@ -139,8 +139,8 @@ void finish(protocol::writer& out) {
 
 network::response refuse_frame(const network::connection_info& from, const frame_header& header,
                                std::string_view reason) {
-    base::log_warn("connection {} from {}:{}: {} request, version {}: {}: closed", from.id,
-                   from.peer_host, from.peer_port,
+    base::log_warn("connection {} from {}:{}: {} request, version {}: {}; closing the connection",
+                   from.id, from.peer_host, from.peer_port,
                    name_of(header.key).empty() ? "unknown" : name_of(header.key), header.version,
                    reason);
     return closing();
@@ -200,14 +200,14 @@ io::task<network::response> dispatch(services& node, network::connection_info& c
     header.key = static_cast<protocol::api_key>(body.get_int16());
     header.version = body.get_int16();
     header.correlation_id = body.get_int32();
-    if (body.failed()) co_return refuse_frame(connection, header, "the header is cut short");
+    if (body.failed()) co_return refuse_frame(connection, header, "the header is truncated");
     const auto* served = find_served(header.key);
-    if (!served) co_return refuse_frame(connection, header, "this API is not served");
+    if (!served) co_return refuse_frame(connection, header, "this API is not supported");
     const bool known = header.version >= served->min && header.version <= served->max;
     if (!known && header.key == protocol::api_key::api_versions) {
         co_return unknown_api_versions(header);
     }
-    if (!known) co_return refuse_frame(connection, header, "this version is not served");
+    if (!known) co_return refuse_frame(connection, header, "this version is not supported");
     header.client_id = body.get_nullable_string(false).value_or("");
     if (protocol::request_header_version(header.key, header.version) >= 2) body.skip_tags();
     if (body.failed()) co_return refuse_frame(connection, header, "the header is malformed");

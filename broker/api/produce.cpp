@@ -1,10 +1,10 @@
-// Produce (key 0): appends one batch a partition.
+// Produce (key 0): appends one batch per partition.
 //   v3+   record batches of format 2 only (KIP-724)
 //   v7    zstd;  v8+ record errors (KIP-467);  v10+ the current leader in errors (KIP-951)
 //   v11   TRANSACTION_ABORTABLE;  v12+ adds its partitions to the transaction (KIP-890)
 //   v13   topics by id (KIP-516)
-// acks=0 answers nothing, an error closes the connection; acks=1 after the append; acks=all when
-// the high watermark has passed the batch.
+// acks=0 sends no response, and an error closes the connection. acks=1 responds after the append,
+// acks=all when the high watermark has passed the batch.
 #include <vector>
 
 #include "broker/api/internal_topics.hpp"
@@ -50,7 +50,7 @@ void append_one(replication::replica_manager& replicas, append_job& job, std::in
     }
     if (job.ended_before && came_too_late(*partition, job)) {
         answer.error_code = error_code::invalid_txn_state;
-        answer.error_message = "The transaction has ended meanwhile.";
+        answer.error_message = "The transaction ended before the records could be appended.";
         return;
     }
     const auto outcome = partition->append(job.batch, manner);

@@ -106,8 +106,8 @@ io::task<bool> write_markers(services& node, marker_work work, std::int32_t coor
         all = all && is_late(error);
         if (!is_late(error)) continue;
         base::log_warn(
-            "transaction {}: partition {}-{} has had a newer marker than that of "
-            "producer {}, epoch {}",
+            "transaction {}: partition {}-{} already has a newer marker than that of producer {}, "
+            "epoch {}",
             work.transactional_id, work.partitions[at].topic, work.partitions[at].partition,
             work.producer.id, work.producer.epoch);
     }

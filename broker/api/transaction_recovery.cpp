@@ -63,15 +63,15 @@ io::task<bool> has_any_marker(services& node, const transaction& of) {
 }
 
 io::task<void> finish_commit(services& node, std::string id, const transaction& of) {
-    base::log_info("transaction {}: its commit had begun when the machine crashed, and goes on",
-                   id);
+    base::log_info("transaction {}: resuming a commit that was interrupted by a crash", id);
     auto ending = ask_to_end(node, {.transactional_id = id,
                                     .producer = of.producer,
                                     .commits = true,
                                     .client_version = of.client_version});
     const auto answer = co_await std::move(ending);
     const auto error = answer ? answer->error : answer.error();
-    if (error != error_code::none) base::log_error("transaction {}: commit: {}", id, error);
+    if (error != error_code::none)
+        base::log_error("transaction {}: could not resume the commit: {}", id, error);
 }
 
 io::task<void> adopt(services& node, std::string id, const transaction& known,
@@ -80,7 +80,7 @@ io::task<void> adopt(services& node, std::string id, const transaction& known,
         std::erase_if(parts, [&](const auto& each) { return known.partitions.contains(each); });
     }
     if (parts.empty()) co_return;
-    base::log_info("transaction {}: {} partitions were written to when the machine crashed", id,
+    base::log_info("transaction {}: recovering {} partitions that it wrote to before the crash", id,
                    parts.size());
     auto asking = ask_to_add(node,
                              {.transactional_id = id,

@@ -122,7 +122,7 @@ void connections::lose_silent() {
         if (each->answer_by <= now_) silent.push_back(link);
     }
     for (const auto link : silent) {
-        if (connections_.contains(link)) lose(link, "it does not answer");
+        if (connections_.contains(link)) lose(link, "the connection attempt timed out");
     }
 }
 
@@ -211,7 +211,7 @@ bool connections::take_frames(link_id link, connection& from) {
     while (from.filled - at >= prefix_size) {
         const auto said = base::load_be<std::int32_t>(from.received.data() + at);
         if (said < 4 || static_cast<std::size_t>(said) > answer_bytes_max) {
-            lose(link, "an answer of a size that cannot be");
+            lose(link, "the response has an invalid size");
             return false;
         }
         const auto size = static_cast<std::size_t>(said);

@@ -46,7 +46,7 @@ void catch_up(transaction::transaction_core& core, const replication::replica_ma
         const bool may_be_decided =
             known->state == transaction_state::ongoing && known->has_epochs();
         if (may_be_decided && has_any_marker(replicas, *known)) {
-            base::log_info("transaction {}: its commit had begun, and goes on", id);
+            base::log_info("transaction {}: resuming an interrupted commit", id);
             core.go_on_with_commit(id, now, out);
             continue;
         }

@@ -12,8 +12,9 @@ disk_result<void> file_slice::read(base::mutable_bytes into) const {
     if (*done == length) return {};
     return std::unexpected(disk_error{
         .code = EIO,
-        .message = fmt::format("{}: ends at {} bytes, before the {} that are to be read at {}",
-                               from->path(), position + *done, length, position)});
+        .message =
+            fmt::format("{}: the file has only {} bytes; cannot read {} bytes at position {}",
+                        from->path(), position + *done, length, position)});
 }
 
 }  // namespace weir::broker::io

@@ -59,7 +59,8 @@ class gathering_file : public file {
     void give_up_writing() override {
         const std::lock_guard held(mutex_);
         if (failed_) return;
-        failed_ = disk_error{.code = ECANCELED, .message = "write " + path() + ": given up"};
+        failed_ = disk_error{.code = ECANCELED,
+                             .message = "write " + path() + ": buffered data was discarded"};
     }
 
     disk_result<void> sync() override {

@@ -57,8 +57,9 @@ void partition_log::failed(const io::disk_error& error) {
     // Whoever gives it up for the sake of others says so.
     if (error.code == ECANCELED) return;
     base::log_error("partition {} goes offline: {}; {}", directory_, error.message,
-                    io::is_passing(error) ? "it is opened again when that is over"
-                                          : "it stays offline until the node starts again");
+                    io::is_passing(error)
+                        ? "it is reopened automatically when the cause is resolved"
+                        : "it stays offline until the broker is restarted");
 }
 
 open_options partition_log::reopening() const {
@@ -104,12 +105,12 @@ std::expected<appended, append_error> partition_log::append_checked(base::mutabl
                                   context.produce_version >= first_version_that_joins;
     const auto known = producers_.check(view, joins_by_writing);
     if (!known) {
-        return std::unexpected(append_error{
-            .code = known.error(),
-            .message = fmt::format("Producer {} in partition {}: epoch {}, sequence {} does not "
-                                   "follow what was written.",
-                                   view.producer_id(), directory_, view.producer_epoch(),
-                                   view.base_sequence())});
+        return std::unexpected(
+            append_error{.code = known.error(),
+                         .message = fmt::format("Producer {} in partition {}: epoch {}, sequence "
+                                                "{} does not follow the last batch written.",
+                                                view.producer_id(), directory_,
+                                                view.producer_epoch(), view.base_sequence())});
     }
     if (*known) {
         return appended{.base_offset = (*known)->first_offset,
@@ -137,8 +138,8 @@ std::expected<appended, append_error> partition_log::append_marker(const marker_
         return std::unexpected(append_error{
             .code = refused,
             .message =
-                fmt::format("A marker of producer {}, epoch {}, coordinator epoch {} comes "
-                            "too late in partition {}.",
+                fmt::format("The marker of producer {}, epoch {}, coordinator epoch {} is stale in "
+                            "partition {}.",
                             wish.producer, wish.epoch, wish.marker.coordinator_epoch, directory_)});
     }
     auto batch = make_marker_batch(wish.producer, wish.epoch, wish.marker, context.wall_ms);

@@ -1,10 +1,11 @@
-// Opening a log. After a clean stop the files are trusted. After a crash everything above the
-// recovery point is scanned with checksums: a torn tail is cut, bytes behind a damaged batch are
-// put aside in `<base>.log.<position>-cut` (they may hold records that were acknowledged: they are
-// never served, never thrown away, and reported), indexes and the producers' state are made again.
+// Opens a log. After a clean shutdown the files are trusted. After a crash, all checksums above the
+// recovery point are verified, a torn tail is truncated, and indexes and producer state are
+// rebuilt. Data after a damaged batch may include acknowledged records, so it is reported and moved
+// to
+// `<base>.log.<position>-cut`, which is never served or deleted.
 //
-// What lies above the recovery point is read from the disk, not from memory: after a sync that
-// failed, memory may hold pages that are not on the disk and that the kernel takes for clean.
+// Data above the recovery point is read from the disk, not from the page cache: after a failed
+// sync, the kernel may mark pages as clean that were never written.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -94,8 +95,9 @@ io::disk_result<void> partition_log::restore(std::span<const journaled_batches> 
         if (!*follows) break;
     }
     if (end_ == before) return {};
-    base::log_info("{}: a crash took the records from offset {} to {}: the journal had them",
-                   directory_, before, end_ - 1);
+    base::log_info(
+        "{}: restored the records from offset {} to {} from the commit journal after a crash",
+        directory_, before, end_ - 1);
     const auto work = take_sync_work();
     if (offline_) return std::unexpected(*offline_);
     if (auto written = work.write_out(); !written) return written;
@@ -112,15 +114,16 @@ io::disk_result<bool> partition_log::restore_from(base::bytes_view batches, std:
         if (!is_whole) {
             return std::unexpected(io::disk_error{
                 .code = EBADMSG,
-                .message = fmt::format("{}: the journal's batch behind offset {} is damaged",
-                                       directory_, end_)});
+                .message =
+                    fmt::format("{}: the batch after offset {} in the commit journal is damaged",
+                                directory_, end_)});
         }
         batches = batches.subspan(batch->size());
         if (batch->base_offset() < end_) continue;
         if (batch->base_offset() > end_) {
             base::log_error(
                 "{}: the log ends at offset {}, but everything below {} was synced: records are "
-                "missing, and those behind them in the journal are dropped",
+                "missing, and later records in the commit journal are discarded",
                 directory_, end_, batch->base_offset());
             return false;
         }
@@ -174,9 +177,9 @@ io::disk_result<bool> partition_log::trust_files() {
         end_ = tail->end;
         return true;
     }
-    base::log_warn(
-        "{} was stopped cleanly, but {}: it is scanned", directory_,
-        tail->whole ? "leader-epoch-checkpoint is missing or damaged" : "its end is damaged");
+    base::log_warn("{} was stopped cleanly, but {}; scanning the log", directory_,
+                   tail->whole ? "leader-epoch-checkpoint is missing or damaged"
+                               : "the end of the log is damaged");
     return false;
 }
 
@@ -184,7 +187,7 @@ io::disk_result<void> partition_log::scan(const open_options& options) {
     auto found = scan_above(options.recovery_point);
     if (found && end_ < options.recovery_point && found->first > 0) {
         base::log_warn(
-            "{}: the log ends at offset {}, below the recovery point {}: all of it is scanned",
+            "{}: the log ends at offset {}, below the recovery point {}; scanning the whole log",
             directory_, end_, options.recovery_point);
         found = scan_above(offset(0));
     }
@@ -195,7 +198,7 @@ io::disk_result<void> partition_log::scan(const open_options& options) {
     const bool ends_fit =
         found->last_epoch == no_leader_epoch || epochs_.latest() == found->last_epoch;
     if (!found->epochs_fit || !ends_fit) {
-        base::log_info("{}: the leader epochs are read from the log", directory_);
+        base::log_info("{}: rebuilding the leader epochs from the log", directory_);
         if (auto read = read_epochs(); !read) return read;
     }
     if (end_ >= options.recovery_point) return {};
@@ -314,7 +317,7 @@ io::disk_result<void> partition_log::carry_out(const cut& where, const open_opti
         torn = !*whole;
     }
     const auto message = fmt::format(
-        "{}: {} bytes from position {} on are cut ({}): {}; the log ends at offset {}", path,
+        "{}: truncating {} bytes at position {} ({}): {}; the log ends at offset {}", path,
         size - where.from, where.from, torn ? "torn tail" : "damaged middle", where.reason, end_);
     if (options.refuse_damage && !torn && end_ < options.recovery_point) {
         return std::unexpected(io::disk_error{
@@ -325,7 +328,7 @@ io::disk_result<void> partition_log::carry_out(const cut& where, const open_opti
     base::log_warn("{}", message);
     if (!torn && size > where.from) {
         const auto aside = fmt::format("{}.{}-cut", path, where.from);
-        base::log_warn("{}: the cut bytes are kept in {}", path, aside);
+        base::log_warn("{}: the truncated bytes are kept in {}", path, aside);
         if (auto saved = copy_aside(disk_, **file, where.from, size, aside); !saved) return saved;
     }
     if (size > where.from) {
@@ -341,7 +344,8 @@ io::disk_result<void> partition_log::drop_later_segments(std::size_t index, bool
         if (segments_.back()->size() == 0 && torn) {
             if (auto removed = disk_.remove(later); !removed) return removed;
         } else {
-            base::log_warn("{}: lies behind the damage and is kept as {}-cut", later, later);
+            base::log_warn("{}: the segment follows damaged data and is kept as {}-cut", later,
+                           later);
             if (auto renamed = disk_.rename(later, later + "-cut"); !renamed) return renamed;
         }
         segments_.pop_back();
@@ -372,7 +376,7 @@ io::disk_result<offset> partition_log::load_snapshot(
         if (content && producers_.restore(*content)) {
             restored = at;
         } else {
-            base::log_warn("{}: damaged: the producers' state is read from the log", path);
+            base::log_warn("{}: damaged; rebuilding the producer state from the log", path);
         }
     }
     return restored;
@@ -395,7 +399,7 @@ io::disk_result<bool> partition_log::load_aborted(const std::vector<io::director
         const auto good = aborted_.load(disk_, path, *base, next);
         if (!good) return std::unexpected(good.error());
         if (*good) continue;
-        base::log_warn("{}: damaged: the transactions are read from the log", path);
+        base::log_warn("{}: damaged; rebuilding the transaction index from the log", path);
         return false;
     }
     return true;

@@ -60,7 +60,7 @@ segment_index& segment::index() {
         max_timestamp_ = last.timestamp;
         max_timestamp_at_ = last.relative_offset;
         if (times_fit()) return *index_;
-        base::log_warn("{}: does not fit the log and is made again", path(".timeindex"));
+        base::log_warn("{}: the file does not match the log; rebuilding it", path(".timeindex"));
     }
     rebuild_index();
     return *index_;
@@ -158,7 +158,7 @@ io::disk_result<std::uint64_t> segment::search(Begin begin, Hit hit) {
             return std::unexpected(
                 io::disk_error{.code = EBADMSG, .message = walker.damage_text()});
         }
-        base::log_warn("{}: the index does not fit the log and is made again", path(".index"));
+        base::log_warn("{}: the index does not match the log; rebuilding it", path(".index"));
         rebuild_index();
     }
 }
@@ -234,7 +234,7 @@ io::disk_result<std::uint64_t> segment::search_from(std::int64_t timestamp) {
                 return true;
             });
         if (!position || (fits && *position < size_) || again) return position;
-        base::log_warn("{}: does not fit the log and is made again", path(".timeindex"));
+        base::log_warn("{}: the file does not match the log; rebuilding it", path(".timeindex"));
         rebuild_index();
     }
 }

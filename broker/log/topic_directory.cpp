@@ -42,9 +42,10 @@ io::disk_result<std::unique_ptr<partition_log>> open_for_topic(io::disk& disk, b
         if (!removed(*found)) {
             return std::unexpected(io::disk_error{
                 .code = EINVAL,
-                .message = fmt::format("{}: the directory is of topic id {}, not {}, and no topic "
-                                       "of that id was deleted: move it away, or mend the file",
-                                       metadata_path(directory), found->to_text(), id.to_text())});
+                .message =
+                    fmt::format("{}: the directory belongs to topic id {}, not {}, and that topic "
+                                "was never deleted; move the directory away or correct the file",
+                                metadata_path(directory), found->to_text(), id.to_text())});
         }
         const auto aside = deleted_directory(directory, *found);
         if (auto moved = disk.rename(directory, aside); !moved) {
@@ -56,7 +57,7 @@ io::disk_result<std::unique_ptr<partition_log>> open_for_topic(io::disk& disk, b
     auto opened = partition_log::open(disk, memory, std::move(options));
     if (!opened || found == id) return opened;
     if ((*opened)->end_offset() > offset(0)) {
-        base::log_warn("{} is missing or damaged: the files are taken for those of topic id {}",
+        base::log_warn("{} is missing or damaged; assuming that the files belong to topic id {}",
                        metadata_path(directory), id.to_text());
     }
     const auto text = fmt::format("version: 0\ntopic_id: {}", id.to_text());

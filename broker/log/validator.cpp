@@ -83,7 +83,7 @@ std::expected<void, append_error> check_header(const batch_view& batch,
     const auto covered = std::int64_t{batch.last_offset_delta()} + 1;
     if (batch.count() <= 0 || batch.count() != covered) {
         return refuse(error_code::invalid_record,
-                      fmt::format("The batch counts {} records but its last offset delta is {}.",
+                      fmt::format("The batch has {} records but its last offset delta is {}.",
                                   batch.count(), batch.last_offset_delta()));
     }
     if (rules.origin == append_origin::coordinator) return {};
@@ -141,8 +141,7 @@ std::expected<std::int64_t, append_error> check_records(const batch_view& batch,
         max_timestamp = std::max(max_timestamp, timestamp);
     }
     if (records.failed() || index != batch.count()) {
-        return refuse_record(error_code::invalid_record, index,
-                             "a record that does not fit its batch");
+        return refuse_record(error_code::invalid_record, index, "a malformed record");
     }
     return max_timestamp;
 }
@@ -178,11 +177,11 @@ std::expected<valid_batch, append_error> validate_batch(base::mutable_bytes data
         const bool spoiled = parsed.error() == protocol::batch_errc::bad_length ||
                              parsed.error() == protocol::batch_errc::unknown_magic;
         return refuse(spoiled ? error_code::corrupt_message : error_code::invalid_record,
-                      fmt::format("Not accepted: {}.", protocol::to_text(parsed.error())));
+                      fmt::format("Invalid batch: {}.", protocol::to_text(parsed.error())));
     }
     const auto& batch = *parsed;
     if (batch.size() != data.size()) {
-        return refuse(error_code::invalid_record, "There must be exactly one batch a partition.");
+        return refuse(error_code::invalid_record, "There must be exactly one batch per partition.");
     }
     if (auto header = check_header(batch, rules); !header) {
         return std::unexpected(std::move(header.error()));
@@ -193,7 +192,7 @@ std::expected<valid_batch, append_error> validate_batch(base::mutable_bytes data
                                    : protocol::inflated_payload(batch, bound, memory.inflated);
     if (!inflated) {
         return refuse(error_code::invalid_record,
-                      "The records cannot be decompressed, or become far too many.");
+                      "The records cannot be decompressed, or are too large when decompressed.");
     }
     const auto max_timestamp = check_records(batch, *inflated, rules);
     if (!max_timestamp) return std::unexpected(max_timestamp.error());

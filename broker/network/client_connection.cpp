@@ -59,8 +59,8 @@ void client_connection::close() {
 
 void client_connection::evict() {
     base::log_warn(
-        "connection {} from {}:{}: holds {} bytes without getting on while others wait for memory "
-        "(queued.max.request.bytes): closed",
+        "connection {} from {}:{} is stalled and holds {} bytes while other clients wait for "
+        "memory (queued.max.request.bytes); closing the connection",
         info_.id, info_.peer_host, info_.peer_port, held());
     close();
 }
@@ -140,8 +140,8 @@ io::task<std::unique_ptr<client_connection::exchange>> client_connection::read_f
     inbox_begin_ += prefix_size;
     if (size < 0 || static_cast<std::size_t>(size) > limits_.frame_size_max) {
         base::log_warn(
-            "connection {} from {}:{} announces a request of {} bytes, the limit is {} "
-            "(socket.request.max.bytes): closed",
+            "connection {} from {}:{}: a request of {} bytes exceeds the limit of {} "
+            "(socket.request.max.bytes); closing the connection",
             info_.id, info_.peer_host, info_.peer_port, size, limits_.frame_size_max);
         co_return nullptr;
     }
@@ -163,8 +163,8 @@ io::task<bool> client_connection::wait_for_memory(request_frame& into, std::size
     reading_since_ = shard_.now();
     if (!granted && !closed_) {
         base::log_warn(
-            "connection {} from {}:{}: no memory for its request of {} bytes came free "
-            "(queued.max.request.bytes): closed",
+            "connection {} from {}:{}: no memory became available for a request of {} bytes "
+            "(queued.max.request.bytes); closing the connection",
             info_.id, info_.peer_host, info_.peer_port, into.size());
     }
     co_return granted;

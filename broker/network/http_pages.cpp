@@ -76,11 +76,12 @@ io::task<std::string> http_pages::answer(const std::string& request) {
     const auto target_end = request.find_first_of(" ?", method_end + 1);
     const auto target = request.substr(method_end + 1, target_end - method_end - 1);
     if (request.substr(0, method_end) != "GET") {
-        co_return with_header("405 Method Not Allowed", "only GET is served\n");
+        co_return with_header("405 Method Not Allowed", "only GET is supported\n");
     }
     const auto found = pages_.find(target);
     if (found == pages_.end()) {
-        co_return with_header("404 Not Found", "there are /metrics and /health\n");
+        co_return with_header("404 Not Found",
+                              "not found; the available pages are /metrics and /health\n");
     }
     auto making = found->second();
     const auto made = co_await std::move(making);

@@ -40,21 +40,21 @@ base::bytes put_together(const batch_view& of, compression::codec codec, base::b
 std::string_view to_text(batch_errc error) {
     switch (error) {
         case batch_errc::truncated:
-            return "the batch goes beyond the end of the data";
+            return "the batch is truncated";
         case batch_errc::bad_length:
-            return "the batch has an impossible length";
+            return "the batch has an invalid length";
         case batch_errc::bad_offset:
-            return "the batch has impossible offsets";
+            return "the batch has invalid offsets";
         case batch_errc::bad_magic:
-            return "the batch is not of format 2";
+            return "the batch is older than format 2";
         case batch_errc::unknown_magic:
-            return "the batch has a format that nobody knows";
+            return "the batch has an unknown format";
         case batch_errc::bad_crc:
             return "the checksum does not match";
         case batch_errc::bad_codec:
             return "the records cannot be decompressed";
         case batch_errc::bad_record:
-            return "a record does not fit its batch";
+            return "the batch contains a malformed record";
     }
     return "unknown";
 }

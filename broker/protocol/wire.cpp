@@ -26,17 +26,17 @@ std::string_view to_text(decode_errc error) {
         case decode_errc::none:
             return "no error";
         case decode_errc::truncated:
-            return "a value goes beyond the end of the message";
+            return "a value extends beyond the end of the message";
         case decode_errc::malformed:
-            return "a length, count or varint that cannot be";
+            return "invalid length, count or varint";
         case decode_errc::too_large:
             return "the message would take too much memory";
         case decode_errc::trailing:
-            return "bytes are left after the message";
+            return "unexpected bytes after the end of the message";
         case decode_errc::null_value:
-            return "null where a value must be";
+            return "a required value is null";
         case decode_errc::bad_version:
-            return "a version that does not exist";
+            return "unknown version";
     }
     return "unknown";
 }

@@ -85,7 +85,7 @@ std::expected<void, std::string> metadata_log::replay_from(offset first, const r
     }
     if (first < log_->start_offset()) {
         return std::unexpected(fmt::format(
-            "{}: the log begins at offset {}, and there is no snapshot of what came before",
+            "{}: the log begins at offset {}, and there is no snapshot of the earlier records",
             directory, log_->start_offset()));
     }
     base::bytes scratch;
@@ -119,7 +119,8 @@ std::expected<void, std::string> metadata_log::write_quorum_state() {
 
 std::expected<void, std::string> metadata_log::become_leader() {
     if (epoch_.value() == std::numeric_limits<std::int32_t>::max()) {
-        return std::unexpected(fmt::format("{}: there is no epoch after {}", directory, epoch_));
+        return std::unexpected(
+            fmt::format("{}: the leader epoch {} cannot be increased further", directory, epoch_));
     }
     ++epoch_;
     if (auto saved = write_quorum_state(); !saved) return saved;
@@ -207,7 +208,7 @@ void metadata_log::fail(std::string reason) {
     may_come_back_ = why && io::is_passing(*why);
     base::log_error(
         "the metadata log is offline until {}: topics and configs cannot be changed: {}",
-        may_come_back_ ? "that is over" : "the node starts again", failure_);
+        may_come_back_ ? "the cause is resolved" : "the broker is restarted", failure_);
 }
 
 std::expected<void, std::string> metadata_log::come_back(const record_sink& each) {
@@ -224,7 +225,7 @@ std::expected<void, std::string> metadata_log::come_back(const record_sink& each
     if (auto leading = become_leader(); !leading) return failed(leading.error());
     failure_.clear();
     may_come_back_ = false;
-    base::log_info("the metadata log is back");
+    base::log_info("the metadata log is back online");
     return {};
 }
 

@@ -138,10 +138,11 @@ void group_commit::start_round(bool in_one_piece) {
 }
 
 void group_commit::give_up(const sync_round& round) {
-    const io::disk_error why{
-        .code = ECANCELED,
-        .message = "a part of the same transaction could not be written, so none of it is"};
-    base::log_warn("{}: {} partitions are opened again", why.message, round.jobs.size());
+    const io::disk_error why{.code = ECANCELED,
+                             .message =
+                                 "the write was cancelled because another part of the same "
+                                 "transaction could not be written"};
+    base::log_warn("{}; reopening {} partitions", why.message, round.jobs.size());
     for (const auto& job : round.jobs) {
         (void)settle(job, std::unexpected(why), false);
         journaled_.erase(job.target);
@@ -292,7 +293,8 @@ void group_commit::make_journal() {
     }
     auto made = log::commit_journal::make(disk_, shard_index_, journal_bytes_);
     journal_bytes_ = 0;  // once is enough
-    if (!made) return base::log_info("there is no commit journal: {}", made.error().message);
+    if (!made)
+        return base::log_info("continuing without a commit journal: {}", made.error().message);
     journal_ = std::move(made->first);
     spare_ = std::move(made->second);
 }
@@ -307,7 +309,7 @@ bool group_commit::write_journal(const std::vector<sync_job>& jobs) {
     }
     const auto written = journal_->append(pieces);
     if (written) return true;
-    base::log_error("{}: from now on there is no commit journal", written.error().message);
+    base::log_error("{}; continuing without a commit journal", written.error().message);
     has_journal_failed_ = true;
     journal_.reset();
     return false;
@@ -324,7 +326,7 @@ void group_commit::sync_files(filesystem_ref& whole, const std::vector<sync_job>
         const auto synced = whole->sync();
         if (synced) return;
         whole.reset();
-        base::log_error("{}: from now on each file is synced by itself", synced.error().message);
+        base::log_error("{}; files are synced individually from now on", synced.error().message);
     }
     for (std::size_t index = 0; index < jobs.size(); ++index)
         outcome.results[index] = jobs[index].work.carry_out(disk_);

@@ -88,7 +88,7 @@ bool log_cleaner::may_go_on(const partition& target) const {
 void log_cleaner::give_up(partition& target, const io::disk_error& why) {
     // A segment that retention has taken meanwhile is nobody's fault.
     if (why.code == ENOENT || !may_go_on(target)) return;
-    base::log_error("{}: compaction ends: {}", target.log().directory(), why.message);
+    base::log_error("{}: compaction failed: {}", target.log().directory(), why.message);
     // Damage stays, and so it is not tried again; a full disk may become empty.
     if (why.code != EBADMSG) return;
     uncleanable_.emplace(target.id(), target.index());

@@ -30,7 +30,7 @@ void log_reopener::begin_anew() {
 }
 
 void log_reopener::hold_back_last() {
-    const io::disk_error why{.code = ECANCELED, .message = "waits for partitions that are offline"};
+    const io::disk_error why{.code = ECANCELED, .message = "waiting for other offline partitions"};
     replicas_.for_each([&](const partition_ref& each) {
         if (each->topic() == options_.last_topic) each->flush_failed(why);
     });
@@ -103,7 +103,7 @@ io::task<void> log_reopener::reopen_all() {
     }
     if (!stopping_ && replicas_.offline_partitions().empty()) remake_journal();
     if (count == 0) co_return;
-    base::log_info("{} partitions that were offline are back", count);
+    base::log_info("{} partitions that were offline are back online", count);
     options_.on_reopened();
 }
 
@@ -128,7 +128,7 @@ io::task<std::size_t> log_reopener::reopen_each(std::vector<partition_ref> which
 void log_reopener::remake_journal() {
     if (journal_bytes_ == 0 || !replicas_.may_remake_journal()) return;
     if (auto removed = replicas_.remove_journal(); !removed) {
-        return base::log_warn("there is no commit journal: {}", removed.error().message);
+        return base::log_warn("continuing without a commit journal: {}", removed.error().message);
     }
     replicas_.use_journal(journal_bytes_);
 }

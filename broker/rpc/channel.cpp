@@ -188,7 +188,7 @@ io::task<rpc_result<base::bytes>> channel::read_frame() {
     const auto size = base::load_be<std::int32_t>(prefix.data());
     if (size < 4 || static_cast<std::size_t>(size) > options_.response_size_max) {
         rpc_error error{.code = rpc_errc::malformed,
-                        .message = fmt::format("a response of {} bytes is announced", size)};
+                        .message = fmt::format("invalid response size of {} bytes", size)};
         co_return std::unexpected(std::move(error));
     }
     base::bytes frame;
@@ -219,9 +219,9 @@ void channel::deliver(base::bytes frame) {
     const auto id = base::load_be<std::int32_t>(frame.data());
     const auto found = under_way_.find(id);
     if (found == under_way_.end()) {
-        return fail(
-            {.code = rpc_errc::malformed,
-             .message = fmt::format("a response to request {}, which is not under way", id)});
+        return fail({.code = rpc_errc::malformed,
+                     .message = fmt::format(
+                         "received a response to request {}, which is not pending", id)});
     }
     auto& waiting = *found->second;
     under_way_.erase(found);

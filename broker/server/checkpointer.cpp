@@ -43,7 +43,8 @@ io::task<void> checkpointer::run_rounds() {
         auto write_files = [this, &rows, &written] { written = write_checkpoints(disk_, rows); };
         io::run_blocking writing(home_, thread_, std::move(write_files));
         co_await writing;
-        if (!written) base::log_warn("checkpoints: {}", written.error().message);
+        if (!written)
+            base::log_warn("could not write the checkpoint files: {}", written.error().message);
         done_ = serves;
         if (written) succeeded_ = serves;
         round_over_.notify_all();

@@ -104,10 +104,10 @@ std::expected<identity, std::string> open_identity(io::disk& disk, const identit
                    .directory_id = value("directory.id")};
     const auto path = disk.root() + "/" + meta_file;
     if (const auto version = value("version"); !version.empty() && version != "1") {
-        return std::unexpected(fmt::format(
-            "{}: version={} is not the format of a node with KRaft (version=1); data of "
-            "a Kafka with ZooKeeper has to be migrated by Kafka first",
-            path, version));
+        return std::unexpected(
+            fmt::format("{}: version={} is not the KRaft format (version=1); use Kafka to migrate "
+                        "the data from ZooKeeper to KRaft first",
+                        path, version));
     }
     if (found.cluster_id.empty()) {
         return std::unexpected(fmt::format("{}: cluster.id is missing; restore the file", path));

@@ -28,10 +28,9 @@ std::string describe(const log_failures& all) {
     const auto shown = std::min(found.partitions.size(), lines_max);
     for (std::size_t at = 0; at < shown; ++at) {
         const auto& each = found.partitions[at];
-        const char* until =
-            io::is_passing(each.reason)
-                ? "it is opened again when that is over"
-                : "restart the broker when the disk is in order: it stays offline until then";
+        const char* until = io::is_passing(each.reason)
+                                ? "it is reopened automatically when the cause is resolved"
+                                : "repair the disk, then restart the broker";
         fmt::format_to(out, "partition {} in {} is offline: {}; {}\n", each.directory,
                        found.data_directory, each.reason.message, until);
     }

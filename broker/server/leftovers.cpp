@@ -72,7 +72,7 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
         } else if (was_removed) {
             doomed.push_back(to);
         } else {
-            base::log_warn("{} is of topic id {}, which the metadata does not know: kept as {}",
+            base::log_warn("{} belongs to topic id {}, which is not in the metadata; kept as {}",
                            name, id->to_text(), to);
         }
     }

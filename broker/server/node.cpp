@@ -254,7 +254,7 @@ void node::parts::restore_from_journals(bool clean) {
     if (clean) return;
     auto found = log::read_journals(*disk);
     if (!found) {
-        base::log_error("{}; the logs are taken as they are", found.error().message);
+        base::log_error("{}; opening the logs without the commit journal", found.error().message);
         journals_are_read = false;
         return;
     }

@@ -225,7 +225,7 @@ def a_failing_journal():
         wait_for_journal(node, client, written)
         node.arm(("pwrite", EIO, "/commit-journal-", "once"))
         only_offline(node, client, written, [])
-        assert "there is no commit journal" in node.log()
+        assert "continuing without a commit journal" in node.log()
         node.disarm()
         restarted(node, written, node.kill)
 

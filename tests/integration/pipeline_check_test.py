@@ -49,7 +49,8 @@ F:13:8: source.second.rate: the value (not shown: it comes out of ${...} or is a
 whole number, as 10
 F:14:9: source.second.pause: '10' is not a duration, as "10s", "200ms" or "1m30s"; it has no unit: \
 write "10ms" or "10s"
-F:15:8: source.second.word: the environment has no NOT_SET; set it, or write a default: \
+F:15:8: source.second.word: the environment variable NOT_SET is not set; \
+set it, or write a default: \
 ${env:NOT_SET:-...}
 F:16:9: source.second.smt[0].type: is needed: the transform, as "MaskField$Value"
 F:17:7: sink.out.dlq: its dead letters would come back: a.bad is in a.*; name another topic

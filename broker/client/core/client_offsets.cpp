@@ -22,7 +22,7 @@ outcome<void> client_core::add_offsets(group_offsets offsets) {
     if (!here.is_open || here.waiting != wish::none)
         return std::unexpected(failure{.text = "no transaction is open"});
     if (here.offsets)
-        return std::unexpected(failure{.text = "the transaction has offsets already"});
+        return std::unexpected(failure{.text = "offsets were already added to this transaction"});
     here.offsets = std::move(offsets);
     return {};
 }

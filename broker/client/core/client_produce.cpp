@@ -1,4 +1,4 @@
-// The part of client_core that sends batches and hears what became of them.
+// The part of client_core that sends batches and handles their responses.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,10 +37,11 @@ append_result client_core::append(const outgoing& what, time_us now, std::option
     }
     const auto size = size_of(what);
     if (size > settings_.record_bytes_max) {
-        why = failure{.kind = failure_kind::from_broker,
-                      .code = error_code::message_too_large,
-                      .text = fmt::format("a record of {} bytes is more than message.max.bytes {}",
-                                          size, settings_.record_bytes_max)};
+        why =
+            failure{.kind = failure_kind::from_broker,
+                    .code = error_code::message_too_large,
+                    .text = fmt::format("a record of {} bytes is larger than message.max.bytes {}",
+                                        size, settings_.record_bytes_max)};
         return append_result::failed;
     }
     auto& topic = queue_.topic_of(what.topic, now);
@@ -162,7 +163,7 @@ void client_core::send_batches(link& to, std::vector<batch_ref> batches, time_us
                                                : produce_versions_explicit;
     const auto version = to.choose(api_key::produce, range);
     if (version < 0) {
-        failure why{.text = "the broker does not know a version of Produce that fits"};
+        failure why{.text = "the broker supports no compatible version of Produce"};
         return transactional ? fail_transaction(why, out) : fail_for_good(why, out);
     }
     protocol::produce_request request;
@@ -291,7 +292,8 @@ void client_core::retry(const batch_ref& what, time_us now, error_code error, ef
     const auto& here = transaction_;
     if (here.fatal || here.abortable || here.waiting == wish::abort) {
         transaction_.must_begin_anew = true;
-        return give_up(what, {.text = "it was not delivered before the transaction ended"}, out);
+        return give_up(what, {.text = "the record was not delivered before the transaction ended"},
+                       out);
     }
     if (what->attempts > settings_.retries_max) {
         return batch_lost(what,
@@ -349,7 +351,7 @@ void client_core::check_delivery_times(time_us now, effects& out) {
         if (std::ranges::find(each->of->batches, each) == each->of->batches.end()) continue;
         const auto text =
             fmt::format("{}-{}: not delivered in time ({})", each->of->topic->name, each->of->index,
-                        last_trouble_.empty() ? "no answer" : last_trouble_);
+                        last_trouble_.empty() ? "no response" : last_trouble_);
         batch_lost(each, {.kind = failure_kind::record_timed_out, .text = text}, out);
     }
 }

@@ -1,4 +1,4 @@
-// The part of client_core that speaks with the transaction coordinator.
+// The part of client_core that sends requests to the transaction coordinator.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -61,10 +61,10 @@ outcome<void> client_core::begin() {
     auto& now = transaction_;
     if (now.fatal) return std::unexpected(*now.fatal);
     if (!settings_.transactional_id || !now.has_producer()) {
-        return std::unexpected(wrong_call("there is no transactional producer yet"));
+        return std::unexpected(wrong_call("the transactional producer is not initialized yet"));
     }
     if (now.is_open || now.waiting != wish::none) {
-        return std::unexpected(wrong_call("a transaction is open already"));
+        return std::unexpected(wrong_call("a transaction is already open"));
     }
     now.is_open = true;
     now.implicit = transaction_version_ >= transaction_version_with_epochs;
@@ -169,7 +169,8 @@ void client_core::find_coordinator(bool of_group, time_us now, effects& out) {
     const auto version = to->choose(api_key::find_coordinator, find_versions);
     if (version >= first_find_of_many) request.coordinator_keys.push_back(request.key);
     transaction_.asks = ask(*to, request, version, asked_for::coordinator, now, out);
-    if (!transaction_.asks) fail_for_good(wrong_call("the broker has no transactions"), out);
+    if (!transaction_.asks)
+        fail_for_good(wrong_call("the broker does not support transactions"), out);
 }
 
 void client_core::on_coordinator(const request_under_way& of, protocol::reader& in, time_us now) {
@@ -215,7 +216,8 @@ void client_core::send_init(link& to, time_us now, effects& out) {
         request.producer_epoch = transaction_.epoch;
     }
     transaction_.asks = ask(to, request, version, asked_for::transaction, now, out);
-    if (!transaction_.asks) fail_for_good(wrong_call("the broker has no producer ids"), out);
+    if (!transaction_.asks)
+        fail_for_good(wrong_call("the broker does not support producer ids"), out);
 }
 
 void client_core::send_joins(link& to, time_us now, effects& out) {
@@ -234,7 +236,8 @@ void client_core::send_joins(link& to, time_us now, effects& out) {
     }
     const auto version = to.choose(api_key::add_partitions_to_txn, join_versions);
     transaction_.asks = ask(to, request, version, asked_for::transaction, now, out);
-    if (!transaction_.asks) fail_for_good(wrong_call("the broker has no transactions"), out);
+    if (!transaction_.asks)
+        fail_for_good(wrong_call("the broker does not support transactions"), out);
 }
 
 void client_core::send_end(link& to, time_us now, effects& out) {
@@ -246,7 +249,8 @@ void client_core::send_end(link& to, time_us now, effects& out) {
     const auto version = to.choose(api_key::end_txn,
                                    transaction_.implicit ? end_versions_with_epochs : end_versions);
     transaction_.asks = ask(to, request, version, asked_for::transaction, now, out);
-    if (!transaction_.asks) fail_for_good(wrong_call("the broker has no transactions"), out);
+    if (!transaction_.asks)
+        fail_for_good(wrong_call("the broker does not support transactions"), out);
 }
 
 void client_core::on_transaction(const request_under_way& of, protocol::reader& in, time_us now,

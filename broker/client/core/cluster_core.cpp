@@ -178,7 +178,7 @@ void cluster_core::received(link_id id, base::mutable_bytes frame, time_us now, 
     const auto correlation = in.get_int32();
     if (from->requests.empty() || in.failed() ||
         from->requests.front().correlation != correlation) {
-        return drop(*from, "an answer that nobody has asked for", now, out);
+        return drop(*from, "received a response that matches no request", now, out);
     }
     auto request = std::move(from->requests.front());
     if (protocol::response_header_version(request.key, request.version) >= 1) in.skip_tags();
@@ -201,7 +201,7 @@ void cluster_core::dispatch(link& from, request_under_way& of, protocol::reader&
         default:
             on_answer(from, of, in, now, out);
     }
-    if (in.failed()) drop(from, "an answer that cannot be read", now, out);
+    if (in.failed()) drop(from, "received a malformed response", now, out);
 }
 
 // KIP-511: a broker that does not know our version answers with a body of version 0 and
@@ -243,7 +243,8 @@ void cluster_core::take_brokers(const protocol::metadata_response& from, time_us
         auto& known = links_[node];
         if (known.where == where) continue;
         known.id = node;
-        if (known.state != link_state::closed) drop(known, "it has moved", now, out);
+        if (known.state != link_state::closed)
+            drop(known, "the broker's address has changed", now, out);
         known.where = where;
         known.retry_at = 0;
     }
@@ -270,9 +271,9 @@ void cluster_core::check_deadlines(time_us now, effects& out) {
         const auto opened_by = each.opened_at + setup_timeout();
         const bool slow = each.state == link_state::opening && now >= opened_by;
         if (slow) {
-            drop(each, "it does not answer", now, out);
+            drop(each, "the connection attempt timed out", now, out);
         } else if (!each.requests.empty() && now >= each.requests.front().deadline) {
-            drop(each, "no answer came in time", now, out);
+            drop(each, "the request timed out", now, out);
         } else if (!each.requests.empty()) {
             wake(each.requests.front().deadline);
         } else if (each.state == link_state::opening) {

@@ -167,7 +167,7 @@ void fetch_core::ask_offsets(link& to, std::span<read_partition* const> of, time
     }
     const auto version = to.choose(api_key::list_offsets, offset_versions);
     if (!ask(to, request, version, asked_for::offsets, now, out)) {
-        drop(to, "the broker knows no version of ListOffsets that fits", now, out);
+        drop(to, "the broker supports no compatible version of ListOffsets", now, out);
     }
 }
 
@@ -200,7 +200,7 @@ void fetch_core::ask_records(link& to, std::span<read_partition*> of, std::size_
     }
     const auto version = to.choose(api_key::fetch, fetch_versions);
     if (!ask(to, request, version, asked_for::records, now, out)) {
-        drop(to, "the broker knows no version of Fetch that fits", now, out);
+        drop(to, "the broker supports no compatible version of Fetch", now, out);
     }
 }
 
@@ -286,7 +286,8 @@ void fetch_core::take(const partition_ref& of, protocol::fetch_response::partiti
     const auto whole = whole_batches_in(data.records.memory, of->next);
     const bool nothing = whole && whole->size > 0 && whole->next == of->next;
     if (!whole || nothing) {
-        const auto why = whole ? "no record that was asked for" : to_text(whole.error());
+        const auto why =
+            whole ? "the response contains none of the requested records" : to_text(whole.error());
         tell(of, {.text = fmt::format("partition {} at {}: {}", of->index, of->next, why)});
         of->retry_at = now + backoff_of(of->failures++);
         return;

@@ -5,7 +5,7 @@ namespace weir::broker::client {
 std::string_view to_text(wish of) {
     switch (of) {
         case wish::init:
-            return "begin a producer";
+            return "initialize the producer";
         case wish::commit:
             return "commit";
         case wish::abort:

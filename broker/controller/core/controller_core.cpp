@@ -10,8 +10,7 @@ controller_core::controller_core(controller_options options, std::uint64_t seed)
 
 std::expected<void, std::string> controller_core::replay(const metadata_record& record) {
     if (!image_.fits(record)) {
-        return std::unexpected(
-            "metadata log: a topic comes twice, or a partition before its predecessors");
+        return std::unexpected("metadata log: duplicate topic, or partition records out of order");
     }
     image_.apply(record);
     return {};

@@ -1,6 +1,5 @@
 // metadata_frame: how a record of the metadata log is framed in the value of a Kafka record:
-// unsigned varints frame version (1), api key, version; then the body (KIP-631). For those who
-// decode. Pure.
+// unsigned varints frame version (1), api key, version; then the body (KIP-631). Pure.
 #pragma once
 
 #include <fmt/format.h>
@@ -39,9 +38,8 @@ decoded<Any> decode_as(protocol::reader& body, std::uint32_t version) {
     const auto supported = static_cast<std::int16_t>(version);
     if (version > static_cast<std::uint32_t>(Record::max_version)) {
         return std::unexpected(
-            fmt::format("metadata record type {} has version {}, but this Weir "
-                        "knows versions up to {} only: use the newer program "
-                        "that wrote it",
+            fmt::format("metadata record type {} has version {}, but this Weir supports only "
+                        "versions up to {}; use the newer program that wrote it",
                         Record::message_key, version, Record::max_version));
     }
     auto record = Record::decode(body, supported);
@@ -67,7 +65,7 @@ std::optional<decoded<Any>> decode_by_key(const frame& of, protocol::reader& bod
 
 inline std::unexpected<std::string> unknown_type(const frame& of) {
     return std::unexpected(fmt::format(
-        "metadata record type {} is not known: use the newer program that wrote it", of.key));
+        "metadata record type {} is unknown; use the newer program that wrote it", of.key));
 }
 
 }  // namespace weir::broker::controller

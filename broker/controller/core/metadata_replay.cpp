@@ -58,10 +58,10 @@ std::expected<void, std::string> metadata_replay::note(
     const protocol::feature_level_record& record) {
     const auto newest = level_max(record.name);
     if (record.feature_level <= newest) return {};
-    return std::unexpected(fmt::format(
-        "feature {} has level {}, but this Weir knows levels up to {} only: use the newer program "
-        "that wrote it",
-        record.name, record.feature_level, newest));
+    return std::unexpected(
+        fmt::format("feature {} has level {}, but this Weir supports only levels up to {}; use the "
+                    "newer program that wrote it",
+                    record.name, record.feature_level, newest));
 }
 
 std::expected<void, std::string> metadata_replay::take_kafka(const kafka_record& record) {
@@ -96,25 +96,26 @@ std::expected<void, std::string> metadata_replay::end_transaction() {
 std::expected<void, std::string> metadata_replay::check_end(node_id self) const {
     if (transaction_) {
         return std::unexpected(
-            "Kafka's controller has not finished a change: start Kafka once more, and stop it");
+            "Kafka's controller has not finished a metadata change; start Kafka again and stop it "
+            "cleanly");
     }
     const bool is_alone = std::ranges::all_of(brokers_, [self](auto each) { return each == self; });
     if (!is_alone) {
         return std::unexpected(fmt::format(
-            "it is of a Kafka cluster with the brokers {}: only the directory of a broker that is "
-            "alone can be opened; let node {} take all partitions, and unregister the others",
+            "the directory belongs to a Kafka cluster with the brokers {}, but Weir supports only "
+            "one broker; reassign all partitions to node {} and unregister the other brokers",
             fmt::join(brokers_, ", "), self));
     }
     if (with_several_directories_.contains(self)) {
         return std::unexpected(
-            "the Kafka broker that wrote it has several log.dirs, which Weir does not serve: move "
-            "all partitions to one, and take the others out of log.dirs");
+            "the Kafka broker that wrote the directory has several log.dirs, which Weir does not "
+            "support; move all partitions to one directory and remove the others from log.dirs");
     }
     if (!guards_.empty()) {
         return std::unexpected(
-            "the Kafka cluster that wrote it has ACLs, SCRAM credentials or delegation tokens, "
-            "which Weir does not enforce: remove them with Kafka's tools first, if everybody who "
-            "reaches the listeners may read and write all");
+            "the Kafka cluster that wrote the directory has ACLs, SCRAM credentials or delegation "
+            "tokens, which Weir does not enforce; if every client that can connect may have full "
+            "access, remove them with Kafka's tools first");
     }
     return {};
 }

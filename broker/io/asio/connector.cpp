@@ -94,7 +94,7 @@ task<network_result<std::unique_ptr<connection>>> tcp_connector::connect(endpoin
         addresses = co_await asked;
         if (addresses.empty() && !late) {
             co_return std::unexpected(
-                failure(where, network_errc::unknown_host, "the name is not known"));
+                failure(where, network_errc::unknown_host, "could not resolve the host name"));
         }
     }
     for (std::size_t at = 0; at < addresses.size() && !late; ++at) {
@@ -115,7 +115,7 @@ task<network_result<std::unique_ptr<connection>>> tcp_connector::connect(endpoin
     }
     if (late) {
         co_return std::unexpected(
-            failure(where, network_errc::timed_out, "no answer before the deadline"));
+            failure(where, network_errc::timed_out, "the connection attempt timed out"));
     }
     const bool refused = error == asio::error::connection_refused;
     co_return std::unexpected(

@@ -192,10 +192,10 @@ network_result<std::unique_ptr<tcp_listener>> tcp_listener::listen(asio_shard& o
                                                                    const endpoint& where) {
     const auto refuse = [&](const boost::system::error_code& error) {
         const bool in_use = error == asio::error::address_in_use;
-        return std::unexpected(network_error{
-            .code = in_use ? network_errc::in_use : network_errc::other,
-            .message =
-                fmt::format("listen on {}:{}: {}", where.host, where.port, error.message())});
+        return std::unexpected(
+            network_error{.code = in_use ? network_errc::in_use : network_errc::other,
+                          .message = fmt::format("could not listen on {}:{}: {}", where.host,
+                                                 where.port, error.message())});
     };
     boost::system::error_code error;
     auto address = asio::ip::make_address(where.host.empty() ? "0.0.0.0" : where.host, error);
@@ -234,7 +234,8 @@ task<network_result<accepted_socket>> tcp_listener::accept() {
         }
         const bool exhausted = errno == EMFILE || errno == ENFILE || errno == ENOBUFS;
         if (exhausted) {
-            base::log_warn("accept: {}; trying again in 100 ms", std::strerror(errno));
+            base::log_warn("could not accept a connection: {}; retrying in 100 ms",
+                           std::strerror(errno));
             co_await sleep_until(state_->shard,
                                  state_->shard.now() + std::chrono::milliseconds(100));
             continue;

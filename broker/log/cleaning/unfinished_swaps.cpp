@@ -34,14 +34,14 @@ io::disk_result<void> finish(io::disk& disk, const std::string& directory, offse
     const auto end = end_of(disk, swap);
     if (!end) return std::unexpected(end.error());
     if (!*end) {
-        base::log_error("{}: is damaged, though it was synced, and is kept as {}-cut", swap, swap);
+        base::log_error("{}: the file was synced but is damaged; keeping it as {}-cut", swap, swap);
         return disk.rename(swap, swap + "-cut");
     }
     if (std::ranges::find(segments, **end) == segments.end()) {
-        base::log_warn("{}: is not of the segments that are there and is removed", swap);
+        base::log_warn("{}: the file does not match the existing segments; removing it", swap);
         return disk.remove(swap);
     }
-    base::log_info("{}: takes the place of what was cleaned", swap);
+    base::log_info("{}: completing an interrupted compaction with this file", swap);
     for (const auto each : segments) {
         if (each < base || each >= **end) continue;
         for (const auto* extension : segment_files) {

@@ -48,7 +48,8 @@ class parser {
             if (body.empty()) continue;
             const auto spaces = content.find_first_not_of(' ');
             lines_.push_back({.number = number, .depth = spaces / indent_width, .text = body});
-            if (spaces % indent_width != 0) fail(lines_.back(), "indentation is by four spaces");
+            if (spaces % indent_width != 0)
+                fail(lines_.back(), "indentation must be a multiple of four spaces");
         }
     }
 

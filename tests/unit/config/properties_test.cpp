@@ -85,7 +85,7 @@ TEST(properties, what_editors_of_windows_save_is_read_or_refused_whole) {
     EXPECT_TRUE(utf16.values.empty());
     ASSERT_EQ(utf16.errors.size(), 1U);
     EXPECT_EQ(utf16.errors[0].text(),
-              "f: syntax: this is no UTF-8 text (UTF-16?): save it as UTF-8");
+              "f: syntax: the file is not UTF-8 text (it may be UTF-16); save it as UTF-8");
 }
 
 }  // namespace

@@ -75,20 +75,22 @@ TEST(check_settings, quotes_around_a_value_are_an_error) {
     check_settings(into);
     ASSERT_EQ(into.errors.size(), 1U);
     EXPECT_EQ(into.errors[0].text(),
-              "f:1: log.dirs: \"data\": the quotes belong to the value; leave them out");
+              "f:1: log.dirs: \"data\": the quotes would be part of the value; remove them");
 }
 
 TEST(check_settings, what_is_set_to_no_avail_is_told_once_with_its_place) {
     settings into;
     read_properties(
-        "ssl.keystore.password=secret\nlog.flush.interval.ms=1000\n"
+        "ssl.keystore.password=secret\nlog.local.retention.ms=1000\n"
         "create.topic.policy.class.name=\nunclean.leader.election.enable=false\n",
         "f", into);
     check_settings(into);
     EXPECT_TRUE(into.errors.empty());
     ASSERT_EQ(into.warnings.size(), 2U);
-    EXPECT_EQ(into.warnings[0].text(), "f:2: log.flush.interval.ms: has no effect: not served");
-    EXPECT_EQ(into.warnings[1].text(), "f:1: ssl.keystore.password: has no effect: not served");
+    EXPECT_EQ(into.warnings[0].text(),
+              "f:2: log.local.retention.ms: has no effect: Weir does not support this feature");
+    EXPECT_EQ(into.warnings[1].text(),
+              "f:1: ssl.keystore.password: has no effect: Weir does not support this feature");
 }
 
 // The options that are set in the config/server.properties that comes with Kafka 4, and in its

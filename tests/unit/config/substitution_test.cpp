@@ -49,12 +49,12 @@ TEST(substitution, placeholders_of_transforms_are_left_alone) {
 
 TEST(substitution, errors_say_what_to_do) {
     EXPECT_EQ(resolved("${env:MISSING}"),
-              "error: the environment has no MISSING; set it, or write a default: "
+              "error: the environment variable MISSING is not set; set it, or write a default: "
               "${env:MISSING:-...}");
     EXPECT_EQ(resolved("${file:nowhere}"),
               "error: nowhere: no such file; the path is relative to the pipeline file");
     EXPECT_TRUE(resolved("${PASSWORD}").starts_with("error: ${PASSWORD}: write ${env:PASSWORD}"));
-    EXPECT_TRUE(resolved("${vault:a}").starts_with("error: ${vault:...} is not known"));
+    EXPECT_TRUE(resolved("${vault:a}").starts_with("error: ${vault:...} is not supported"));
     EXPECT_TRUE(resolved("${env:A").starts_with("error: ${ without }"));
 }
 
@@ -62,7 +62,8 @@ TEST(substitution, a_document_keeps_what_was_written_and_marks_the_rest_secret) 
     auto made = read_document("[a]\nb = [\"x\", \"${env:PASSWORD}\"]\nc = \"${env:NO}\"\n", "f");
     substitute_all(made.root, "", sources(), made.errors);
     ASSERT_EQ(made.errors.size(), 1U);
-    EXPECT_TRUE(made.errors[0].text().starts_with("f:3:5: a.c: the environment has no NO"));
+    EXPECT_TRUE(
+        made.errors[0].text().starts_with("f:3:5: a.c: the environment variable NO is not set"));
     const auto& list = *flattened(made.root)[0].value;
     EXPECT_EQ(text_of(list), "x,hunter2");
     EXPECT_TRUE(list.is_secret());

@@ -20,18 +20,18 @@ using texts = std::vector<std::string>;
 TEST(toml_repair, all_errors_of_the_syntax_are_listed_with_what_to_write) {
     EXPECT_EQ(errors_of("[a]\nx = True\ny = 1\nz = word\n[b]\ns = \u201ct\u201d\nk: 1\n"
                         "e = \"\\d\"\nu = \"abc\nv = /a/b\n"),
-              (texts{"f:2:5 write true or false in small letters", "f:4:5 write a text in quotes",
-                     "f:6:5 typographic quotes: write \" or '", "f:7:2 write key = value",
-                     "f:8:7 write a text with backslashes in single quotes, as '^\\d+'",
-                     "f:9:9 the closing quote is missing", "f:10:5 write a text in quotes"}));
+              (texts{"f:2:5 write true or false in lowercase", "f:4:5 put the string in quotes",
+                     "f:6:5 replace the typographic quotes with \" or '", "f:7:2 write key = value",
+                     "f:8:7 put strings with backslashes in single quotes, for example '^\\d+'",
+                     "f:9:9 the closing quote is missing", "f:10:5 put the string in quotes"}));
 }
 
 TEST(toml_repair, what_has_no_end_is_told_where_it_begins) {
-    const texts wanted = {"f:2:1 has no end: a closing quote or bracket is missing"};
+    const texts wanted = {"f:2:1 unterminated value: a closing quote or bracket is missing"};
     EXPECT_EQ(errors_of("[a]\nx = [\"a\",\n\"b\"\n\ny = 1\n[b]\nz = 2\n"), wanted);
     EXPECT_EQ(errors_of("[a]\nx = \"\"\"\ny = 1\n[b]\nz = 2\n"), wanted);
     EXPECT_EQ(errors_of("[a]\nx = {\n  y = 1,\n  z = 2,\n}\nw = 3\n"),
-              (texts{"f:2:6 write a table in braces in one line, or as [table]"}));
+              (texts{"f:2:6 an inline table must be on one line, or be written as [table]"}));
 }
 
 TEST(toml_repair, the_rest_is_read) {

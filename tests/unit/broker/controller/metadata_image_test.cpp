@@ -134,11 +134,11 @@ TEST(metadata_records, damage_is_told_in_words) {
     EXPECT_EQ(decode_metadata_record(value).error(), "metadata record has an unknown frame");
     const auto unknown = base::to_bytes(std::string_view("\1\177\0", 3));
     EXPECT_EQ(decode_metadata_record(unknown).error(),
-              "metadata record type 127 is not known: use the newer program that wrote it");
+              "metadata record type 127 is unknown; use the newer program that wrote it");
     const auto newer = base::to_bytes(std::string_view("\1\2\11", 3));
     EXPECT_EQ(
         decode_metadata_record(newer).error(),
-        "metadata record type 2 has version 9, but this Weir knows versions up to 0 only: use "
+        "metadata record type 2 has version 9, but this Weir supports only versions up to 0; use "
         "the newer program that wrote it");
     EXPECT_FALSE(decode_metadata_record({}).has_value());
 }

@@ -71,7 +71,7 @@ TEST_F(metadata_replays, pass_on_what_changes_the_metadata) {
 TEST_F(metadata_replays, take_transactions_whole_or_not_at_all) {
     take(protocol::begin_transaction_record(), feature("metadata.version", 30));
     EXPECT_TRUE(seen_.empty());
-    EXPECT_NE(end().find("has not finished a change"), std::string::npos);
+    EXPECT_NE(end().find("has not finished a metadata change"), std::string::npos);
     take(protocol::end_transaction_record());
     EXPECT_EQ(seen_.size(), 1U);
     take(protocol::begin_transaction_record(), protocol::topic_record(),

@@ -28,9 +28,9 @@ TEST(health, names_log_directory_reason_and_remedy) {
     EXPECT_EQ(text,
               "the metadata log is offline: write: No space left on device\n"
               "partition t-0 in /data is offline: write t-0/0.log: No space left on device; it is "
-              "opened again when that is over\n"
-              "partition t-1 in /data is offline: read t-1/0.log: Input/output error; restart the "
-              "broker when the disk is in order: it stays offline until then\n");
+              "reopened automatically when the cause is resolved\n"
+              "partition t-1 in /data is offline: read t-1/0.log: Input/output error; repair the "
+              "disk, then restart the broker\n");
 }
 
 TEST(health, does_not_hide_the_reason_behind_those_that_wait_for_it) {

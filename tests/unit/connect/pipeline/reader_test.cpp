@@ -167,7 +167,7 @@ TEST(reader, options_of_the_broker_have_the_names_of_the_file) {
     const auto read = read_texts(
         {"[node]\ndata_dir = \"\"\n[broker]\nlisten = \"nowhere\"\n\"num.partitions\" = 0\n"});
     const auto errors = texts_of(read.errors);
-    EXPECT_THAT(errors, Contains(HasSubstr("p:2:12: node.data_dir: names no directory")));
+    EXPECT_THAT(errors, Contains(HasSubstr("p:2:12: node.data_dir: must name a directory")));
     EXPECT_THAT(errors, Contains(HasSubstr("p:4:10: broker.listen: ")));
     EXPECT_THAT(errors, Contains(HasSubstr("p:5:20: broker.num.partitions: ")));
 }
