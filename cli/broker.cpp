@@ -1,4 +1,4 @@
-// weir broker: a broker alone, from a file, from KAFKA_* variables, or from nothing.
+// weir broker: runs a standalone broker, configured by an optional file and KAFKA_* variables.
 #include <fmt/format.h>
 
 #include <csignal>
@@ -57,7 +57,7 @@ int run_broker(const arguments& given) {
     const bool has_toml = !given.empty() && given[0].ends_with(".toml");
     auto node = broker::node::start(
         std::move(config), {.on_ready = {},
-                            .program = fmt::format("weir broker {}", fmt::join(given, " ")),
+                            .program = given.empty() ? "weir broker" : "weir broker " + given[0],
                             .directory_option = has_toml ? "node.data_dir" : "log.dirs"});
     if (!node) {
         fmt::print(stderr, "error: {}\n", node.error());

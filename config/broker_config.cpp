@@ -1,8 +1,10 @@
 #include "config/broker_config.hpp"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <charconv>
 #include <map>
@@ -100,10 +102,7 @@ void read_identity(values& from, broker_config& into) {
     if (into.node_id < 0) from.error("node.id", "must be 0 or more");
     if (const auto* cluster = from.find("cluster.id")) into.cluster_id = trimmed(cluster->value);
     if (from.find("broker.rack")) into.rack = from.text("broker.rack");
-    const auto dirs = split(from.find("log.dirs")  ? from.text("log.dirs")
-                            : from.find("log.dir") ? from.text("log.dir")
-                                                   : "data",
-                            ',');
+    const auto dirs = split(from.text(from.find("log.dirs") ? "log.dirs" : "log.dir"), ',');
     if (dirs.empty()) return from.error("log.dirs", "must name a directory");
     into.data_dir = dirs.front();
     if (dirs.size() > 1) {
@@ -159,11 +158,13 @@ void read_listeners(values& from, broker_config& into) {
         std::erase_if(*parsed, [&](const auto& each) { return !for_clients(each); });
         return std::move(*parsed);
     };
-    into.listeners = take("listeners", from.find("listeners") ? from.text("listeners")
-                                                              : "PLAINTEXT://127.0.0.1:9092");
-    into.advertised = into.listeners;
+    into.listeners = take("listeners", from.text("listeners"));
     if (from.find("advertised.listeners")) {
         into.advertised = take("advertised.listeners", from.text("advertised.listeners"));
+    }
+    for (const auto& each : into.listeners) {
+        const auto found = std::ranges::find(into.advertised, each.name, &listener::name);
+        if (found == into.advertised.end()) into.advertised.push_back(each);
     }
     for (auto& each : into.advertised) {
         if (is_any_address(each.host)) each.host = "localhost";
@@ -196,7 +197,46 @@ void read_listeners(values& from, broker_config& into) {
     }
 }
 
-// Who asks for authorisation relies on it: better no broker than an open one.
+// Returns an IP address in the form that sockets report it.
+std::optional<std::string> canonical_address(std::string text) {
+    if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
+    const int family = text.contains(':') ? AF_INET6 : AF_INET;
+    in6_addr address{};
+    if (::inet_pton(family, text.c_str(), &address) != 1) return std::nullopt;
+    std::array<char, INET6_ADDRSTRLEN> printed{};
+    ::inet_ntop(family, &address, printed.data(), printed.size());
+    return printed.data();
+}
+
+// An invalid entry is only a warning, so that a Kafka file with host names still loads.
+void read_connection_overrides(values& from, broker_config& into) {
+    constexpr std::string_view name = "max.connections.per.ip.overrides";
+    for (const auto& each : split(from.text(name), ',')) {
+        const auto colon = each.rfind(':');
+        const auto address = canonical_address(each.substr(0, colon));
+        const auto count = parse_integer(each.substr(colon + 1));
+        if (address && count && *count >= 0) {
+            into.max_connections_by_ip[*address] = static_cast<std::size_t>(*count);
+        } else {
+            from.warning(
+                name,
+                fmt::format(
+                    "cannot use '{}'; write an IP address and a count, for example 127.0.0.1:100",
+                    each));
+        }
+    }
+}
+
+void read_cordoned(values& from, broker_config& into) {
+    for (const auto& each : split(from.text("cordoned.log.dirs"), ',')) {
+        into.is_cordoned = true;
+        if (each == "*" || each == into.data_dir) continue;
+        from.error("cordoned.log.dirs", fmt::format("'{}' is not the data directory; write * or {}",
+                                                    each, into.data_dir));
+    }
+}
+
+// A user who configures an authorizer relies on it, so the broker must not start without one.
 void check_authorizer(values& from) {
     const auto authorizer = from.text("authorizer.class.name");
     if (authorizer.empty()) return;
@@ -226,6 +266,8 @@ void read_numbers(const values& from, broker_config& into) {
     from.number("connections.max.idle.ms", into.connections_max_idle_ms);
     from.number("max.connections", into.max_connections);
     from.number("max.connections.per.ip", into.max_connections_per_ip);
+    from.number("max.connection.creation.rate", into.max_connection_creation_rate);
+    from.flag("weir.dynamic.network.enable", into.dynamic_network_enable);
     from.number("socket.request.max.bytes", into.socket_request_max_bytes);
     from.number("queued.max.request.bytes", into.queued_max_request_bytes);
     from.number("fetch.max.bytes", into.fetch_max_bytes);
@@ -334,6 +376,8 @@ broker_config make_broker_config(settings& from) {
     read_identity(read, made);
     read_roles(read, made);
     read_listeners(read, made);
+    read_connection_overrides(read, made);
+    read_cordoned(read, made);
     check_authorizer(read);
     read_numbers(read, made);
     read_consumer_groups(read, made);

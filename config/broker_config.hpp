@@ -1,10 +1,11 @@
-// broker_config: the settings of a broker as typed values, checked as a whole; and every setting
-// with its source for DescribeConfigs. Plain values, not changed after the start.
+// broker_config: the validated, typed settings of a broker, and their sources for DescribeConfigs.
+// Plain values. dynamic_config.hpp applies changes that are made at run time.
 #pragma once
 
 #include <cstdint>
 #include <expected>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +18,8 @@ struct listener {
     std::string name;
     std::string host;
     std::uint16_t port = 0;
+
+    bool operator==(const listener&) const = default;
 };
 
 struct broker_config {
@@ -40,6 +43,7 @@ struct broker_config {
     std::int32_t min_insync_replicas = 1;
     bool auto_create_topics_enable = true;
     bool delete_topic_enable = true;
+    bool is_cordoned = false;  // the data directory accepts no new partitions
     bool transaction_partition_verification_enable = true;
     std::int64_t retention_check_interval_ms = 300'000;
     std::int64_t checkpoint_interval_ms = 60'000;
@@ -53,6 +57,9 @@ struct broker_config {
     std::int64_t connections_max_idle_ms = 600'000;
     std::int64_t max_connections = INT32_MAX;
     std::int64_t max_connections_per_ip = INT32_MAX;
+    std::map<std::string, std::size_t> max_connections_by_ip;  // by canonical IP address
+    std::int64_t max_connection_creation_rate = INT32_MAX;
+    bool dynamic_network_enable = true;
     std::int64_t socket_request_max_bytes = 104'857'600;
     std::int64_t queued_max_request_bytes = -1;
     std::int32_t fetch_max_bytes = 57'671'680;

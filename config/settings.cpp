@@ -120,8 +120,9 @@ void check_settings(settings& of) {
             of.errors.push_back(
                 {.place = each.place,
                  .key = name,
-                 .reason = fmt::format("{}: the quotes would be part of the value; remove them",
-                                       each.value)});
+                 .reason =
+                     fmt::format("{}: the quotes would be part of the value; remove them",
+                                 known->type == option_type::password ? "[hidden]" : each.value)});
         } else if (const auto reason = check_value(*known, each.value)) {
             of.errors.push_back({.place = each.place,
                                  .key = name,

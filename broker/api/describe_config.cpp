@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "config/dynamic_config.hpp"
 #include "config/group_config.hpp"
 
 namespace weir::broker::api {
@@ -82,8 +83,9 @@ std::vector<described_config> describe_broker_config(const services& node,
     std::vector<described_config> all;
     const auto layers = layers_of(node);
     for (const auto& each : config::broker_options()) {
-        if (each.use == config::standing::internal && !layers.written.find(each.name)) continue;
         auto described = config::describe_broker_option(each, layers);
+        const bool is_set = described.source != config::config_source::default_value;
+        if (each.use == config::standing::internal && !is_set) continue;
         if (name.empty()) {
             const auto set = layers.dynamic_default.find(std::string(each.name));
             if (set == layers.dynamic_default.end()) continue;
@@ -93,7 +95,7 @@ std::vector<described_config> describe_broker_config(const services& node,
                 return synonym.source != config::config_source::dynamic_default_broker;
             });
         }
-        all.push_back(told(std::move(described), !is_dynamic_broker_option(each.name)));
+        all.push_back(told(std::move(described), !config::is_dynamic(each.name)));
     }
     return all;
 }
@@ -102,13 +104,6 @@ bool is_number(std::string_view text) {
     std::int32_t value = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     return error == std::errc{} && end == text.data() + text.size();
-}
-
-bool is_dynamic_broker_option(std::string_view name) {
-    for (const auto& each : config::topic_options()) {
-        if (each.synonym == name) return true;
-    }
-    return false;
 }
 
 }  // namespace weir::broker::api

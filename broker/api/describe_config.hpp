@@ -1,4 +1,4 @@
-// The options of topics and brokers as DescribeConfigs and CreateTopics tell them.
+// The options of topics and brokers as DescribeConfigs and CreateTopics report them.
 #pragma once
 
 #include <optional>
@@ -31,8 +31,5 @@ std::vector<described_config> describe_broker_config(const services& node, const
 
 // Whether a resource's name can be a broker's id.
 bool is_number(std::string_view text);
-
-// Whether a broker option may be changed while the broker runs: those that are topics' defaults.
-bool is_dynamic_broker_option(std::string_view name);
 
 }  // namespace weir::broker::api

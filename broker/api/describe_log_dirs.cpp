@@ -57,6 +57,7 @@ io::task<protocol::describe_log_dirs_response> describe_log_dirs(
     protocol::describe_log_dirs_response response;
     auto& result = response.results.emplace_back();
     result.log_dir = node.log_directory;
+    result.is_cordoned = node.config.is_cordoned;
     if (const auto space = node.disk.space()) {
         result.total_bytes = static_cast<std::int64_t>(space->total_bytes);
         result.usable_bytes = static_cast<std::int64_t>(space->usable_bytes);

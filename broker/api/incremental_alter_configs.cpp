@@ -9,6 +9,7 @@
 #include "broker/api/request_context.hpp"
 #include "broker/protocol/messages/incremental_alter_configs_request.hpp"
 #include "broker/protocol/messages/incremental_alter_configs_response.hpp"
+#include "config/dynamic_config.hpp"
 #include "config/group_config.hpp"
 
 namespace weir::broker::api {
@@ -113,11 +114,20 @@ std::expected<config_change, failure> plan_change(
         return refuse(error_code::invalid_config,
                       fmt::format("Unknown {} config name: {}", kind, wanted.name));
     }
-    if (broker && (!known || !is_dynamic_broker_option(wanted.name))) {
+    // Kafka may have stored options that cannot be set here.
+    const bool is_stored = node.image().configs(resource).contains(wanted.name);
+    if (how == operation::remove && is_stored) return change;
+    if (broker && (!known || !config::is_dynamic(wanted.name))) {
         return refuse(error_code::invalid_request,
                       "Cannot update these configs dynamically: [" + wanted.name + "]");
     }
     if (how == operation::remove) return change;
+    if (broker && resource.name.empty() && config::is_per_broker(wanted.name)) {
+        return refuse(error_code::invalid_request,
+                      fmt::format("Cannot update these configs at default cluster level, broker id "
+                                  "must be specified: [{}]",
+                                  wanted.name));
+    }
     if (!wanted.value) {
         return refuse(error_code::invalid_request, "Null value not supported for : " + wanted.name);
     }
@@ -135,7 +145,7 @@ std::expected<config_change, failure> plan_change(
     }
     // Those of a group are checked together.
     if (resource.type == resource_type::group) return change;
-    auto wrong = broker ? config::check_broker_config(*known, *change.value)
+    auto wrong = broker ? config::check_dynamic_value(*known, *change.value)
                         : config::check_topic_config(wanted.name, *change.value);
     if (wrong) {
         return refuse(broker ? error_code::invalid_request : error_code::invalid_config,
@@ -199,6 +209,14 @@ io::task<protocol::incremental_alter_configs_response> incremental_alter_configs
         if (!changes) {
             answer.error_code = changes.error().code;
             answer.error_message = changes.error().message;
+        } else if (resource.type == resource_type::broker) {
+            auto change = node.change_broker({.resource = resource,
+                                              .changes = std::move(*changes),
+                                              .validate_only = request.validate_only});
+            const auto outcome =
+                co_await io::run_on(node.shard, node.controller_shard, std::move(change));
+            answer.error_code = outcome.code;
+            if (!outcome.message.empty()) answer.error_message = outcome.message;
         } else if (!request.validate_only) {
             auto change = node.controller.change_configs(resource, std::move(*changes));
             answer.error_code =

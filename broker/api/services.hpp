@@ -36,9 +36,16 @@ struct shard_ref {
     coordinator::transaction_service* transactions = nullptr;
 };
 
+// A change of broker options whose individual values have been validated.
+struct broker_change {
+    controller::config_resource resource;
+    std::vector<controller::config_change> changes;
+    bool validate_only = false;
+};
+
 struct services {
     io::shard& shard;
-    const config::broker_config& config;
+    const config::broker_config& config;  // this shard's copy, with changes made at run time
     std::string cluster_id;
     node_id self;
     replication::replica_manager& replicas;  // of this shard
@@ -50,6 +57,8 @@ struct services {
     std::string log_directory;
     // On the controller's shard: writes the checkpoint files; false when the disk failed.
     std::function<io::task<bool>()> save_checkpoints;
+    // On the controller's shard: checks, stores and applies a change. The code is none on success.
+    std::function<io::task<controller::failure>(broker_change)> change_broker;
     fetch_session_cache fetch_sessions;
     producer_id_pool producer_ids;
     base::prng random;  // seeded from the system's entropy

@@ -173,6 +173,11 @@ io::task<error_code> controller::register_broker(broker_image broker, base::uuid
     co_return co_await commit(std::move(records));
 }
 
+io::task<error_code> controller::update_broker(broker_image broker, base::uuid incarnation) {
+    auto records = core_.update_broker(broker, incarnation);
+    co_return co_await commit(std::move(records));
+}
+
 io::task<error_code> controller::set_initial_features() {
     auto records = core_.initial_features();
     co_return co_await commit(std::move(records));

@@ -2,8 +2,8 @@
 // log, and answers when they are committed and every shard has applied them. Owned by one shard;
 // every call runs there (io::run_on from others).
 //
-// While the metadata log is offline nothing is planned: what was planned and did not get into the
-// log is in the core's image, which must not be taken for the truth.
+// No changes are planned while the metadata log is offline, because the core's image may then
+// contain changes that never reached the log.
 #pragma once
 
 #include <memory>
@@ -38,6 +38,8 @@ class controller {
     io::task<error_code> change_configs(config_resource resource,
                                         std::vector<config_change> changes);
     io::task<error_code> register_broker(broker_image broker, base::uuid incarnation);
+    io::task<error_code> update_broker(broker_image broker, base::uuid incarnation);
+    void set_cordoned(bool is_cordoned) { core_.set_cordoned(is_cordoned); }
     // The features of a new cluster.
     io::task<error_code> set_initial_features();
     io::task<protocol::update_features_response> update_features(

@@ -1,4 +1,4 @@
-// What a topic's settings mean for its logs. Plain values; may change while the log is open.
+// The topic settings that affect a log. Plain values; may change while the log is open.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,13 @@ namespace weir::broker::log {
 struct log_config {
     std::int64_t segment_bytes = 1024LL * 1024 * 1024;
     std::int64_t segment_ms = 604'800'000;
+    std::int64_t segment_jitter_ms = 0;
     std::int64_t segment_index_bytes = 10LL * 1024 * 1024;
     std::int32_t index_interval_bytes = 4096;
     std::int64_t retention_ms = 604'800'000;  // -1: no limit
     std::int64_t retention_bytes = -1;        // -1: no limit
     std::int64_t flush_messages = std::numeric_limits<std::int64_t>::max();
+    std::int64_t flush_ms = std::numeric_limits<std::int64_t>::max();
     std::int64_t file_delete_delay_ms = 60'000;
     std::int64_t producer_id_expiration_ms = 86'400'000;
     std::int32_t max_message_bytes = 1'048'588;

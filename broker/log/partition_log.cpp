@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "base/log.hpp"
+#include "base/prng.hpp"
 #include "broker/protocol/record_reader.hpp"
 
 namespace weir::broker::log {
@@ -224,8 +225,16 @@ bool partition_log::must_roll(const batch_extent& next, std::int64_t wall_ms) {
     const auto age = first >= 0 && next.max_timestamp >= 0 ? next.max_timestamp - first
                                                            : wall_ms - active_since_ms_;
     // A segment must be sealed to be cleaned.
-    return age > (config_.compacted ? std::min(config_.segment_ms, config_.max_compaction_lag_ms)
-                                    : config_.segment_ms);
+    const auto age_max = config_.compacted
+                             ? std::min(config_.segment_ms, config_.max_compaction_lag_ms)
+                             : config_.segment_ms;
+    const auto jitter_max = std::min(config_.segment_jitter_ms, age_max);
+    if (jitter_max <= 0) return age > age_max;
+    // The seed keeps the jitter of a segment constant.
+    base::prng random(std::hash<std::string>()(directory_) +
+                      static_cast<std::uint64_t>(current.base_offset().value()));
+    const auto jitter = random.below(static_cast<std::uint64_t>(jitter_max));
+    return age > age_max - static_cast<std::int64_t>(jitter);
 }
 
 io::disk_result<void> partition_log::roll(std::int64_t wall_ms) {

@@ -105,6 +105,8 @@ io::task<void> server::accept_loop() {
     for (;;) {
         auto socket = co_await listener_->accept();
         if (!socket) co_return;
+        auto& home = *shards_.front();
+        co_await io::sleep_until(home, limits_.connections.reserve_turn(home.now()));
         if (admit(*socket)) hand_over(std::move(*socket));
     }
 }

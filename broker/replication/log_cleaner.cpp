@@ -20,7 +20,7 @@ log_cleaner::log_cleaner(io::shard& home, io::disk& disk, replica_manager& repli
     : home_(home),
       disk_(disk),
       replicas_(replicas),
-      thread_(thread),
+      thread_(&thread),
       options_(options),
       checkpoint_(std::move(checkpoint)),
       woken_(home),
@@ -28,6 +28,13 @@ log_cleaner::log_cleaner(io::shard& home, io::disk& disk, replica_manager& repli
 
 void log_cleaner::start() {
     tasks_.spawn(run());
+}
+
+void log_cleaner::reconfigure(io::blocking_thread& thread, const cleaner_options& options) {
+    thread_ = &thread;
+    if (options == options_) return;
+    options_ = options;
+    woken_.notify_all();
 }
 
 io::task<void> log_cleaner::stop() {
@@ -129,11 +136,14 @@ io::task<void> log_cleaner::slow_down(io::time_point begun,
                                       const log::cleaning::cleaning_counts& counts) {
     constexpr double longest_s = 1e6;
     const auto bytes = static_cast<double>(counts.bytes_read + counts.bytes_written);
-    const std::chrono::duration<double> owed(
-        std::min(longest_s, bytes / std::max(1.0, options_.bytes_per_second_max)));
-    const auto until = begun + std::chrono::duration_cast<io::duration>(owed);
-    while (!stopping_ && home_.now() < until)
+    // The limit can change during the wait.
+    while (!stopping_) {
+        const std::chrono::duration<double> owed(
+            std::min(longest_s, bytes / std::max(1.0, options_.bytes_per_second_max)));
+        const auto until = begun + std::chrono::duration_cast<io::duration>(owed);
+        if (home_.now() >= until) break;
         (void)co_await woken_.wait_until(until);
+    }
 }
 
 io::task<log_cleaner::outcome> log_cleaner::step(partition& target,
@@ -142,7 +152,7 @@ io::task<log_cleaner::outcome> log_cleaner::step(partition& target,
     io::disk_result<cleaning_progress> progress;
     const auto begun = home_.now();
     auto work = [&pass, &progress] { progress = pass.step(step_bytes); };
-    io::run_blocking stepping(home_, thread_, std::move(work));
+    io::run_blocking stepping(home_, *thread_, std::move(work));
     co_await stepping;
     counters_.nanoseconds += static_cast<std::uint64_t>(
         std::chrono::duration_cast<std::chrono::nanoseconds>(home_.now() - begun).count());

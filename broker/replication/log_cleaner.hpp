@@ -1,5 +1,5 @@
 // log_cleaner: compacts the logs of one shard, the dirtiest first (Kafka's LogCleaner). A pass
-// blocks on the disk on a thread that the shards share; what it has made is put in place here.
+// does its disk I/O on a shared thread; the compacted segments are swapped in on the shard.
 // Owned by its shard.
 //
 // A log is due when more of it than min.cleanable.dirty.ratio is dirty, or when a record has waited
@@ -26,6 +26,8 @@ struct cleaner_options {
     std::size_t key_memory = 128UL * 1024 * 1024;     // for the keys of one pass
     // Read and written together.
     double bytes_per_second_max = std::numeric_limits<double>::max();
+
+    bool operator==(const cleaner_options&) const = default;
 };
 
 struct cleaner_counters {
@@ -45,6 +47,8 @@ class log_cleaner {
                 io::blocking_thread& thread, cleaner_options options, checkpoint_writer checkpoint);
 
     void start();
+    // Takes effect at the next step; the key memory at the next pass.
+    void reconfigure(io::blocking_thread& thread, const cleaner_options& options);
     // Gives up the pass under way at its next step, and comes back when it has ended.
     io::task<void> stop();
 
@@ -74,7 +78,7 @@ class log_cleaner {
     io::shard& home_;
     io::disk& disk_;
     replica_manager& replicas_;
-    io::blocking_thread& thread_;
+    io::blocking_thread* thread_;
     cleaner_options options_;
     checkpoint_writer checkpoint_;
     bool stopping_ = false;

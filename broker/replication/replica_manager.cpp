@@ -211,6 +211,7 @@ io::disk_result<void> replica_manager::reopen(const partition_ref& old,
     made->become(options_.self, topic->partitions[at]);
     topics_[old->id()][at] = std::move(made);
     commits_.forget(old);
+    to_flush_.erase(old);
     old->close();
     return {};
 }
@@ -221,6 +222,7 @@ void replica_manager::remove_topic(const topic_id& topic) {
     for (auto& each : found->second) {
         if (!each) continue;
         commits_.forget(each);
+        to_flush_.erase(each);
         each->close();
         const auto from = each->log().directory();
         const auto to = log::deleted_directory(from, topic);
@@ -251,7 +253,26 @@ void replica_manager::reconfigure(const controller::topic_image& topic) {
         if (!each) continue;
         each->log().set_config(policy.log);
         each->set_min_insync_replicas(policy.min_insync_replicas);
+        if (!options_.durable_commit && each->log().needs_flush()) schedule_flush(each);
     }
+}
+
+void replica_manager::schedule_flush(const partition_ref& what) {
+    // A longer interval, such as the default, counts as unlimited. It could overflow the clock.
+    constexpr std::int64_t year_ms = 365LL * 86'400'000;
+    const auto interval = std::max<std::int64_t>(0, what->log().config().flush_ms);
+    if (interval > year_ms) return;
+    to_flush_.insert(what);
+    const auto due = home_.now() + std::chrono::milliseconds(interval);
+    if (due >= flush_at_) return;
+    flush_at_ = due;
+    flush_timer_ = home_.call_at(due, [this] {
+        flush_at_ = io::time_point::max();
+        for (const auto& each : to_flush_)
+            commits_.add(each);
+        to_flush_.clear();
+        commits_.hurry();
+    });
 }
 
 void replica_manager::appended(partition_ref what, urgency how) {
@@ -260,7 +281,7 @@ void replica_manager::appended(partition_ref what, urgency how) {
 }
 
 void replica_manager::appended_unhurried(partition_ref what) {
-    if (!options_.durable_commit && !what->log().flush_is_due()) return;
+    if (!options_.durable_commit && !what->log().flush_is_due()) return schedule_flush(what);
     commits_.add(std::move(what));
 }
 
@@ -275,6 +296,8 @@ void replica_manager::housekeep() {
 }
 
 io::task<void> replica_manager::stop() {
+    flush_timer_.reset();
+    flush_at_ = io::time_point::min();  // no further timer is started
     for_each([this](const partition_ref& each) {
         if (each->log().needs_flush()) commits_.add(each);
     });

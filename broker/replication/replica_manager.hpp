@@ -1,5 +1,5 @@
-// replica_manager: the partitions of one shard: makes and closes them as the metadata says, has
-// them synced (group_commit.hpp), looks after retention and checkpoints. Owned by its shard.
+// replica_manager: the partitions of one shard. Opens and closes them according to the metadata,
+// schedules their syncs (group_commit.hpp) and applies retention. Owned by its shard.
 #pragma once
 
 #include <cstdint>
@@ -142,6 +142,7 @@ class replica_manager {
     opened_log open_log(log::open_options options, const controller::topic_image& topic,
                         partition_index index, const log::journal_content* journaled);
     void reconfigure(const controller::topic_image& topic);
+    void schedule_flush(const partition_ref& what);
 
     io::shard& home_;
     io::disk& disk_;
@@ -158,6 +159,10 @@ class replica_manager {
     bool restored_all_ = true;
     io::condition went_offline_;
     group_commit commits_;
+    // Partitions with flush.ms and unsynced records. All are synced at the earliest deadline.
+    std::unordered_set<partition_ref> to_flush_;
+    io::time_point flush_at_ = io::time_point::max();
+    std::unique_ptr<io::timer> flush_timer_;
     io::blocking_thread removal_thread_;
 };
 

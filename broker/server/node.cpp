@@ -25,7 +25,9 @@
 #include "broker/server/health.hpp"
 #include "broker/server/known_formats.hpp"
 #include "broker/server/leftovers.hpp"
+#include "broker/server/listener_set.hpp"
 #include "broker/server/metrics.hpp"
+#include "broker/server/option_changes.hpp"
 #include "broker/server/service_options.hpp"
 #include "broker/server/topic_policies.hpp"
 
@@ -73,6 +75,7 @@ struct node::parts {
     // What lives on one shard.
     struct on_shard {
         std::unique_ptr<io::asio_shard> shard;
+        config::broker_config config;  // with the changes made at run time
         std::unique_ptr<replication::replica_manager> replicas;
         std::unique_ptr<replication::log_cleaner> cleaner;  // null: log.cleaner.enable=false
         std::unique_ptr<replication::log_reopener> reopener;
@@ -82,7 +85,7 @@ struct node::parts {
         std::unique_ptr<io::timer> housekeeping;
     };
 
-    config::broker_config config;
+    config::broker_config config;  // as at startup
     node_options options;
     std::unique_ptr<server::directory_lock> lock;
     std::unique_ptr<io::disk> disk;
@@ -95,9 +98,11 @@ struct node::parts {
     std::unique_ptr<raft::metadata_log> metadata_log;
     std::unique_ptr<controller::controller> controller;
     std::unique_ptr<network::shared_limits> limits;
-    std::vector<std::unique_ptr<network::server>> servers;
+    std::unique_ptr<server::listener_set> listeners;
+    std::unique_ptr<server::option_changes> changes;
     std::unique_ptr<network::http_pages> pages;
-    std::vector<std::uint16_t> ports;
+    std::uint16_t port = 0;
+    base::uuid incarnation = base::uuid::from_random(entropy(), entropy());
     std::uint16_t metrics_port = 0;
     std::unique_ptr<io::task_group> tasks;  // on the first shard
     std::unique_ptr<server::checkpointer> checkpoints;
@@ -106,12 +111,15 @@ struct node::parts {
     bool has_restored = false;      // what was in them
 
     io::asio_shard& home() { return *shards.front().shard; }
+    // The configuration in effect; for the first shard.
+    const config::broker_config& current() const { return shards.front().config; }
 
     std::expected<void, std::string> open_data();
     std::expected<controller::controller_core, std::string> open_metadata(
         replication::recovered_checkpoints& checkpoints);
     void make_shards();
     void make_services(const std::shared_ptr<const replication::recovered_checkpoints>& from);
+    std::unique_ptr<network::server> make_server(const config::listener& listener);
     std::expected<void, std::string> listen();
     std::expected<void, std::string> serve_pages();
     server::metrics_sources sources();
@@ -121,6 +129,9 @@ struct node::parts {
     io::task<void> find_trouble(std::string& into);
     void restore_from_journals(bool clean);
     std::expected<void, std::string> begin_journals();
+    void load_dynamic_options();
+    io::task<void> reconfigure(config::broker_config next);
+    io::blocking_thread& cleaner_thread(std::size_t shard, const config::broker_config& with);
     void make_cleaners();
     io::task<bool> save_checkpoints_from(io::shard& caller);
     io::task<void> publish(controller::metadata_snapshot image, controller::metadata_delta delta);
@@ -196,11 +207,12 @@ std::expected<controller::controller_core, std::string> node::parts::open_metada
 
 void node::parts::make_services(
     const std::shared_ptr<const replication::recovered_checkpoints>& from) {
-    const auto policy = [this](const controller::metadata_image& image, const std::string& topic) {
-        return server::policy_of(config, image, topic);
-    };
     for (std::uint32_t index = 0; index < shards.size(); ++index) {
         auto& part = shards[index];
+        const auto policy = [&part](const controller::metadata_image& image,
+                                    const std::string& topic) {
+            return server::policy_of(part.config, image, topic);
+        };
         const replication::replica_options settings{
             .self = identity.node,
             .shard_index = index,
@@ -215,8 +227,8 @@ void node::parts::make_services(
                                               // Markers wait for them.
                                               (void)part.transactions->all();
                                           }});
-        part.groups = std::make_unique<coordinator::group_service>(*part.shard, *part.replicas,
-                                                                   server::group_options(config));
+        part.groups = std::make_unique<coordinator::group_service>(
+            *part.shard, *part.replicas, server::group_options(part.config));
         part.transactions = std::make_unique<coordinator::transaction_service>(
             *part.shard, *part.replicas, server::transaction_options(config),
             [&part](auto work, auto epoch) {
@@ -228,24 +240,25 @@ void node::parts::make_services(
                               .transactions = part.transactions.get()});
     }
     for (auto& part : shards) {
-        part.services = std::unique_ptr<api::services>(
-            new api::services{.shard = *part.shard,
-                              .config = config,
-                              .cluster_id = identity.cluster_id,
-                              .self = identity.node,
-                              .replicas = *part.replicas,
-                              .shards = shard_refs,
-                              .controller = *controller,
-                              .controller_shard = home(),
-                              .metadata_log = *metadata_log,
-                              .disk = *disk,
-                              .log_directory = config.data_dir,
-                              .save_checkpoints = [this] { return checkpoints->write(); },
-                              .fetch_sessions = api::fetch_session_cache(
-                                  static_cast<std::size_t>(config.fetch_session_slots), entropy()),
-                              .producer_ids = {},
-                              .random = base::prng(entropy()),
-                              .requests = {}});
+        part.services = std::unique_ptr<api::services>(new api::services{
+            .shard = *part.shard,
+            .config = part.config,
+            .cluster_id = identity.cluster_id,
+            .self = identity.node,
+            .replicas = *part.replicas,
+            .shards = shard_refs,
+            .controller = *controller,
+            .controller_shard = home(),
+            .metadata_log = *metadata_log,
+            .disk = *disk,
+            .log_directory = config.data_dir,
+            .save_checkpoints = [this] { return checkpoints->write(); },
+            .change_broker = [this](auto change) { return changes->apply(std::move(change)); },
+            .fetch_sessions = api::fetch_session_cache(
+                static_cast<std::size_t>(config.fetch_session_slots), entropy()),
+            .producer_ids = {},
+            .random = base::prng(entropy()),
+            .requests = {}});
     }
 }
 
@@ -293,39 +306,87 @@ io::task<bool> node::parts::save_checkpoints_from(io::shard& caller) {
     return io::run_on(caller, home(), checkpoints->write());
 }
 
+void node::parts::load_dynamic_options() {
+    const auto stored = server::dynamic_values_of(controller->image(), identity.node);
+    const auto effective = config::apply_dynamic(config, stored);
+    for (const auto& each : effective.ignored)
+        base::log_warn("ignoring the value of {} that was set at run time: {}", each.key,
+                       each.reason);
+    for (const auto& each : effective.warnings)
+        base::log_warn("{}", each.text());
+    for (auto& part : shards)
+        part.config = effective.config;
+    controller->set_cordoned(effective.config.is_cordoned);
+}
+
+// Applies changed options to every component except the listeners (option_changes.hpp).
+io::task<void> node::parts::reconfigure(config::broker_config next) {
+    limits->connections.set_maxima(server::maxima_of(next));
+    controller->set_cordoned(next.is_cordoned);
+    const auto cleaning = server::cleaning_options(next, shards.size());
+    for (std::size_t index = 0; index < shards.size(); ++index) {
+        auto& part = shards[index];
+        auto* thread = part.cleaner ? &cleaner_thread(index, next) : nullptr;
+        auto apply = [&part, &next, &cleaning, thread] {
+            part.config = next;
+            if (thread != nullptr) part.cleaner->reconfigure(*thread, cleaning);
+        };
+        co_await io::submit<decltype(apply)>(home(), *part.shard, std::move(apply));
+    }
+}
+
+// Starts threads as needed. Surplus threads stay idle.
+io::blocking_thread& node::parts::cleaner_thread(std::size_t shard,
+                                                 const config::broker_config& with) {
+    const auto index = shard % static_cast<std::size_t>(std::max(1, with.log_cleaner_threads));
+    while (cleaner_threads.size() <= index) {
+        cleaner_threads.push_back(std::make_unique<io::blocking_thread>(
+            fmt::format("cleaner-{}", cleaner_threads.size())));
+    }
+    return *cleaner_threads[index];
+}
+
 void node::parts::make_cleaners() {
     if (!config.log_cleaner_enable) return;
-    const auto threads = std::clamp<std::size_t>(
-        static_cast<std::size_t>(config.log_cleaner_threads), 1, shards.size());
-    for (std::size_t index = 0; index < threads; ++index) {
-        cleaner_threads.push_back(
-            std::make_unique<io::blocking_thread>(fmt::format("cleaner-{}", index)));
-    }
     for (std::size_t index = 0; index < shards.size(); ++index) {
         auto& part = shards[index];
         part.cleaner = std::make_unique<replication::log_cleaner>(
-            *part.shard, *disk, *part.replicas, *cleaner_threads[index % threads],
-            server::cleaning_options(config, shards.size()),
+            *part.shard, *disk, *part.replicas, cleaner_thread(index, part.config),
+            server::cleaning_options(part.config, shards.size()),
             [this, &caller = *part.shard] { return save_checkpoints_from(caller); });
     }
 }
 
+std::unique_ptr<network::server> node::parts::make_server(const config::listener& listener) {
+    std::vector<network::frame_handler> handlers;
+    handlers.reserve(shards.size());
+    for (auto& part : shards) {
+        handlers.emplace_back([&services = *part.services](network::connection_info& connection,
+                                                           network::request_frame& frame) {
+            return api::dispatch(services, connection, frame);
+        });
+    }
+    return std::make_unique<network::server>(shard_list, std::move(handlers), *limits,
+                                             server::listen_options(config, listener));
+}
+
 std::expected<void, std::string> node::parts::listen() {
-    limits = server::limits_of(config, shard_list);
-    for (const auto& listener : config.listeners) {
-        std::vector<network::frame_handler> handlers;
-        for (auto& part : shards) {
-            handlers.push_back([&services = *part.services](network::connection_info& connection,
-                                                            network::request_frame& frame) {
-                return api::dispatch(services, connection, frame);
-            });
+    limits = server::limits_of(current(), shard_list);
+    listeners = std::make_unique<server::listener_set>(
+        home(), [this](const config::listener& each) { return make_server(each); });
+    changes = std::make_unique<server::option_changes>(home(), config, *controller, *listeners,
+                                                       incarnation);
+    for (const auto& each : current().listeners) {
+        auto bound = listeners->bind(std::span(&each, 1));
+        if (bound) {
+            listeners->add(std::move(*bound));
+            if (each == config.listeners.front()) port = listeners->open().back().port;
+        } else if (std::ranges::find(config.listeners, each) != config.listeners.end()) {
+            return std::unexpected(bound.error());
+        } else {
+            // Only a running broker can remove a listener that was added at run time.
+            base::log_warn("starting without the listener {}: {}", each.name, bound.error());
         }
-        auto made = std::make_unique<network::server>(shard_list, std::move(handlers), *limits,
-                                                      server::listen_options(config, listener));
-        const auto bound = run_here(home(), [&made] { return made->listen(); });
-        if (!bound) return std::unexpected(bound.error().message);
-        ports.push_back(bound->port);
-        servers.push_back(std::move(made));
     }
     return {};
 }
@@ -342,9 +403,13 @@ std::expected<void, std::string> node::parts::serve_pages() {
         metrics_port = bound->port;
         return {};
     }
-    return std::unexpected(
-        fmt::format("{} (weir.metrics.listener: set another address, or nothing for none)",
-                    bound.error().message));
+    auto problem = fmt::format(
+        "{}; set weir.metrics.listener (node.http in TOML) to another address, or to an empty "
+        "value",
+        bound.error().message);
+    if (bound.error().code != io::network_errc::in_use) return std::unexpected(std::move(problem));
+    base::log_warn("starting without /metrics and /health: {}", problem);
+    return {};
 }
 
 server::metrics_sources node::parts::sources() {
@@ -353,9 +418,9 @@ server::metrics_sources node::parts::sources() {
         out.shards.push_back(part.services.get());
         out.cleaners.push_back(part.cleaner.get());
     }
-    for (std::size_t index = 0; index < servers.size(); ++index) {
-        out.servers.push_back(servers[index].get());
-        out.listeners.push_back(config.listeners[index].name);
+    for (const auto& each : listeners->open()) {
+        out.servers.push_back(each.server.get());
+        out.listeners.push_back(each.configured.name);
     }
     return out;
 }
@@ -393,6 +458,11 @@ io::task<void> node::parts::find_trouble(std::string& into) {
 
 io::task<void> node::parts::publish(controller::metadata_snapshot image,
                                     controller::metadata_delta delta) {
+    if (delta.brokers_reconfigured) {
+        auto next = config::apply_dynamic(config, server::dynamic_values_of(*image, identity.node));
+        auto applying = reconfigure(std::move(next.config));
+        co_await std::move(applying);
+    }
     for (auto& part : shards) {
         co_await io::hop(*part.shard);
         auto preparing = part.replicas->prepare(image, delta);
@@ -433,18 +503,8 @@ io::task<void> node::parts::register_self(bool fresh) {
     }
     controller::broker_image self{
         .id = identity.node, .epoch = metadata_log->high_watermark().value(), .rack = config.rack};
-    for (std::size_t index = 0; index < config.advertised.size(); ++index) {
-        const auto& each = config.advertised[index];
-        std::uint16_t port = each.port;
-        // Port 0 became a real one when it was bound.
-        for (std::size_t at = 0; port == 0 && at < config.listeners.size(); ++at) {
-            if (config.listeners[at].name == each.name) port = ports[at];
-        }
-        self.endpoints.push_back({.listener = each.name, .host = each.host, .port = port});
-    }
-    const auto high = entropy();
-    auto registering =
-        controller->register_broker(std::move(self), base::uuid::from_random(high, entropy()));
+    listeners->advertise(current().advertised, self);
+    auto registering = controller->register_broker(std::move(self), incarnation);
     (void)co_await std::move(registering);
 }
 
@@ -484,10 +544,10 @@ io::task<void> node::parts::shut_down() {
         auto ending = pages->stop();
         co_await std::move(ending);
     }
-    for (auto& each : servers) {
-        auto ending = each->stop();
-        co_await std::move(ending);
-    }
+    auto last_change = changes->stop();
+    co_await std::move(last_change);
+    auto closing = listeners->stop();
+    co_await std::move(closing);
     for (auto& part : shards) {
         co_await io::hop(*part.shard);
         auto ending = part.transactions->stop();
@@ -539,7 +599,7 @@ node::~node() {
 }
 
 std::uint16_t node::port() const {
-    return parts_->ports.front();
+    return parts_->port;
 }
 const std::string& node::cluster_id() const {
     return parts_->identity.cluster_id;
@@ -582,11 +642,13 @@ std::expected<std::unique_ptr<node>, std::string> node::start(config::broker_con
             return in.publish(std::move(image), std::move(delta));
         });
     const bool was_clean = checkpoints->clean;
+    in.load_dynamic_options();
     in.make_services(std::make_shared<replication::recovered_checkpoints>(std::move(*checkpoints)));
     in.restore_from_journals(was_clean);
     in.make_cleaners();
     in.stopped = false;
-    if (auto listening = in.listen(); !listening) return std::unexpected(listening.error());
+    const auto listening = run_here(in.home(), [&in] { return in.listen(); });
+    if (!listening) return std::unexpected(listening.error());
     if (auto serving = in.serve_pages(); !serving) return std::unexpected(serving.error());
     run_task(in.home(), *in.tasks, in.publish_all());
     if (auto begun = in.begin_journals(); !begun) return std::unexpected(begun.error());
@@ -607,8 +669,7 @@ std::expected<std::unique_ptr<node>, std::string> node::start(config::broker_con
     run_here(in.home(), [&in] {
         in.checkpoints->start(std::chrono::milliseconds(in.config.checkpoint_interval_ms));
         in.controller->watch(*in.disk);
-        for (auto& each : in.servers)
-            each->start();
+        in.listeners->start();
     });
     if (in.options.on_ready) in.options.on_ready(made->port());
     return made;

@@ -33,15 +33,19 @@ network::server_options listen_options(const config::broker_config& config,
             .idle_max = std::chrono::milliseconds(config.connections_max_idle_ms)};
 }
 
+network::connection_maxima maxima_of(const config::broker_config& config) {
+    return {.all = static_cast<std::size_t>(config.max_connections),
+            .per_ip = static_cast<std::size_t>(config.max_connections_per_ip),
+            .by_ip = config.max_connections_by_ip,
+            .per_second = config.max_connection_creation_rate};
+}
+
 std::unique_ptr<network::shared_limits> limits_of(const config::broker_config& config,
                                                   std::span<io::asio_shard* const> shards) {
     constexpr std::int64_t default_memory = 256L * 1024 * 1024;
     const auto wanted = config.queued_max_request_bytes;
-    const network::connection_maxima maxima{
-        .all = static_cast<std::size_t>(config.max_connections),
-        .per_ip = static_cast<std::size_t>(config.max_connections_per_ip)};
     return std::make_unique<network::shared_limits>(
-        shards, static_cast<std::size_t>(wanted < 0 ? default_memory : wanted), maxima);
+        shards, static_cast<std::size_t>(wanted < 0 ? default_memory : wanted), maxima_of(config));
 }
 
 coordinator::group_service_options group_options(const config::broker_config& config) {
@@ -72,7 +76,9 @@ coordinator::transaction_service_options transaction_options(const config::broke
 replication::cleaner_options cleaning_options(const config::broker_config& config,
                                               std::size_t shards) {
     const auto memory = static_cast<std::size_t>(config.log_cleaner_dedupe_buffer_size);
-    return {.backoff = std::chrono::milliseconds(config.log_cleaner_backoff_ms),
+    constexpr std::int64_t backoff_ms_max = 365LL * 86'400'000;  // more could overflow the clock
+    return {.backoff =
+                std::chrono::milliseconds(std::min(config.log_cleaner_backoff_ms, backoff_ms_max)),
             .key_memory = memory / shards,
             .bytes_per_second_max = config.log_cleaner_io_max_bytes_per_second};
 }

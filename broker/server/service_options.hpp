@@ -1,4 +1,4 @@
-// service_options: what the broker's settings mean for the parts of a node.
+// service_options: converts broker options to the settings of each component.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,8 @@ namespace weir::broker::server {
 std::uint32_t shards_for(const config::broker_config& config);
 network::server_options listen_options(const config::broker_config& config,
                                        const config::listener& listener);
-// What all listeners share.
+network::connection_maxima maxima_of(const config::broker_config& config);
+// The limits that all listeners share.
 std::unique_ptr<network::shared_limits> limits_of(const config::broker_config& config,
                                                   std::span<io::asio_shard* const> shards);
 // `config` outlives the service.

@@ -14,7 +14,7 @@ set(tail_torture_arguments 20)  # cycles; more by hand
 set(tests_with_tsan restart kcat metrics crash crash_transactions)
 
 foreach(name restart compat crash crash_changes crash_transactions compaction
-        bad_frames bad_batches bad_load bad_size config
+        bad_frames bad_batches bad_load bad_size config broker_options
         disk_fault disk_full docs examples pipeline_check pipeline_run kcat metrics partitions
         listeners quickstart pipeline_groups
         tools dump_log console_tools consumer_groups_tool transaction_tools features

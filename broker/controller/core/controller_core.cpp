@@ -45,8 +45,8 @@ metadata_records controller_core::change_configs(const config_resource& resource
     return records;
 }
 
-metadata_records controller_core::register_broker(const broker_image& broker,
-                                                  base::uuid incarnation) {
+metadata_records controller_core::update_broker(const broker_image& broker,
+                                                base::uuid incarnation) {
     protocol::register_broker_record record;
     record.broker_id = broker.id;
     record.incarnation_id = incarnation;
@@ -63,7 +63,13 @@ metadata_records controller_core::register_broker(const broker_image& broker,
     record.fenced = false;
     metadata_records records;
     records.emplace_back(std::move(record));
+    apply(records);
+    return records;
+}
 
+metadata_records controller_core::register_broker(const broker_image& broker,
+                                                  base::uuid incarnation) {
+    auto records = update_broker(broker, incarnation);
     // A new life of the broker is a new leader epoch of what it leads alone: clients and followers
     // must be able to tell records of before and after (KIP-320).
     std::vector<std::shared_ptr<const topic_image>> topics = image_.sorted_topics();

@@ -91,6 +91,10 @@ class controller_core {
     // Registers a broker (again) with a new epoch and makes it the leader of what it alone can
     // lead; KIP-631.
     metadata_records register_broker(const broker_image& broker, base::uuid incarnation);
+    // Stores the registration of a running broker whose listeners changed. Leader epochs are kept.
+    metadata_records update_broker(const broker_image& broker, base::uuid incarnation);
+    // While this node is cordoned, partitions are placed on it only by explicit assignment.
+    void set_cordoned(bool is_cordoned) { is_cordoned_ = is_cordoned; }
     // What a new cluster starts with.
     metadata_records initial_features();
     // KIP-584, KIP-778: all of the updates or none.
@@ -137,6 +141,7 @@ class controller_core {
     void apply(const metadata_records& records);
 
     controller_options options_;
+    bool is_cordoned_ = false;
     base::prng ids_;
     metadata_image image_;
 };

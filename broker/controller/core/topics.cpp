@@ -97,7 +97,14 @@ std::expected<controller_core::placement, failure> controller_core::spread(
     std::int32_t from, std::int32_t to, std::int16_t factor) const {
     std::vector<node_id> live;
     for (const auto& [id, broker] : image_.brokers()) {
-        if (!broker.fenced) live.push_back(id);
+        const bool is_cordoned = is_cordoned_ && id == options_.self;
+        if (!broker.fenced && !is_cordoned) live.push_back(id);
+    }
+    if (live.empty()) {
+        return refuse(error_code::invalid_replication_factor,
+                      fmt::format("Unable to replicate the partition {} time(s): All brokers are "
+                                  "currently fenced, or have all their log directories cordoned.",
+                                  factor));
     }
     if (static_cast<std::size_t>(factor) > live.size()) {
         return refuse(error_code::invalid_replication_factor,

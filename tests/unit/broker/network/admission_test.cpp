@@ -16,6 +16,23 @@ TEST(admission, counts_all_and_those_of_each_address) {
     EXPECT_EQ(counted.enter("c").error(), "max.connections");
 }
 
+TEST(admission, an_override_also_matches_a_mapped_ipv4_address) {
+    admission counted({.per_ip = 0, .by_ip = {{"127.0.0.2", 1}}});
+    EXPECT_TRUE(counted.enter("::ffff:127.0.0.2"));
+    EXPECT_EQ(counted.enter("::ffff:127.0.0.2").error(), "max.connections.per.ip.overrides");
+}
+
+TEST(admission, spaces_connections_evenly_after_a_burst) {
+    using std::chrono::milliseconds;
+    admission counted({.per_second = 2});
+    const admission::time_point now;
+    for (const int delay : {0, 0, 500, 1000})
+        EXPECT_EQ(counted.reserve_turn(now), now + milliseconds(delay));
+    const auto later = now + std::chrono::hours(1);
+    for (const int delay : {0, 0, 500})
+        EXPECT_EQ(counted.reserve_turn(later), later + milliseconds(delay));
+}
+
 TEST(admission, who_leaves_makes_room) {
     admission counted({.all = 2, .per_ip = 1});
     EXPECT_TRUE(counted.enter("a"));

@@ -137,8 +137,9 @@ TEST(reader, a_password_that_was_not_encoded_is_told_and_not_shown) {
          "[kafka]\nbootstrap = \"h:9092\"\n\"schema.url\" = \"postgresql://me:ses@ame@h/db\"\n"});
     const auto errors = texts_of(read.errors);
     EXPECT_THAT(errors,
-                Contains(HasSubstr("p:4:8: source.a.word: the password in the URL has a '/'")));
-    EXPECT_THAT(errors, Contains(HasSubstr("kafka.schema.url: the password in the URL has a '@'")));
+                Contains(HasSubstr("p:4:8: source.a.word: the password in the URL contains '/'")));
+    EXPECT_THAT(errors,
+                Contains(HasSubstr("kafka.schema.url: the password in the URL contains '@'")));
     for (const auto& each : errors)
         EXPECT_THAT(each, testing::Not(HasSubstr("ses")));
 }

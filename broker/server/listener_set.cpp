@@ -1,0 +1,65 @@
+#include "broker/server/listener_set.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace weir::broker::server {
+
+std::expected<listener_set::entries, std::string> listener_set::bind(
+    std::span<const config::listener> wanted) const {
+    entries bound;
+    for (const auto& each : wanted) {
+        if (std::ranges::find(open_, each, &entry::configured) != open_.end()) continue;
+        auto made = make_(each);
+        const auto address = made->listen();
+        if (!address) {
+            return std::unexpected(
+                fmt::format("{}; set another address in listeners (broker.listen in TOML)",
+                            address.error().message));
+        }
+        bound.push_back({.configured = each, .port = address->port, .server = std::move(made)});
+    }
+    return bound;
+}
+
+void listener_set::add(entries bound) {
+    for (auto& each : bound) {
+        if (is_started_) each.server->start();
+        open_.push_back(std::move(each));
+    }
+}
+
+void listener_set::retain(std::span<const config::listener> wanted) {
+    for (auto& each : open_) {
+        if (std::ranges::find(wanted, each.configured) != wanted.end()) continue;
+        // Not awaited: the request that removes a listener may have arrived through it.
+        closing_.spawn(each.server->stop());
+        removed_.push_back(std::move(each.server));
+    }
+    std::erase_if(open_, [](const entry& each) { return !each.server; });
+}
+
+void listener_set::start() {
+    is_started_ = true;
+    for (auto& each : open_)
+        each.server->start();
+}
+
+io::task<void> listener_set::stop() {
+    retain({});
+    co_await closing_.join();
+}
+
+void listener_set::advertise(std::span<const config::listener> advertised,
+                             controller::broker_image& into) const {
+    for (const auto& each : open_) {
+        const auto& name = each.configured.name;
+        const auto found = std::ranges::find(advertised, name, &config::listener::name);
+        if (found == advertised.end()) continue;
+        const std::uint16_t port = found->port == 0 ? each.port : found->port;
+        into.endpoints.push_back({.listener = name, .host = found->host, .port = port});
+    }
+}
+
+}  // namespace weir::broker::server
