@@ -421,6 +421,14 @@ def configs(_):
             {"resource_type": kind, "resource_name": name, "configuration_keys": [
                 "retention.ms", "cleanup.policy", "max.message.bytes", "message.max.bytes"]}]}
     yield "incremental_alter_configs", 1, alter(("no.such", 0, "7"), kind=BROKER, name="1")
+    for key, value in (("max.connections", "99"), ("num.io.threads", "9"),
+                       ("log.cleaner.threads", "2"), ("cordoned.log.dirs", "*"),
+                       ("ssl.protocol", "TLSv1.2"), ("log.retention.hours", "1")):
+        for name in ("1", ""):
+            yield "incremental_alter_configs", 1, alter((key, 0, value), kind=BROKER, name=name,
+                                                        validate_only=True)
+        yield "describe_configs", 4, {"resources": [
+            {"resource_type": BROKER, "resource_name": "1", "configuration_keys": [key]}]}
     for how, name in ((1, "1"), (1, "")):
         yield "incremental_alter_configs", 1, alter(("message.max.bytes", how, None), kind=BROKER,
                                                     name=name)
