@@ -6,6 +6,7 @@ weir_library(weir_loading pipeline/loading.cpp LINK weir_pipeline weir_smt weir_
 add_executable(weir main.cpp broker.cpp tool.cpp process.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
+  pipeline/run_signals.cpp
   pipeline/running.cpp pipeline/pages.cpp
   pipeline/own_client.cpp pipeline/own_producer.cpp pipeline/own_reader.cpp
   pipeline/own_settings.cpp pipeline/group_leaver.cpp pipeline/topic_ids.cpp)

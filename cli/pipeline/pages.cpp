@@ -57,7 +57,8 @@ connect::http::runtime running_pipeline::pages() {
         auto trouble = node_ != nullptr ? node_->trouble() : std::string();
         const auto state = trouble.empty() ? connect::http::health_state::healthy
                                            : connect::http::health_state::unhealthy;
-        return connect::http::health_view{.state = state, .message = std::move(trouble)};
+        return connect::http::health_view{
+            .state = state, .message = std::move(trouble), .problems = problems()};
     };
     out.connectors = [this] { return views(); };
     out.plugins = [this] {
@@ -73,6 +74,21 @@ connect::http::runtime running_pipeline::pages() {
         if (!id) return action_error{.status = 404, .message = "there is no such connector"};
         return result_of(worker_->restart_task(*id, task));
     };
+    return out;
+}
+
+std::vector<std::string> running_pipeline::problems() const {
+    const auto statuses = worker_->status();
+    const std::lock_guard lock(mutex_);
+    std::vector<std::string> out;
+    for (const auto& status : statuses) {
+        for (const auto& task : status.tasks) {
+            if (task.problem.empty()) continue;
+            out.push_back(
+                fmt::format("{}: {}", task.name,
+                            weir::config::without_secrets(task.problem, current_.secrets)));
+        }
+    }
     return out;
 }
 
@@ -106,7 +122,7 @@ connector_view running_pipeline::view_of(const component& of,
         task.state = connect::worker::core::state_name(each.state);
         task.worker_id = out.worker_id;
         // A connector's reason may have anything in it.
-        task.trace = weir::config::without_secrets(each.reason, current_.secrets);
+        task.trace = weir::config::without_secrets(each.problem, current_.secrets);
         task.config = out.config;
         out.tasks.push_back(std::move(task));
     }

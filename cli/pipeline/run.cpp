@@ -10,6 +10,7 @@
 #include "broker/server/data_directory.hpp"
 #include "broker/server/known_formats.hpp"
 #include "cli/pipeline/loading.hpp"
+#include "cli/pipeline/run_signals.hpp"
 #include "cli/pipeline/running.hpp"
 #include "cli/process.hpp"
 #include "cli/verb.hpp"
@@ -50,21 +51,16 @@ std::expected<std::unique_ptr<broker::node>, std::string> start_broker(
     return node;
 }
 
-void serve(running_pipeline& pipeline, const sigset_t& signals) {
-    while (true) {
-        int signal = 0;
-        sigwait(&signals, &signal);
-        if (signal != SIGHUP) {
-            base::log_info("stopping on signal {}; a second one ends at once", signal);
-            end_at_next_signal();
-            return;
-        }
+void serve(running_pipeline& pipeline, run_signals& signals) {
+    while (signals.wait_for_reload()) {
         base::log_info("reload: reading the pipeline again");
         pipeline.reload();
     }
+    end_at_next_signal();
 }
 
-int run(const std::string& path, const sigset_t& signals) {
+int run(const std::string& path, const sigset_t& blocked) {
+    run_signals signals(blocked);
     pipeline_loader loader(path);
     auto read = loader.load(false);
     for (const auto& each : read.warnings)

@@ -58,6 +58,7 @@ class running_pipeline {
 
     // For the pages.
     connect::http::runtime pages();
+    std::vector<std::string> problems() const;
     std::vector<connect::http::connector_view> views() const;
     connect::http::connector_view view_of(const connect::pipeline::component& of,
                                           const connect::worker::component_status* status) const;

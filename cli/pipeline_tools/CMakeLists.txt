@@ -9,5 +9,5 @@ weir_library(weir_pipeline_forms
 
 weir_library(weir_pipeline_tools
   command.cpp dlq.cpp dlq_list.cpp dlq_replay.cpp dlq_show.cpp sql.cpp tap.cpp top.cpp
-  topic_reader.cpp topic_sample.cpp
+  last_records.cpp terminal.cpp topic_reader.cpp topic_sample.cpp
   LINK weir_pipeline_forms weir_config weir_http weir_kafka weir_loading weir_tools)

@@ -102,6 +102,7 @@ struct counter {
 };
 constexpr counter counters[] = {
     {"kafka_connect_task_error_total_record_errors", &connector_figures::errors},
+    {"kafka_connect_task_error_total_record_failures", &connector_figures::failures},
     {"kafka_connect_task_error_total_retries", &connector_figures::retries},
     {"kafka_connect_task_error_total_records_skipped", &connector_figures::skipped},
     {"kafka_connect_task_error_deadletterqueue_produce_requests", &connector_figures::dead_letters},
@@ -177,6 +178,7 @@ connector_figures total_of(const std::vector<connector_figures>& all) {
         add(out.records_out, each.records_out);
         add(out.lag, each.lag);
         out.errors += each.errors;
+        out.failures += each.failures;
         out.retries += each.retries;
         out.skipped += each.skipped;
         out.dead_letters += each.dead_letters;
@@ -209,6 +211,15 @@ std::vector<capture_figures> captures_of(const reading& now) {
     return out;
 }
 
+bool is_internal(const topic_figures& topic) {
+    return topic.name.starts_with("__") || topic.name == "connect-offsets";
+}
+
+bool is_about(std::string_view problem, const connector_figures& connector) {
+    const auto task = problem.substr(0, problem.find(':'));
+    return task.substr(0, task.rfind('-')) == connector.kind + "." + connector.name;
+}
+
 std::vector<topic_figures> topics_of(const reading& now, rates& between) {
     constexpr std::string_view log_end = "kafka_log_log_end_offset";
     std::map<std::string, topic_figures, std::less<>> topics;
@@ -225,6 +236,7 @@ std::vector<topic_figures> topics_of(const reading& now, rates& between) {
         out.push_back(std::move(of));
     }
     std::ranges::sort(out, [](const topic_figures& left, const topic_figures& right) {
+        if (is_internal(left) != is_internal(right)) return is_internal(right);
         const auto rate = left.records_in.value_or(0);
         const auto other = right.records_in.value_or(0);
         return rate != other ? rate > other : left.name < right.name;
@@ -244,8 +256,11 @@ figures figures_of(const reading& now, const reading* before) {
     figures out;
     for (auto& [name, of] : connectors) {
         of.name = name;
+        for (const auto& each : now.problems)
+            of.has_problem = of.has_problem || is_about(each, of);
         out.connectors.push_back(std::move(of));
     }
+    out.problems = now.problems;
     out.total = total_of(out.connectors);
     out.captures = captures_of(now);
     out.topics = topics_of(now, between);

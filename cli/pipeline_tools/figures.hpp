@@ -13,15 +13,17 @@ namespace weir::cli::pipeline_tools {
 // there is one reading only.
 struct connector_figures {
     std::string name;
-    std::string kind = "-";  // source, sink
+    std::string kind = "-";  // source, sink, transform
     std::string state = "-";
     double tasks = 0;
     double tasks_failed = 0;
+    bool has_problem = false;
     std::optional<double> records_in;   // polled by a source, read by a sink
     std::optional<double> records_out;  // written by a source, sent by a sink
     std::optional<double> batch_ms;     // the slowest task's average time of a poll or put
     std::optional<double> lag;          // records between a sink's group and the end of its topics
     double errors = 0;                  // counts since the worker started
+    double failures = 0;                // failed attempts, including those that were retried
     double retries = 0;
     double skipped = 0;
     double dead_letters = 0;
@@ -48,7 +50,8 @@ struct topic_figures {
 struct figures {
     std::vector<connector_figures> connectors;  // by name
     std::vector<capture_figures> captures;      // by name
-    std::vector<topic_figures> topics;          // by rate, then by name
+    std::vector<topic_figures> topics;          // internal ones last; by rate, then by name
+    std::vector<std::string> problems;
     connector_figures total;
     std::optional<double> bytes_in;  // of the broker, per second
     std::optional<double> bytes_out;
@@ -56,7 +59,8 @@ struct figures {
 
 struct reading {
     std::vector<metric_sample> samples;
-    double seconds = 0;  // when, by any clock
+    double seconds = 0;                 // when, by any clock
+    std::vector<std::string> problems;  // from /health: "sink.hook-0: ..."
 };
 
 // `before` may be null. A counter that went down began anew: its rate counts from 0.
@@ -65,6 +69,7 @@ figures figures_of(const reading& now, const reading* before);
 struct table_options {
     bool colors = false;
     std::size_t topics_max = 15;
+    std::size_t columns = 80;
 };
 // As lines of text, and as one JSON object.
 std::string table_of(const figures& what, const table_options& how);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "cli/pipeline_tools/figures.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
@@ -26,35 +27,133 @@ std::string number_form(const std::optional<double>& value) {
     return value ? number_form(*value) : "-";
 }
 
-// Names come from outside, and a long one must not break the table.
-std::string name_form(std::string_view name) {
-    constexpr std::size_t width = 28;
-    auto out = escaped(name);
-    if (out.size() <= width) return out;
-    std::size_t cut = width - 1;
-    while (cut > 0 && (static_cast<unsigned char>(out[cut]) & 0xc0) == 0x80)
-        --cut;
-    return out.substr(0, cut) + "~";
+constexpr std::string_view red = "\x1b[31m";
+constexpr std::string_view yellow = "\x1b[33m";
+constexpr std::string_view inverse = "\x1b[7m";
+constexpr std::size_t name_width_min = 16;
+
+// At most `width` bytes, without splitting a character.
+std::string_view head_of(std::string_view text, std::size_t width) {
+    if (text.size() <= width) return text;
+    while (width > 1 && (static_cast<unsigned char>(text[width]) & 0xc0) == 0x80)
+        --width;
+    return text.substr(0, width);
+}
+
+std::string screen_line(std::string_view text, const table_options& how, std::string_view color) {
+    text = head_of(text, how.columns);
+    if (!how.colors || color.empty()) return fmt::format("{}\n", text);
+    return fmt::format("{}{}\x1b[0m\n", color, text);
+}
+
+// A table whose first row has the titles and whose first column has the names.
+struct grid {
+    struct row {
+        std::vector<std::string> cells;
+        std::string_view color;
+    };
+    std::vector<row> rows;
+    std::size_t text_columns = 1;               // aligned left; the others hold numbers
+    std::vector<std::size_t> optional_columns;  // dropped in this order when space is short
+};
+
+// A width of 0 means that the column is dropped.
+std::vector<std::size_t> widths_of(const grid& of, std::size_t columns) {
+    std::vector<std::size_t> widths(of.rows.front().cells.size());
+    for (const auto& row : of.rows) {
+        for (std::size_t index = 0; index < widths.size(); ++index) {
+            // Room for any number, so that columns do not move between updates.
+            widths[index] = std::max({widths[index], row.cells[index].size(), std::size_t{6}});
+        }
+    }
+    std::size_t others = 0;
+    for (std::size_t index = 1; index < widths.size(); ++index)
+        others += widths[index] + 1;
+    for (const auto index : of.optional_columns) {
+        if (widths[0] + others > columns) others -= std::exchange(widths[index], 0) + 1;
+    }
+    widths[0] = std::min(widths[0], std::max(columns - std::min(columns, others), name_width_min));
+    return widths;
+}
+
+std::string grid_text(const grid& of, const table_options& how) {
+    if (of.rows.size() == 1) return {};
+    const auto widths = widths_of(of, how.columns);
+    std::string out;
+    for (const auto& row : of.rows) {
+        const auto& name = row.cells[0];
+        auto line = name.size() > widths[0] ? fmt::format("{}~", head_of(name, widths[0] - 1))
+                                            : fmt::format("{:<{}}", name, widths[0]);
+        for (std::size_t index = 1; index < widths.size(); ++index) {
+            if (widths[index] == 0) continue;
+            line += index < of.text_columns
+                        ? fmt::format(" {:<{}}", row.cells[index], widths[index])
+                        : fmt::format(" {:>{}}", row.cells[index], widths[index]);
+        }
+        out += screen_line(line, how, row.color);
+    }
+    return out;
+}
+
+// Connect keeps a connector RUNNING when its tasks fail; the table shows the worst task instead.
+std::string shown_state(const connector_figures& of) {
+    if (of.state != "RUNNING") return escaped(of.state);
+    if (of.tasks_failed > 0) return "FAILED";
+    return of.has_problem ? "RETRYING" : "RUNNING";
 }
 
 std::string_view color_of(const connector_figures& of) {
-    const bool is_bad = of.state == "FAILED" || of.tasks_failed > 0;
-    if (is_bad) return "\x1b[31m";
-    if (of.errors > 0 || of.dead_letters > 0) return "\x1b[33m";
-    return "";
+    if (of.state == "FAILED" || of.tasks_failed > 0) return red;
+    return of.has_problem || of.errors > 0 || of.dead_letters > 0 ? yellow : "";
 }
 
-void add_row(std::string& out, const connector_figures& of, bool colors) {
-    const auto color = colors ? color_of(of) : std::string_view{};
+std::vector<std::string> cells_of(const connector_figures& of) {
     const auto tasks = of.tasks_failed > 0
                            ? fmt::format("{:.0f} ({:.0f}!)", of.tasks, of.tasks_failed)
                            : fmt::format("{:.0f}", of.tasks);
-    out += fmt::format("{}{:<28} {:<6} {:<10} {:>7} {:>8} {:>8} {:>8} {:>8} {:>7} {:>7} {:>7}{}\n",
-                       color, name_form(of.name), of.kind, name_form(of.state), tasks,
-                       number_form(of.records_in), number_form(of.records_out),
-                       number_form(of.batch_ms), number_form(of.lag), number_form(of.errors),
-                       number_form(of.dead_letters), number_form(of.retries),
-                       color.empty() ? "" : "\x1b[0m");
+    return {escaped(of.name),
+            of.kind,
+            shown_state(of),
+            tasks,
+            number_form(of.records_in),
+            number_form(of.records_out),
+            number_form(of.batch_ms),
+            number_form(of.lag),
+            number_form(std::max(of.errors, of.failures)),
+            number_form(of.dead_letters),
+            number_form(of.retries)};
+}
+
+grid connectors_grid(const figures& what) {
+    constexpr std::size_t type = 1;
+    constexpr std::size_t tasks = 3;
+    constexpr std::size_t batch = 6;
+    grid out{.text_columns = 3, .optional_columns = {batch, tasks, type}};
+    out.rows.push_back({{"CONNECTOR", "TYPE", "STATE", "TASKS", "IN/s", "OUT/s", "BATCH ms", "LAG",
+                         "ERRORS", "DLQ", "RETRIES"},
+                        inverse});
+    for (const auto& each : what.connectors)
+        out.rows.push_back({cells_of(each), color_of(each)});
+    if (what.connectors.size() > 1) out.rows.push_back({cells_of(what.total), {}});
+    return out;
+}
+
+// Wraps each problem at spaces and indents its continuation lines.
+std::string problems_text(const figures& what, const table_options& how) {
+    if (what.problems.empty()) return {};
+    auto out = screen_line("PROBLEMS", how, inverse);
+    for (const auto& each : what.problems) {
+        const auto text = escaped(each);
+        std::string_view indent;
+        for (std::string_view rest = text; !rest.empty(); indent = "  ") {
+            auto part = head_of(rest, std::max(how.columns, name_width_min) - indent.size());
+            if (part.size() < rest.size()) part = part.substr(0, part.rfind(' '));
+            out += screen_line(fmt::format("{}{}", indent, part), how, {});
+            rest.remove_prefix(part.size());
+            if (rest.starts_with(' ')) rest.remove_prefix(1);
+        }
+    }
+    return out;
 }
 
 std::string json_number(const std::optional<double>& value) {
@@ -66,11 +165,12 @@ std::string json_of(const connector_figures& of) {
     return fmt::format(
         R"({{"name":{},"type":{},"state":{},"tasks":{},"tasks_failed":{},)"
         R"("records_in_per_second":{},"records_out_per_second":{},"batch_ms":{},"lag":{},)"
-        R"("errors":{},"retries":{},"skipped":{},"dead_letters":{}}})",
+        R"("errors":{},"retries":{},"skipped":{},"dead_letters":{},"failures":{}}})",
         json_string(of.name), json_string(of.kind), json_string(of.state), json_number(of.tasks),
         json_number(of.tasks_failed), json_number(of.records_in), json_number(of.records_out),
         json_number(of.batch_ms), json_number(of.lag), json_number(of.errors),
-        json_number(of.retries), json_number(of.skipped), json_number(of.dead_letters));
+        json_number(of.retries), json_number(of.skipped), json_number(of.dead_letters),
+        json_number(of.failures));
 }
 
 // "45 % of 1.5M rows" while it runs.
@@ -82,10 +182,32 @@ std::string snapshot_form(const capture_figures& of) {
     return fmt::format("{:.0f} % of {} rows", part * 100, number_form(of.snapshot_rows_estimated));
 }
 
-void add_row(std::string& out, const capture_figures& of) {
-    out += fmt::format("{:<28} {:>10} {:>10} {:>10} {:>20}\n", name_form(of.name),
-                       number_form(of.behind_ms), number_form(of.slot_lag_bytes),
-                       number_form(of.safe_wal_bytes), snapshot_form(of));
+grid captures_grid(const figures& what) {
+    grid out;
+    out.rows.push_back({{"CAPTURE", "BEHIND ms", "SLOT LAG", "SAFE WAL", "SNAPSHOT"}, inverse});
+    for (const auto& each : what.captures) {
+        out.rows.push_back({.cells = {escaped(each.name), number_form(each.behind_ms),
+                                      number_form(each.slot_lag_bytes),
+                                      number_form(each.safe_wal_bytes), snapshot_form(each)}});
+    }
+    return out;
+}
+
+std::string topics_text(const figures& what, const table_options& how) {
+    grid table;
+    table.rows.push_back({{"TOPIC", "PARTITIONS", "IN/s", "BYTES"}, inverse});
+    const auto shown = std::min(what.topics.size(), how.topics_max);
+    for (std::size_t index = 0; index < shown; ++index) {
+        const auto& each = what.topics[index];
+        table.rows.push_back({.cells = {escaped(each.name), number_form(each.partitions),
+                                        number_form(each.records_in), number_form(each.bytes)}});
+    }
+    const auto hidden = what.topics.size() - shown;
+    return grid_text(table, how) + (hidden > 0 ? fmt::format("and {} more\n", hidden) : "");
+}
+
+std::string json_of(const std::string& text) {
+    return json_string(text);
 }
 
 std::string json_of(const capture_figures& of) {
@@ -114,40 +236,11 @@ std::string json_list(const Items& items) {
 }  // namespace
 
 std::string table_of(const figures& what, const table_options& how) {
-    const auto title = [&](std::string text) {
-        return how.colors ? fmt::format("\x1b[7m{}\x1b[0m\n", text) : text + '\n';
-    };
     std::string out;
-    if (!what.connectors.empty()) {
-        out +=
-            title(fmt::format("{:<28} {:<6} {:<10} {:>7} {:>8} {:>8} {:>8} {:>8} {:>7} {:>7} {:>7}",
-                              "CONNECTOR", "TYPE", "STATE", "TASKS", "IN/s", "OUT/s", "BATCH ms",
-                              "LAG", "ERRORS", "DLQ", "RETRIES"));
-        for (const auto& each : what.connectors)
-            add_row(out, each, how.colors);
-        if (what.connectors.size() > 1) add_row(out, what.total, false);
-    }
-    if (!what.captures.empty()) {
-        if (!out.empty()) out += '\n';
-        out += title(fmt::format("{:<28} {:>10} {:>10} {:>10} {:>20}", "CAPTURE", "BEHIND ms",
-                                 "SLOT LAG", "SAFE WAL", "SNAPSHOT"));
-        for (const auto& each : what.captures)
-            add_row(out, each);
-    }
-    if (!what.topics.empty()) {
-        if (!out.empty()) out += '\n';
-        out += title(
-            fmt::format("{:<28} {:>10} {:>10} {:>10}", "TOPIC", "PARTITIONS", "IN/s", "BYTES"));
-        const auto shown = std::min(what.topics.size(), how.topics_max);
-        for (std::size_t index = 0; index < shown; ++index) {
-            const auto& each = what.topics[index];
-            out += fmt::format("{:<28} {:>10} {:>10} {:>10}\n", name_form(each.name),
-                               number_form(each.partitions), number_form(each.records_in),
-                               number_form(each.bytes));
-        }
-        if (shown < what.topics.size()) {
-            out += fmt::format("and {} topics more\n", what.topics.size() - shown);
-        }
+    for (const auto& part : {grid_text(connectors_grid(what), how), problems_text(what, how),
+                             grid_text(captures_grid(what), how), topics_text(what, how)}) {
+        if (!out.empty() && !part.empty()) out += '\n';
+        out += part;
     }
     if (what.bytes_in || what.bytes_out) {
         out += fmt::format("\nbroker: {} B/s in, {} B/s out\n", number_form(what.bytes_in),
@@ -157,11 +250,11 @@ std::string table_of(const figures& what, const table_options& how) {
 }
 
 std::string json_of(const figures& what) {
-    return fmt::format(R"({{"connectors":{},"total":{},"captures":{},"topics":{},)"
+    return fmt::format(R"({{"connectors":{},"total":{},"captures":{},"topics":{},"problems":{},)"
                        R"("broker":{{"bytes_in_per_second":{},"bytes_out_per_second":{}}}}})"
                        "\n",
                        json_list(what.connectors), json_of(what.total), json_list(what.captures),
-                       json_list(what.topics), json_number(what.bytes_in),
+                       json_list(what.topics), json_list(what.problems), json_number(what.bytes_in),
                        json_number(what.bytes_out));
 }
 

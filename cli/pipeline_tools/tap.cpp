@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/last_records.hpp"
 #include "cli/pipeline_tools/record_form.hpp"
 #include "cli/pipeline_tools/text_filter.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
@@ -79,14 +80,10 @@ read_plan plan_of(const tap_options& options, cluster_access cluster) {
                    .partition = options.partition,
                    .to_end = options.to_end,
                    .uncommitted = options.uncommitted};
-    if (options.from_beginning) plan.start = start_at::beginning;
+    if (options.from_beginning || options.last) plan.start = start_at::beginning;
     if (options.from) {
         plan.start = start_at::offset;
         plan.number = *options.from;
-    }
-    if (options.last) {
-        plan.start = start_at::last;
-        plan.number = *options.last;
     }
     return plan;
 }
@@ -218,8 +215,13 @@ int run_tap(const arguments& given) {
     if (!cluster) return exit_usage;
     std::signal(SIGPIPE, SIG_IGN);
     tools::console::watch_stop_signals();
-    auto reader = topic_reader::open(plan_of(options, std::move(*cluster)));
+    const auto plan = plan_of(options, std::move(*cluster));
+    auto reader = topic_reader::open(plan);
     if (!reader) return fail("tap", reader.error());
+    if (options.last) {
+        const auto found = keep_last_records(plan, *options.last, (*reader)->parts());
+        if (!found) return fail("tap", found.error());
+    }
     return tap(options, std::move(filter)).run(**reader);
 }
 

@@ -4,13 +4,15 @@
 
 #include <chrono>
 #include <csignal>
-#include <ctime>
+#include <sstream>
 
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/figures.hpp"
+#include "cli/pipeline_tools/terminal.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
 #include "connect/http/client.hpp"
+#include "connect/http/rest_json.hpp"
 
 namespace weir::cli {
 namespace {
@@ -74,66 +76,77 @@ std::expected<reading, std::string> read(const top_options& options) {
                    .seconds = std::chrono::duration<double>(now).count()};
 }
 
-// Waits in pieces, so that a signal is noticed; false when one came.
-bool wait(milliseconds time) {
-    const auto end = clock::now() + time;
-    while (!tools::console::stop_requested() && clock::now() < end) {
-        const timespec piece{.tv_sec = 0, .tv_nsec = 20'000'000};
-        ::nanosleep(&piece, nullptr);
-    }
-    return !tools::console::stop_requested();
+// The page is optional: a broker alone lists no tasks there.
+std::vector<std::string> read_problems(const top_options& options) {
+    const auto page = connect::http::get({.address = options.http, .path = "/health"});
+    return page ? connect::http::problems_in(page->body) : std::vector<std::string>();
 }
 
 class screen {
   public:
     explicit screen(const top_options& options)
-        : options_(options), is_live_(::isatty(STDOUT_FILENO) == 1 && !options.once) {}
+        : options_(options),
+          is_live_(::isatty(STDOUT_FILENO) == 1 && !options.once && !options.json),
+          keys_(is_live_) {}
 
-    // False when nobody reads it any more.
+    bool is_live() const { return is_live_; }
+
+    // Waits for one interval. Returns false after q or a signal.
+    bool wait() {
+        const auto end = clock::now() + options_.interval;
+        while (!tools::console::stop_requested() && clock::now() < end) {
+            if (keys_.wait_for_quit(milliseconds(20))) return false;
+        }
+        return !tools::console::stop_requested();
+    }
+
+    // Returns false when the output is closed.
     bool show(const figures& what) {
+        const auto columns = size_of_terminal().columns;
+        // Erasing the rest of a full line would erase its last character.
+        if (is_live_) return draw(table_of(what, {.colors = true, .columns = columns - 1}));
         if (options_.json) {
             to_.put(json_of(what));
-        } else if (is_live_) {
-            // From the upper left corner, over what was there; the rest is cleared.
-            auto text = table_of(what, {.colors = true});
-            std::string cleared;
-            for (const char letter : text) {
-                if (letter == '\n') cleared += "\x1b[K";
-                cleared += letter;
-            }
-            to_.put("\x1b[H" + cleared + "\x1b[J");
         } else {
-            to_.put(table_of(what, {}) + (options_.once ? "" : "\n"));
+            to_.put(table_of(what, {.columns = columns}) + (options_.once ? "" : "\n"));
         }
         return to_.flush();
     }
-    void clear() {
-        if (is_live_ && !options_.json) to_.put("\x1b[2J");
-    }
-    bool is_live() const { return is_live_; }
-    // What stands instead of the table while nobody answers.
-    bool complain(const std::string& reason) {
-        to_.put(fmt::format("\x1b[H\x1b[K{}\n\x1b[J", reason));
+
+    // Overwrites the screen with as many lines as fit.
+    bool draw(const std::string& text) {
+        const auto rows = size_of_terminal().rows;
+        std::istringstream lines(text);
+        std::string line;
+        to_.put("\x1b[H");
+        for (std::size_t row = 2; row < rows && std::getline(lines, line); ++row)
+            to_.put(line + "\x1b[K\n");
+        to_.put("Press q to quit.\x1b[K\n\x1b[J");
         return to_.flush();
     }
 
   private:
     const top_options& options_;
     bool is_live_;
+    keyboard keys_;
     tools::output to_{STDOUT_FILENO};
 };
 
 int show_all(const top_options& options, reading before) {
     screen screen(options);
-    screen.clear();
-    while (wait(options.interval)) {
+    if (screen.is_live()) {
+        before.problems = read_problems(options);
+        screen.show(figures_of(before, nullptr));
+    }
+    while (screen.wait()) {
         auto now = read(options);
         if (!now) {
-            // A pipeline that is started anew is waited for where somebody looks.
-            if (!screen.is_live() || options.json) return fail("top", now.error());
-            if (!screen.complain(now.error())) return exit_ok;
+            // On a terminal, wait for the pipeline to restart.
+            if (!screen.is_live()) return fail("top", now.error());
+            if (!screen.draw(now.error())) return exit_ok;
             continue;
         }
+        now->problems = read_problems(options);
         if (!screen.show(figures_of(*now, &before))) return exit_ok;
         if (options.once) return exit_ok;
         before = std::move(*now);

@@ -61,10 +61,12 @@ class topic_reader {
     // How much of what is to be read is read, from 0 to 1; only with to_end.
     double done() const;
 
-    // What is read of each partition. With to_end it may be changed before the first poll(): a
-    // range that is empty is not read.
+    // What is read of each partition. It may be changed before the first poll(). With to_end, an
+    // empty range is not read.
     ranges& parts() { return parts_; }
     connect::kafka::consumer& client() { return *consumer_; }
+    // Ends the client, which otherwise keeps fetching until the process exits. Call it last.
+    void close() { consumer_.reset(); }
 
   private:
     using clock = std::chrono::steady_clock;

@@ -1,8 +1,8 @@
-/* plugin.h: the contract between Weir and its connectors, in C.
+/* plugin.h: the C interface between Weir and its connectors.
  *
  * A plugin is a shared object that exports one symbol, weir_plugin_entry. It names its connectors;
- * each connector is a table of options and a table of functions. Nothing here allocates on the
- * other side: who makes a thing frees it.
+ * each connector is a table of options and a table of functions. Each side frees the memory that it
+ * allocated.
  *
  * - Versions. Structures that begin with `size` may grow at their end: `size` is sizeof() as the
  *   maker was compiled, and a reader takes what is beyond it for zero. The others (text, value,
@@ -258,6 +258,10 @@ typedef struct weir_host {
     void* context;
     void (*log)(void* context, uint32_t level, weir_text line);
     void (*metric)(void* context, const weir_metric* sample);
+    /* Reports a failed attempt that the connector retries within the current poll() or put(). The
+       host counts it and shows the reason in the task's status until a call succeeds. May be null,
+       or beyond `size`. */
+    void (*retrying)(void* context, weir_text reason);
 } weir_host;
 
 /* One finding of check(): the option it is about (empty: none), and the reason. One that begins

@@ -68,7 +68,7 @@ response answer_health(const runtime& from) {
         words = "Worker is still starting up.";
     }
     if (health.message.empty()) health.message = words;
-    return json_response(json_of(health.state, health.message), status);
+    return json_response(json_of(health), status);
 }
 
 response answer_metrics(const runtime& from) {

@@ -52,11 +52,26 @@ std::string json_of(const worker_view& what) {
                     {"kafka_cluster_id", what.kafka_cluster_id}});
 }
 
-std::string json_of(health_state state, const std::string& message) {
+std::string json_of(const health_view& what) {
     const char* name = "unhealthy";
-    if (state == health_state::healthy) name = "healthy";
-    if (state == health_state::starting) name = "starting";
-    return text_of({{"status", name}, {"message", message}});
+    if (what.state == health_state::healthy) name = "healthy";
+    if (what.state == health_state::starting) name = "starting";
+    json out{{"status", name}, {"message", what.message}};
+    if (!what.problems.empty()) out["problems"] = what.problems;
+    return text_of(out);
+}
+
+std::vector<std::string> problems_in(const std::string& health_json) {
+    std::vector<std::string> out;
+    const auto is_shallow = [](int depth, json::parse_event_t, json&) { return depth <= 2; };
+    auto page = json::parse(health_json, is_shallow, false);
+    if (!page.is_object()) return out;
+    if (page["status"] == "unhealthy" && page["message"].is_string())
+        out.push_back(page["message"].get<std::string>());
+    for (const auto& each : page["problems"]) {
+        if (each.is_string()) out.push_back(each.get<std::string>());
+    }
+    return out;
 }
 
 std::string json_of(const std::vector<connector_view>& what, expansion expand) {

@@ -15,7 +15,9 @@ struct expansion {
 };
 
 std::string json_of(const worker_view& what);
-std::string json_of(health_state state, const std::string& message);
+std::string json_of(const health_view& what);
+// The problems in a body of /health, including the message of an unhealthy worker.
+std::vector<std::string> problems_in(const std::string& health_json);
 // The names alone, or by name what `expand` asks for.
 std::string json_of(const std::vector<connector_view>& what, expansion expand);
 std::string json_of(const std::vector<plugin_view>& what);

@@ -20,12 +20,12 @@ struct worker_view {
     std::string kafka_cluster_id;
 };
 
-// Kafka's GET /health: whether the worker itself gets on. A task that failed does not make it
-// unhealthy: GET /connectors/{c}/status tells of those.
+// Kafka's GET /health: the state of the worker itself. A failed task does not make it unhealthy.
 enum class health_state : std::uint8_t { starting, healthy, unhealthy };
 struct health_view {
     health_state state = health_state::starting;
-    std::string message;  // empty: Kafka's words
+    std::string message;                // empty: Kafka's words
+    std::vector<std::string> problems;  // one line for each task that has a problem
 };
 
 struct task_view {

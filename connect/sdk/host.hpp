@@ -1,6 +1,7 @@
-// host: what Weir offers to a task: log lines and samples of /metrics. Any thread may use it.
+// host: logging, metrics and retry reports for a connector's task. Thread safe.
 #pragma once
 
+#include <cstddef>
 #include <initializer_list>
 #include <string_view>
 #include <utility>
@@ -28,6 +29,12 @@ class host {
     }
     void gauge(std::string_view name, std::string_view help, double value, labels of = {}) const {
         sample(name, help, value, of, false);
+    }
+
+    // Reports a failed attempt that the task retries itself, without returning to the host.
+    void retrying(std::string_view reason) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, retrying)) return;
+        if (from_->retrying != nullptr) from_->retrying(from_->context, text(reason));
     }
 
   private:

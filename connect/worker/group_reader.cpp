@@ -51,7 +51,7 @@ read_result group_reader::open() {
     // All partitions go and come together: revocations() relies on it.
     options.settings.emplace_back("partition.assignment.strategy", component.assignment);
     options.settings.emplace_back("allow.auto.create.topics", "false");
-    group_ = component.group.empty() ? "connect-" + component.name : component.group;
+    group_ = group_of(setup_);
     options.settings.emplace_back("group.id", group_);
     options.settings.emplace_back("auto.offset.reset",
                                   component.from_beginning ? "earliest" : "latest");
@@ -121,6 +121,7 @@ void group_reader::on_revoked(const partitions& what, bool lost) {
     for (const auto& each : what)
         progress_.revoke({each.topic, each.partition});
     ends_.clear();
+    count_lags();
     setup_.metrics->partitions = progress_.assigned().size();
 }
 
@@ -129,9 +130,11 @@ void group_reader::on_problem(const kafka::consumer::problem& what) {
     switch (what.error.kind) {
         case kind::unreachable:
         case kind::timed_out:
+            setup_.metrics->had_client_error = true;
+            return;
         case kind::unknown_topic:
         case kind::unknown_partition:
-            // It goes on trying, or the topic may come yet.
+            // The topic may be created later.
             return;
         case kind::end_of_partition:
             ends_.insert_or_assign({what.topic, what.partition}, what.offset);

@@ -49,13 +49,14 @@ weir_sink sink_table(const weir_connector& of) {
     return table_of(of.sink);
 }
 
-plugin_host::plugin_host(std::string who, std::shared_ptr<task_metrics> metrics)
-    : who_(std::move(who)), metrics_(std::move(metrics)) {
+plugin_host::plugin_host(const task_setup& setup)
+    : who_(task_name(setup)), metrics_(setup.metrics), control_(setup.control) {
     host_ = {.size = sizeof(weir_host),
              .abi_version = WEIR_ABI_VERSION,
              .context = this,
              .log = &plugin_host::log,
-             .metric = &plugin_host::metric};
+             .metric = &plugin_host::metric,
+             .retrying = &plugin_host::retrying};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -72,10 +73,16 @@ void plugin_host::metric(void* context, const weir_metric* sample) {
     static_cast<const plugin_host*>(context)->metrics_->set_sample(*sample);
 }
 
+void plugin_host::retrying(void* context, weir_text reason) {
+    const auto* self = static_cast<const plugin_host*>(context);
+    self->metrics_->count_retry(wall_ms());
+    self->control_->set_trouble(std::string(data::view(reason).substr(0, line_bytes_max)));
+}
+
 template <class Table>
 plugin_task<Table>::plugin_task(const task_setup& setup, const Table& table)
     : setup_(setup),
-      host_(std::make_unique<plugin_host>(task_name(setup), setup.metrics)),
+      host_(std::make_unique<plugin_host>(setup)),
       table_(table),
       error_(std::make_unique<weir_error>()) {}
 
@@ -209,7 +216,7 @@ hooks hooks_of(const task_setup& setup) {
 call_end call_created(const task_setup& setup) {
     const auto hook = hooks_of(setup).created;
     if (hook == nullptr) return {};
-    const plugin_host host(task_name(setup), setup.metrics);
+    const plugin_host host(setup);
     weir_error error = {};
     prepare(error);
     return setup.component->settings.with_abi([&](const weir_settings& now) {
@@ -220,7 +227,7 @@ call_end call_created(const task_setup& setup) {
 call_end call_updated(const task_setup& setup, const plugin::component_settings& before) {
     const auto hook = hooks_of(setup).updated;
     if (hook == nullptr) return {};
-    const plugin_host host(task_name(setup), setup.metrics);
+    const plugin_host host(setup);
     weir_error error = {};
     prepare(error);
     return before.with_abi([&](const weir_settings& was) {
@@ -233,7 +240,7 @@ call_end call_updated(const task_setup& setup, const plugin::component_settings&
 call_end call_deleted(const task_setup& setup, const plugin::component_settings& before) {
     const auto hook = hooks_of(setup).deleted;
     if (hook == nullptr) return {};
-    const plugin_host host(task_name(setup), setup.metrics);
+    const plugin_host host(setup);
     weir_error error = {};
     prepare(error);
     return before.with_abi([&](const weir_settings& was) {

@@ -30,7 +30,7 @@ weir_sink sink_table(const weir_connector& of);
 // What a connector gets from us; must outlive its task.
 class plugin_host {
   public:
-    plugin_host(std::string who, std::shared_ptr<task_metrics> metrics);
+    explicit plugin_host(const task_setup& setup);
     plugin_host(const plugin_host&) = delete;
     plugin_host& operator=(const plugin_host&) = delete;
     const weir_host* abi() const { return &host_; }
@@ -38,9 +38,11 @@ class plugin_host {
   private:
     static void log(void* context, std::uint32_t level, weir_text line);
     static void metric(void* context, const weir_metric* sample);
+    static void retrying(void* context, weir_text reason);
 
     std::string who_;
     std::shared_ptr<task_metrics> metrics_;
+    std::shared_ptr<run_control> control_;
     weir_host host_ = {};
 };
 

@@ -71,14 +71,19 @@ class run_control : public std::enable_shared_from_this<run_control> {
         if (ending_ && request_stop_) request_stop_();
     }
 
-    // What a run that goes on has trouble with, for its status; empty: nothing.
+    // Why the connector is retrying, for the task's status; empty when it is not.
     void set_trouble(std::string what) {
         const std::lock_guard lock(mutex_);
         trouble_ = std::move(what);
     }
+    // The same for writes to the cluster.
+    void set_write_trouble(std::string what) {
+        const std::lock_guard lock(mutex_);
+        write_trouble_ = std::move(what);
+    }
     std::string trouble() const {
         const std::lock_guard lock(mutex_);
-        return trouble_;
+        return write_trouble_.empty() ? trouble_ : write_trouble_;
     }
 
     // Set before the run begins: it is at work.
@@ -92,6 +97,7 @@ class run_control : public std::enable_shared_from_this<run_control> {
 
     mutable std::mutex mutex_;
     std::string trouble_;
+    std::string write_trouble_;
     std::mutex connector_mutex_;
     std::condition_variable changed_;
     std::function<void()> request_stop_;

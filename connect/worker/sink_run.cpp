@@ -112,6 +112,7 @@ class sink_run {
         if (put.status == WEIR_FATAL) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
+            metrics_.count_retry(wall_ms());
             control_.set_trouble(last_trouble_);
         } else {
             forget_trouble();
@@ -120,7 +121,6 @@ class sink_run {
     }
 
     void forget_trouble() {
-        if (last_trouble_.empty()) return;
         last_trouble_.clear();
         control_.set_trouble({});
     }
@@ -196,7 +196,9 @@ class sink_run {
         auto& batch = batch_;
         batch.results.assign(batch.records.size(), weir_result{});
         const auto began = clock::now();
+        metrics_.put_began_ms = steady_ms();
         const auto put = plugin_.put(batch.records, batch.results);
+        metrics_.put_began_ms = 0;
         put_at_ms_ = steady_ms();
         if (control_.is_given_up()) return std::unexpected(asked());
         metrics_.count_batch(batch.records.size(), microseconds_since(began));
@@ -299,8 +301,7 @@ class sink_run {
 
     // Waits before the next try, as a member of its group.
     read_result hold(const errors::retry_schedule& retries) {
-        ++metrics_.errors.retries;
-        ++metrics_.errors.record_failures;
+        metrics_.count_retry(wall_ms());
         if (retries.tries() == 1) {
             base::log_warn("{}: put: {}; it is tried again", task_name(setup_), last_trouble_);
         }
@@ -370,6 +371,7 @@ run_end run_sink(const task_setup& setup) {
     auto tools = make_tools(setup);
     if (!tools) return cannot_heal(tools.error());
     setup.metrics->clear_samples();
+    setup.metrics->put_began_ms = 0;
     return sink_run(setup, std::move(*tools)).run();
 }
 

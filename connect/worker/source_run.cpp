@@ -72,7 +72,7 @@ class source_run {
         // Nothing of this run counts any more.
         if (control_.is_given_up()) return std::unexpected(asked());
         if (!polled.is_ok()) return handle_trouble(polled);
-        if (retries_.tries() > 0) control_.set_trouble({});
+        control_.set_trouble({});
         retries_.succeeded();
         const auto polled_at = clock::now();
         count_poll(batch, began);
@@ -128,8 +128,8 @@ class source_run {
         if (polled.status != WEIR_RETRY) return std::unexpected(end_of(polled));
         const auto now = steady_ms();
         const auto pause = retries_.failed(now);
-        ++metrics_.errors.retries;
         if (retries_.is_over(now)) return std::unexpected(may_heal(polled.reason));
+        metrics_.count_retry(wall_ms());
         if (retries_.tries() == 1) {
             base::log_warn("{}: poll: {}; it is tried again", task_name(setup_), polled.reason);
         }

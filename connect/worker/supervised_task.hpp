@@ -2,6 +2,7 @@
 // mutex.
 #pragma once
 
+#include "connect/worker/core/lasting_problem.hpp"
 #include "connect/worker/core/supervision.hpp"
 #include "connect/worker/task_setup.hpp"
 #include "connect/worker/worker.hpp"
@@ -17,6 +18,7 @@ struct supervised_task {
 
     task_setup setup;  // without a control
     core::supervision supervision;
+    core::lasting_problem problem;
     std::shared_ptr<run_control> control;  // of the last run
     std::thread thread;                    // of it; left to itself when it is given up
 
@@ -35,17 +37,15 @@ struct supervised_task {
     }
     std::optional<core::time_ms> deadline() const { return supervision.deadline(); }
 
-    task_status status() const {
-        task_status out{.task = setup.task,
-                        .state = supervision.state(),
-                        .reason = supervision.reason(),
-                        .records_in = setup.metrics->records_in,
-                        .records_out = setup.metrics->records_out};
-        if (out.reason.empty() && control && supervision.is_present()) {
-            out.reason = control->trouble();
-        }
-        return out;
-    }
+    // What is wrong with the task now; empty if nothing is.
+    std::string reason() const;
+    // Whether it has stopped fetching, so that its own lag figure is out of date.
+    bool is_stalled() const;
 };
+
+// Both take all tasks of one component.
+std::vector<task_status> task_statuses(const std::vector<std::shared_ptr<supervised_task>>& tasks);
+// Logs problems that last, and their end. Call it about once a second.
+void log_problems(const std::vector<std::shared_ptr<supervised_task>>& tasks);
 
 }  // namespace weir::connect::worker

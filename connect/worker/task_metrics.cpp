@@ -28,6 +28,12 @@ void task_metrics::count_batch(std::size_t records, std::uint64_t took_us) {
     batch_size_max = std::max<std::uint64_t>(batch_size_max, records);
 }
 
+void task_metrics::count_retry(std::int64_t now_ms) {
+    ++errors.retries;
+    ++errors.record_failures;
+    errors.last_error_ms = now_ms;
+}
+
 void task_metrics::set_sample(const weir_metric& from) {
     const auto name = data::view(from.name);
     if (!is_name(name) || from.label_count > labels_max) return;
@@ -80,9 +86,30 @@ void task_metrics::set_lags(std::vector<partition_lag> lags) {
     lags_ = std::move(lags);
 }
 
-std::vector<partition_lag> task_metrics::lags() const {
+std::vector<partition_lag> task_metrics::fetched_lags() const {
     const std::lock_guard lock(mutex_);
     return lags_;
+}
+
+void task_metrics::set_measured_lags(std::optional<std::vector<partition_lag>> lags) {
+    const std::lock_guard lock(mutex_);
+    measured_lags_ = std::move(lags);
+    measuring_error_.clear();
+}
+
+void task_metrics::set_measuring_error(std::string reason) {
+    const std::lock_guard lock(mutex_);
+    measuring_error_ = std::move(reason);
+}
+
+std::string task_metrics::measuring_error() const {
+    const std::lock_guard lock(mutex_);
+    return measuring_error_;
+}
+
+std::vector<partition_lag> task_metrics::lags() const {
+    const std::lock_guard lock(mutex_);
+    return measured_lags_.value_or(lags_);
 }
 
 }  // namespace weir::connect::worker

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,11 +47,15 @@ class task_metrics {
     counter startup_failures{0};
     std::atomic<bool> was_too_large{false};         // a broker has refused a batch for its size
     std::atomic<std::int64_t> failing_since_ms{0};  // of a transform; 0 after a commit
+    std::atomic<std::int64_t> put_began_ms{0};      // steady clock; 0 outside put()
+    std::atomic<bool> had_client_error{false};      // since the lag watch last looked
     counter running_us{0};
     counter paused_us{0};
     errors::error_counts errors;
 
     void count_batch(std::size_t records, std::uint64_t took_us);
+    // Counts a failed attempt that will be retried.
+    void count_retry(std::int64_t now_ms);
 
     // A sample of the connector; beyond 10,000 of them, those that are not known yet are ignored.
     void set_sample(const weir_metric& sample);
@@ -59,7 +64,14 @@ class task_metrics {
     void add_samples(const base::metric_labels& labels,
                      std::map<std::string, base::metric_family>& into) const;
 
+    // The lag as of the task's latest fetches.
     void set_lags(std::vector<partition_lag> lags);
+    std::vector<partition_lag> fetched_lags() const;
+    // Results of the lag watch. Setting the lags clears the error.
+    void set_measured_lags(std::optional<std::vector<partition_lag>> lags);
+    void set_measuring_error(std::string reason);
+    std::string measuring_error() const;
+    // The measured lags if there are any, otherwise the fetched ones.
     std::vector<partition_lag> lags() const;
 
   private:
@@ -73,6 +85,8 @@ class task_metrics {
     mutable std::mutex mutex_;
     std::map<sample_key, sample> samples_;
     std::vector<partition_lag> lags_;
+    std::optional<std::vector<partition_lag>> measured_lags_;
+    std::string measuring_error_;
 };
 
 }  // namespace weir::connect::worker

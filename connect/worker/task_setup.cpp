@@ -12,6 +12,10 @@ std::string task_name(const task_setup& of) {
                        of.task);
 }
 
+std::string group_of(const task_setup& of) {
+    return of.component->group.empty() ? "connect-" + of.component->name : of.component->group;
+}
+
 kafka::client_options client_options_of(const task_setup& of, const std::string& purpose) {
     kafka::client_options out;
     out.settings = {
@@ -23,10 +27,11 @@ kafka::client_options client_options_of(const task_setup& of, const std::string&
     out.settings.insert(out.settings.end(), of.options->client_settings.begin(),
                         of.options->client_settings.end());
     out.settings.emplace_back("bootstrap.servers", of.options->bootstrap);
-    out.on_log = [who = task_name(of)](const kafka::log_event& event) {
+    out.on_log = [who = task_name(of), metrics = of.metrics](const kafka::log_event& event) {
         const auto text = event.text;
         switch (event.level) {
             case kafka::log_level::error:
+                metrics->had_client_error = true;
                 base::log_warn("{}: {}: {}", who, event.facility, text);
                 return;
             case kafka::log_level::warn:

@@ -25,6 +25,8 @@ struct task_setup {
 
 // "source.applog-0": in log lines, client ids and thread names.
 std::string task_name(const task_setup& of);
+// The consumer group of a sink or transform.
+std::string group_of(const task_setup& of);
 // The cluster, the settings of the user and a log; what the caller adds comes later and wins.
 kafka::client_options client_options_of(const task_setup& of, const std::string& purpose);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/glob.hpp"
 #include "connect/stores/position_store.hpp"
 
 namespace weir::connect::worker {
@@ -29,6 +30,11 @@ std::string regex_of(std::string_view pattern) {
     return out;
 }
 
+bool names_internal_topic(const std::vector<std::string>& from) {
+    return std::ranges::any_of(
+        from, [](const auto& each) { return each.starts_with("__") && !is_pattern(each); });
+}
+
 }  // namespace
 
 subscription subscription_of(const std::vector<std::string>& from, std::string_view dead_letters) {
@@ -44,12 +50,19 @@ subscription subscription_of(const std::vector<std::string>& from, std::string_v
         if (!out.hidden.empty()) out.hidden += ',';
         out.hidden += regex;
     };
-    const bool named = std::ranges::any_of(
-        from, [](const auto& each) { return each.starts_with("__") && !is_pattern(each); });
-    if (!named) hide("__", "^__");
+    if (!names_internal_topic(from)) hide("__", "^__");
     hide(stores::positions_topic, regex_of(stores::positions_topic));
     hide(dead_letters, regex_of(dead_letters));
     return out;
+}
+
+bool is_subscribed(const std::string& topic, const std::vector<std::string>& from,
+                   std::string_view dead_letters) {
+    if (std::ranges::find(from, topic) != from.end()) return true;
+    if (topic == stores::positions_topic || topic == dead_letters) return false;
+    if (topic.starts_with("__") && !names_internal_topic(from)) return false;
+    return std::ranges::any_of(from,
+                               [&](const auto& each) { return base::glob_matches(each, topic); });
 }
 
 }  // namespace weir::connect::worker

@@ -17,4 +17,8 @@ struct subscription {
 
 subscription subscription_of(const std::vector<std::string>& from, std::string_view dead_letters);
 
+// Whether that subscription includes `topic`.
+bool is_subscribed(const std::string& topic, const std::vector<std::string>& from,
+                   std::string_view dead_letters);
+
 }  // namespace weir::connect::worker

@@ -63,6 +63,7 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
 void topic_writer::on_delivery(const kafka::delivery& what) {
     if (what.error && !failed_) failed_ = what.error;
     if (!what.error && plan_.on_delivered) plan_.on_delivered(what.tag);
+    ++reported_;
 }
 
 kafka::client_result<void> topic_writer::make_producer(kafka::client_options options) {
@@ -202,11 +203,13 @@ write_result topic_writer::send(std::span<const kafka::record> records, std::uin
         std::optional<kafka::client_error> error;
         const auto sent = producer_->send_all(records, tag, error);
         records = records.subspan(sent);
+        queued_ += sent;
         if (error) return std::unexpected(end_of(*error));
         // The queue is full: whoever is upstream waits, too.
         if (records.empty()) break;
         if (setup_.control->is_given_up()) return std::unexpected(asked());
         if (auto served = serve(queue_wait); !served) return served;
+        if (is_transactional()) watch_progress(queued_, true);
     }
     return {};
 }
@@ -230,7 +233,11 @@ write_result topic_writer::flush(milliseconds timeout) {
 void topic_writer::tell_trouble(const std::string& what) {
     if (what.empty() && !has_trouble_) return;
     has_trouble_ = !what.empty();
-    setup_.control->set_trouble(what);
+    if (has_trouble_) setup_.metrics->count_retry(wall_ms());
+    setup_.control->set_write_trouble(
+        has_trouble_
+            ? fmt::format("cannot write to the cluster at {}: {}", setup_.options->bootstrap, what)
+            : "");
 }
 
 // Waits for the commit as long as the broker may need; only a run that was given up, or one that is
@@ -263,7 +270,22 @@ write_result topic_writer::serve(milliseconds timeout) {
     producer_->poll(timeout);
     if (failed_) return std::unexpected(end_of(*failed_));
     if (auto fatal = producer_->fatal_error()) return std::unexpected(end_of(*fatal));
+    if (!is_transactional()) watch_progress(reported_, reported_ < queued_);
     return {};
+}
+
+// The client retries silently. Reports trouble when `progress` stands still while records wait.
+void topic_writer::watch_progress(std::uint64_t progress, bool is_waiting) {
+    const bool has_advanced = std::exchange(progress_, progress) != progress;
+    if (has_advanced || !is_waiting) {
+        waiting_since_ms_.reset();
+        return tell_trouble({});
+    }
+    const auto now_ms = steady_ms();
+    if (!waiting_since_ms_) waiting_since_ms_ = now_ms;
+    if (now_ms - *waiting_since_ms_ < silent_wait_max.count()) return;
+    waiting_since_ms_ = now_ms;
+    tell_trouble("no broker has acknowledged the records");
 }
 
 void topic_writer::abort() {

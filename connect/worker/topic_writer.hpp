@@ -63,6 +63,7 @@ class topic_writer {
     std::size_t fitting(std::int64_t batch_bytes_max) const;
     write_result begin();
     void tell_trouble(const std::string& what);
+    void watch_progress(std::uint64_t progress, bool is_waiting);
     run_end end_of(const kafka::client_error& error) const;
     void on_delivery(const kafka::delivery& what);
     bool is_transactional() const { return !plan_.transactional_id.empty(); }
@@ -75,6 +76,10 @@ class topic_writer {
     std::string last_topic_;
     bool in_transaction_ = false;
     bool has_trouble_ = false;
+    std::uint64_t queued_ = 0;    // records handed to the client
+    std::uint64_t reported_ = 0;  // delivery reports
+    std::uint64_t progress_ = 0;
+    std::optional<std::int64_t> waiting_since_ms_;
     std::int64_t record_bytes_max_ = 1000000;  // the client's
     std::int64_t component_topic_bytes_max_ = 0;
     bool compresses_ = false;

@@ -214,7 +214,6 @@ run_end run_transform(const task_setup& setup) {
     auto ended = transform_run(setup, **transform).run();
     if (ended.how != core::end_kind::may_heal) return ended;
     auto& metrics = *setup.metrics;
-    ++metrics.errors.retries;
     if (metrics.failing_since_ms == 0) metrics.failing_since_ms = steady_ms();
     const auto limit_ms = setup.component->errors.retry_for.count();
     if (limit_ms == 0 || steady_ms() - metrics.failing_since_ms < limit_ms) return ended;

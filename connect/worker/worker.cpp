@@ -12,6 +12,7 @@
 #include "base/log.hpp"
 #include "connect/data/value.hpp"
 #include "connect/stores/component_store.hpp"
+#include "connect/worker/lag_watch.hpp"
 #include "connect/worker/metrics.hpp"
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/supervised_task.hpp"
@@ -44,6 +45,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
     stores::component_store store;
     bool ending = false;
     std::thread clock;
+    std::unique_ptr<lag_watch> lags;
     std::vector<std::thread> finished;  // runs that have ended, or are about to return
     // Who calls a hook now, by component.
     std::map<std::string, std::shared_ptr<run_control>> callers;
@@ -54,25 +56,42 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         return found == entries.end() ? nullptr : &found->second;
     }
 
-    // The thread that wakes up for backoffs and deadlines.
+    // The thread that wakes up for backoffs and deadlines, and once a second to log problems.
     void run_clock() {
         std::unique_lock lock(mutex);
         while (!ending) {
             const auto now = steady_ms();
-            std::optional<core::time_ms> next;
+            auto next = now + 1000;
             for (const auto& [id, entry] : entries) {
                 for (const auto& task : entry.tasks) {
                     if (task->deadline().value_or(now + 1) <= now) {
                         step(task, core::event::tick{now});
                     }
                     const auto due = task->deadline();
-                    if (due) next = std::min(next.value_or(*due), *due);
+                    if (due) next = std::min(next, *due);
                 }
+                log_problems(entry.tasks);
             }
             join_finished();
-            const auto wait = next ? std::max<core::time_ms>(*next - steady_ms(), 1) : 60000;
+            const auto wait = std::max<core::time_ms>(next - steady_ms(), 1);
             changed.wait_for(lock, milliseconds(wait));
         }
+    }
+
+    // The sinks and transforms. A client error may mean that the cluster is unreachable.
+    std::vector<lag_watch::watched> readers() {
+        std::vector<lag_watch::watched> out;
+        const std::lock_guard lock(mutex);
+        for (const auto& [id, entry] : entries) {
+            if (id.kind == pipeline::component_kind::source) continue;
+            auto& reader = out.emplace_back();
+            for (const auto& task : entry.tasks) {
+                reader.tasks.push_back(task->setup);
+                const bool had_error = task->setup.metrics->had_client_error.exchange(false);
+                if (had_error || task->is_stalled()) reader.is_stalled = true;
+            }
+        }
+        return out;
     }
 
     // They need nothing any more but to return.
@@ -130,6 +149,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
             const auto began = std::chrono::steady_clock::now();
             auto ended = run_task(from, setup);
             add(setup.metrics->running_us, microseconds_since(began));
+            if (ended.how == core::end_kind::may_heal) setup.metrics->count_retry(wall_ms());
             if (ended.how != core::end_kind::asked) {
                 base::log_error("{}: {}", task_name(setup), ended.reason);
             }
@@ -322,6 +342,7 @@ std::expected<std::unique_ptr<worker>, std::string> worker::create(worker_option
     if (!seen) return std::unexpected(seen.error());
     auto made = std::make_shared<state>(std::move(options), std::move(*seen));
     made->clock = std::thread([self = made.get()] { self->run_clock(); });
+    made->lags = std::make_unique<lag_watch>([self = made.get()] { return self->readers(); });
     return std::unique_ptr<worker>(new worker(std::move(made)));
 }
 
@@ -436,11 +457,16 @@ worker::outcome worker::restart_task(const component_id& which, std::int32_t tas
 
 void worker::stop_all() {
     std::unique_lock lock(state_->mutex);
+    auto watch = std::move(state_->lags);
     std::vector<std::shared_ptr<supervised_task>> all;
     for (const auto& [id, entry] : state_->entries)
         all.insert(all.end(), entry.tasks.begin(), entry.tasks.end());
     for (const auto& each : all)
         state_->step(each, core::event::stop_asked{steady_ms()});
+    // The watch's thread needs the mutex to finish.
+    lock.unlock();
+    watch.reset();
+    lock.lock();
     state_->wait_for_end(lock, all);
 }
 
@@ -448,11 +474,10 @@ std::vector<component_status> worker::status() const {
     std::vector<component_status> out;
     const std::lock_guard lock(state_->mutex);
     for (const auto& [id, entry] : state_->entries) {
-        component_status status{
-            .id = id, .type = entry.component->type, .state = entry.goal, .tasks = {}};
-        for (const auto& each : entry.tasks)
-            status.tasks.push_back(each->status());
-        out.push_back(std::move(status));
+        out.push_back({.id = id,
+                       .type = entry.component->type,
+                       .state = entry.goal,
+                       .tasks = task_statuses(entry.tasks)});
     }
     return out;
 }

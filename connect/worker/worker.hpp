@@ -31,9 +31,12 @@ struct component_id {
 
 struct task_status {
     std::int32_t task = 0;
+    std::string name;  // as in the log: "sink.hook-0"
     task_state state = task_state::unassigned;
     // Why it is FAILED or RESTARTING, or what it has trouble with while it is RUNNING.
     std::string reason;
+    // The reason with its duration and backlog, as the log shows it; empty if the reason is.
+    std::string problem;
     std::uint64_t records_in = 0;   // polled, read
     std::uint64_t records_out = 0;  // written, sent
 };
@@ -87,7 +90,7 @@ class worker {
     outcome restart(const component_id& which, bool only_failed = false);
     outcome restart_task(const component_id& which, std::int32_t task);
 
-    // Stops all, waits until all have ended or were given up.
+    // Shuts down: stops all components and waits until they have ended or were abandoned.
     void stop_all();
     // Whether a connector has ever been given up: a thread of it may still be at work, so that the
     // process has to end without waiting for threads and without taking down what they use.

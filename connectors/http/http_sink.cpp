@@ -473,10 +473,12 @@ std::string_view http_sink::keep_reason(std::string reason) {
 }
 
 void http_sink::warn(const std::string& reason) {
-    if (warned_ms_ != INT64_MIN && now_ms() - warned_ms_ < warn_every_ms) return;
-    warned_ms_ = now_ms();
     auto text = reason;
     scrub(text, secrets_);
+    host_.retrying(text);
+    publish();
+    if (warned_ms_ != INT64_MIN && now_ms() - warned_ms_ < warn_every_ms) return;
+    warned_ms_ = now_ms();
     host_.warn("retrying: " + text);
 }
 

@@ -21,7 +21,7 @@ foreach(name restart compat crash crash_changes crash_transactions compaction
         postgres_golden postgres_differential postgres_crash postgres_interrupted postgres_slot
         postgres_tables postgres_guide
         postgres_large postgres_watch
-        pipeline_files
+        pipeline_files pipeline_status pipeline_terminal
         pipeline_tools sql pipeline_kafka pipeline_disk_full pipeline_http http_servers
         file_sink odd_lines transform transform_crash transform_postgres
         tail_torture restore)

@@ -129,6 +129,25 @@ def tap_is_committed(tools):
     assert [each["value"] for each in shown] == ["a", "b"], shown
 
 
+def tap_counts_records(tools):
+    """--last skips markers and a long aborted transaction, in each partition."""
+    tools.topic("last", 2)
+    producer = confluent_kafka.Producer({"bootstrap.servers": tools.node.address,
+                                         "transactional.id": "last"})
+    producer.init_transactions()
+    for partition, values in ((0, "ab"), (0, "x" * 500), (0, "c"), (1, "d"), (1, "e"), (1, "x")):
+        producer.begin_transaction()
+        for value in values:
+            producer.produce("last", value, partition=partition)
+        producer.flush()
+        (producer.abort_transaction if "x" in values else producer.commit_transaction)()
+    for arguments, wanted in (("0 --to-end", ""), ("1 --to-end", "ce"), ("2 --to-end", "bcde"),
+                              ("9 --to-end", "abcde"), ("1 --to-end --uncommitted", "cx"),
+                              ("1 --partition 0 --count 1", "c")):
+        shown = tools.lines("tap", "last", "--json", "--last", *arguments.split())
+        assert "".join(sorted(each["value"] for each in shown)) == wanted, (arguments, shown)
+
+
 def broken_pipe(tools):
     tools.topic("many")
     for number in range(20000):
@@ -311,8 +330,8 @@ def errors(tools):
 def main():
     with Node() as node:
         tools = Tools(node)
-        for each in (tap, tap_follows, tap_is_committed, broken_pipe, dead_letters, listing,
-                     showing, replaying, replay_that_dies, top, errors):
+        for each in (tap, tap_follows, tap_is_committed, tap_counts_records, broken_pipe,
+                     dead_letters, listing, showing, replaying, replay_that_dies, top, errors):
             each(tools)
             print(each.__name__, flush=True)
         node.stop()

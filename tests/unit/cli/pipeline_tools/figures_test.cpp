@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <sstream>
+
 namespace weir::cli::pipeline_tools {
 namespace {
 
@@ -102,8 +105,41 @@ TEST(figures, the_table_has_a_row_for_each_and_no_control_characters_of_names) {
     EXPECT_NE(table.find("\\x1b[2Jbad"), std::string::npos) << table;
     EXPECT_NE(table.find("2 (1!)"), std::string::npos) << table;
     EXPECT_NE(table.find("total"), std::string::npos) << table;
-    EXPECT_NE(table.find("and 1 topics more"), std::string::npos) << table;
+    EXPECT_NE(table.find("and 1 more"), std::string::npos) << table;
     EXPECT_EQ(table_of({}, {}), "no connectors and no topics\n");
+}
+
+TEST(figures, the_table_fits_its_width_and_shows_problems_in_full) {
+    const std::string name(90, 'n');
+    auto now =
+        read(std::string(second_page) + "kafka_connect_connector_status{connector=\"" + name +
+                 "\",status=\"running\"} 1\nkafka_log_log_end_offset{topic=\"" + name + "\"} 1\n",
+             12);
+    now.problems = {"source.shop-0: \x1b[2J " + std::string(200, '#') + " refused"};
+    const auto what = figures_of(now, nullptr);
+    for (const std::size_t columns : {1, 40, 80, 200}) {
+        std::istringstream lines(table_of(what, {.columns = columns}));
+        for (std::string line; std::getline(lines, line);)
+            EXPECT_LE(line.size(), columns) << line;
+    }
+    const auto table = table_of(what, {});
+    for (const auto* each : {"RETRIES\n", "FAILED", "RETRYING", "n~ ", " refused\n"})
+        EXPECT_TRUE(table.contains(each)) << each << "\n" << table;
+    EXPECT_EQ(std::ranges::count(table, '#'), 200);
+    EXPECT_FALSE(table.contains('\x1b'));
+    EXPECT_TRUE(table_of(what, {.columns = 200}).contains("BATCH ms"));
+}
+
+TEST(figures, internal_topics_come_last_even_when_they_are_busiest) {
+    const auto before = read(first_page, 10);
+    const auto page = std::string(second_page) + R"(
+kafka_log_log_end_offset{topic="__transaction_state",partition="0"} 9000
+kafka_log_log_end_offset{topic="connect-offsets",partition="0"} 8000
+)";
+    const auto topics = figures_of(read(page, 12), &before).topics;
+    ASSERT_EQ(topics.size(), 4U);
+    EXPECT_EQ(topics[0].name, "orders");
+    EXPECT_EQ(topics[1].name, "idle");
 }
 
 TEST(figures, a_capture_has_its_slot_and_its_snapshot) {

@@ -175,6 +175,30 @@ TEST_F(sinks, say_how_far_they_are_behind_also_when_they_commit_nothing) {
     EXPECT_TRUE(eventually([&] { return lag_of(*running, "slow") == 24; }));
 }
 
+TEST_F(sinks, report_their_backlog_while_a_put_blocks) {
+    create("in");
+    produce("in", numbers(10));
+    const auto stage = recording_stage_of("blocked");
+    std::atomic<bool> is_released = false;
+    stage->judge = [&is_released](const taken_record&) -> std::optional<sdk::outcome> {
+        is_released.wait(false);
+        return std::nullopt;
+    };
+    auto impatient = options();
+    impatient.request_timeout = 1s;
+    const auto running = make_worker(impatient);
+    ASSERT_TRUE(running->start(sink("blocked", {"in"}), recording_connector()).has_value());
+    const auto reports = [&](const char* text) {
+        return eventually([&] { return status_of(*running, "blocked").problem.contains(text); });
+    };
+    EXPECT_TRUE(reports("has not finished writing a batch"));
+    produce("in", numbers(10, 10));
+    EXPECT_TRUE(reports("; 20 records waiting)"));
+    is_released = true;
+    is_released.notify_all();
+    EXPECT_TRUE(eventually([&] { return status_of(*running, "blocked").problem.empty(); }));
+}
+
 TEST_F(sinks, are_not_behind_when_only_the_end_of_a_transaction_is_left) {
     const auto from = counting_stage_of("counted");
     from->limit = 100;

@@ -24,5 +24,14 @@ TEST(topic_patterns, do_not_hide_what_is_named) {
     EXPECT_EQ(made.hidden, "^__");
 }
 
+TEST(topic_patterns, match_hidden_topics_only_by_name) {
+    EXPECT_TRUE(is_subscribed("logs.app", {"orders", "logs.*"}, "bad"));
+    EXPECT_FALSE(is_subscribed("logs", {"orders", "logs.*"}, "bad"));
+    for (const auto* hidden : {"bad", "connect-offsets", "__consumer_offsets"}) {
+        EXPECT_FALSE(is_subscribed(hidden, {"*"}, "bad"));
+        EXPECT_TRUE(is_subscribed(hidden, {"*", hidden}, "bad"));
+    }
+}
+
 }  // namespace
 }  // namespace weir::connect::worker

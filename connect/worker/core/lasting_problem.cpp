@@ -1,0 +1,59 @@
+#include "connect/worker/core/lasting_problem.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace weir::connect::worker::core {
+namespace {
+
+constexpr time_ms first_report_ms = 3000;
+constexpr time_ms gap_ms_max = 2500;
+constexpr time_ms repeat_ms_min = 30'000;
+constexpr time_ms repeat_ms_max = 600'000;
+
+std::string elapsed_text(time_ms elapsed_ms) {
+    const auto seconds = elapsed_ms / 1000;
+    if (seconds < 60) return fmt::format("{}s", seconds);
+    if (seconds < 3600) return fmt::format("{}m{:02}s", seconds / 60, seconds % 60);
+    return fmt::format("{}h{:02}m", seconds / 3600, seconds / 60 % 60);
+}
+
+}  // namespace
+
+lasting_problem::report lasting_problem::observe(bool has_problem, moment now) {
+    if (!has_problem) {
+        if (!is_open_ || now.steady_ms - last_seen_ms_ <= gap_ms_max) return report::none;
+        is_open_ = false;
+        return reported_ms_ ? report::ended : report::none;
+    }
+    if (!is_open_) {
+        is_open_ = true;
+        since_ = now;
+        reported_ms_.reset();
+    }
+    last_seen_ms_ = now.steady_ms;
+    auto due_ms = since_.steady_ms + first_report_ms;
+    if (reported_ms_) {
+        const auto age_ms = *reported_ms_ - since_.steady_ms;
+        due_ms = *reported_ms_ + std::clamp(age_ms, repeat_ms_min, repeat_ms_max);
+    }
+    if (now.steady_ms < due_ms) return report::none;
+    reported_ms_ = now.steady_ms;
+    return report::continues;
+}
+
+std::string lasting_problem::describe(const std::string& reason, moment now,
+                                      std::string_view backlog) const {
+    const auto since = is_open_ ? since_ : now;
+    return fmt::format("{} (for {}, since {:%Y-%m-%dT%H:%M:%SZ}; {})", reason,
+                       elapsed_text(now.steady_ms - since.steady_ms),
+                       fmt::gmtime(since.wall_ms / 1000), backlog);
+}
+
+std::string lasting_problem::duration_text() const {
+    return elapsed_text(last_seen_ms_ - since_.steady_ms);
+}
+
+}  // namespace weir::connect::worker::core
