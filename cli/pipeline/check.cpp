@@ -1,4 +1,4 @@
-// weir check: all that is wrong with a pipeline, at once, before it runs.
+// weir check: lists every error in a pipeline without running it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -53,7 +53,8 @@ void ask_cluster(connect::pipeline::reading& of, const std::string& path) {
     auto client = connect::kafka::consumer::create(std::move(options), {});
     if (!client) return complain(client.error().text);
     const auto topics = (*client)->all_topics(patience);
-    if (!topics) complain(fmt::format("no broker of it answers: {}", topics.error().text));
+    if (!topics)
+        complain(fmt::format("cannot reach any broker of the cluster: {}", topics.error().text));
     (*client)->abandon();
 }
 

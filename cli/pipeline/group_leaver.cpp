@@ -36,7 +36,7 @@ client_result<void> leave(const std::string& bootstrap, const std::string& group
     request.group_id = group;
     request.member_id = member;  // up to version 2
     request.members.push_back({.member_id = member});
-    request.members.back().reason = "its process has ended";
+    request.members.back().reason = "the member's process has exited";
     const auto answer = client.call<broker::protocol::leave_group_response>(
         request, {.call_name = "leaveGroup", .node = *coordinator, .versions = {.max = 5}});
     if (!answer) return failed(answer.error().message);

@@ -1,6 +1,6 @@
-// group_leaver: takes members of a process that has crashed out of their groups. librdkafka has no
-// call for it, so this speaks with the coordinator itself, where connections are plain; elsewhere
-// it is an error, and the members' sessions are waited for.
+// group_leaver: removes the members of a crashed process from their groups. librdkafka has no call
+// for this, so the request goes directly to the coordinator. It fails on secured connections; the
+// group then waits for the sessions to expire.
 #pragma once
 
 #include <string>

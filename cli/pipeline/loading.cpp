@@ -26,15 +26,16 @@ constexpr std::uintmax_t secret_size_max = 1UL << 20;
 std::expected<std::string, std::string> read_bounded(const fs::path& path, std::uintmax_t most) {
     std::error_code error;
     if (!fs::is_regular_file(path, error)) {
-        return std::unexpected(error ? error.message() : "it is not a file");
+        return std::unexpected(error ? error.message() : "not a regular file");
     }
     std::ifstream in(path, std::ios::binary);
-    if (!in) return std::unexpected("it cannot be opened");
+    if (!in) return std::unexpected("cannot open the file");
     std::string text(static_cast<std::size_t>(most) + 1, '\0');
     in.read(text.data(), static_cast<std::streamsize>(text.size()));
     text.resize(static_cast<std::size_t>(in.gcount()));
-    if (in.bad()) return std::unexpected("it cannot be read");
-    if (text.size() > most) return std::unexpected(fmt::format("it has more than {} bytes", most));
+    if (in.bad()) return std::unexpected("read error");
+    if (text.size() > most)
+        return std::unexpected(fmt::format("the file is larger than {} bytes", most));
     return text;
 }
 
@@ -48,7 +49,7 @@ std::expected<std::vector<std::string>, std::string> files_of(const std::string&
         if (each->path().extension() == ".toml") out.push_back(each->path().string());
     }
     if (error) return std::unexpected(error.message());
-    if (out.empty()) return std::unexpected("there is no *.toml in it");
+    if (out.empty()) return std::unexpected("the directory contains no *.toml file");
     std::ranges::sort(out);
     return out;
 }

@@ -1,5 +1,5 @@
-// loading: the pipeline that a verb is about: finds its files, reads them with the environment and
-// the files they name, loads the connectors. One thread.
+// loading: finds and reads the files of a pipeline, resolves references to variables and files, and
+// loads the connectors. Single-threaded.
 #pragma once
 
 #include <string>

@@ -65,14 +65,14 @@ client_result<std::optional<own_settings>> choose_client(own_client kind, const 
     const auto who = who_of(options);
     const bool reads = kind == own_client::reader;
     const auto* key = reads ? "node.consumer" : "node.producer";
-    const auto* what = reads ? "what reads records" : "the client";
+    const auto* what = reads ? "consumer" : "producer";
     if (wanted == "librdkafka") {
-        base::log_info("{}: {} is librdkafka, as {} says", who, what, key);
+        base::log_debug("{}: using the librdkafka {} because of {}", who, what, key);
         return std::nullopt;
     }
     auto settings = own_settings_of(kind, options.settings);
     if (settings) {
-        base::log_info("{}: {} is Weir's own", who, what);
+        base::log_debug("{}: using the built-in Kafka {}", who, what);
         settings->client.seed = std::random_device{}();
         return std::move(*settings);
     }
@@ -81,7 +81,8 @@ client_result<std::optional<own_settings>> choose_client(own_client kind, const 
             client_error{.kind = client_errc::bad_setting,
                          .text = fmt::format("{} = \"own\", but {}", key, settings.error())});
     }
-    base::log_info("{}: {} is librdkafka: {} by Weir's own", who, what, settings.error());
+    base::log_info("{}: using the librdkafka {}: {} by the built-in client", who, what,
+                   settings.error());
     return std::nullopt;
 }
 

@@ -1,6 +1,5 @@
-// own_client: the choice of a client for the worker: those of broker/client where they serve all
-// that is asked for, else librdkafka; a log line says which. And their values as connect/kafka has
-// them.
+// own_client: chooses the worker's Kafka client: broker/client if it supports all settings,
+// otherwise librdkafka. Also converts between the types of broker/client and connect/kafka.
 #pragma once
 
 #include <optional>

@@ -254,10 +254,10 @@ std::expected<own_settings, std::string> own_settings_of(
         const auto found = std::ranges::find(served, name, &served_setting::name);
         if (found == served.end()) {
             if (is_of_groups(name)) continue;
-            return std::unexpected(fmt::format("{} is not served", name));
+            return std::unexpected(fmt::format("{} is not supported", name));
         }
         if (found->whom == other || found->take(value, out)) continue;
-        return std::unexpected(fmt::format("{} = {} is not served", name, value));
+        return std::unexpected(fmt::format("{} = {} is not supported", name, value));
     }
     auto& client = out.client;
     client.batch_bytes = std::min(client.batch_bytes, client.record_bytes_max);

@@ -1,4 +1,4 @@
-// own_settings: settings of a client, under librdkafka's names, as broker/client has them. Pure.
+// own_settings: translates librdkafka settings for broker/client. Pure.
 #pragma once
 
 #include <expected>

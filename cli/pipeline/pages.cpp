@@ -1,4 +1,4 @@
-// What the pages of a running pipeline show and do. Called on the server's thread.
+// The data and actions behind a running pipeline's REST API. Called on the HTTP server's thread.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -71,7 +71,7 @@ connect::http::runtime running_pipeline::pages() {
                      connect::http::restart_options how) { return act(name, what, how); };
     out.restart_task = [this](const std::string& name, int task) -> action_result {
         const auto id = find(name);
-        if (!id) return action_error{.status = 404, .message = "there is no such connector"};
+        if (!id) return action_error{.status = 404, .message = "connector not found"};
         return result_of(worker_->restart_task(*id, task));
     };
     return out;
@@ -140,7 +140,7 @@ std::optional<component_id> running_pipeline::find(const std::string& name) cons
 action_result running_pipeline::act(const std::string& name, connector_action what,
                                     connect::http::restart_options how) {
     const auto id = find(name);
-    if (!id) return action_error{.status = 404, .message = "there is no such connector"};
+    if (!id) return action_error{.status = 404, .message = "connector not found"};
     switch (what) {
         case connector_action::pause:
             return result_of(worker_->pause(*id));

@@ -1,4 +1,4 @@
-// weir plugins: the connectors there are, those that are broken, and the options of one.
+// weir plugins: lists the available connectors and broken plugins, or one connector's options.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -121,7 +121,7 @@ int list_plugins(const arguments& given) {
         json ? print_options_json(each) : print_options(each);
     }
     if (found) return exit_ok;
-    fmt::print(stderr, "weir plugins: there is no connector of type '{}'\n", type);
+    fmt::print(stderr, "weir plugins: unknown connector type '{}'\n", type);
     return exit_usage;
 }
 

@@ -1,5 +1,5 @@
-// weir run: a pipeline in one process: its broker, unless it has a cluster, the worker with all its
-// components, the pages about them; SIGHUP reloads it, SIGINT and SIGTERM end it.
+// weir run: runs a pipeline in one process: the embedded broker (unless there is a [kafka] table),
+// the worker and the HTTP server.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -40,7 +40,7 @@ std::expected<std::unique_ptr<broker::server::directory_lock>, std::string> lock
 std::expected<std::unique_ptr<broker::node>, std::string> start_broker(
     const connect::pipeline::pipeline& of, const std::string& program) {
     if (!of.broker) {
-        base::log_info("the cluster is at {}", of.bootstrap);
+        base::log_info("using the Kafka cluster at {}", of.bootstrap);
         return nullptr;
     }
     auto written = *of.broker;
@@ -100,10 +100,10 @@ int run(const std::string& path, const sigset_t& blocked) {
     serve(**pipeline, signals);
     (*pipeline)->stop();
     const bool has_abandoned = (*pipeline)->has_abandoned();
-    if (!has_abandoned) base::log_info("all components have ended");
+    if (!has_abandoned) base::log_info("all components have stopped");
     if (*node) (*node)->stop();
     if (has_abandoned) {
-        base::log_warn("leaving connectors behind that did not return");
+        base::log_warn("exiting without waiting for connectors that did not stop");
         // Whatever is taken down on the way out may be what their threads use, or wait for them.
         ::_exit(exit_ok);
     }

@@ -124,8 +124,8 @@ std::expected<void, std::string> running_pipeline::start_worker() {
     std::error_code error;
     std::filesystem::create_directories(options.data_dir, error);
     if (error) {
-        return std::unexpected(
-            fmt::format("{}: cannot be made: {}", options.data_dir.string(), error.message()));
+        return std::unexpected(fmt::format("cannot create directory {}: {}",
+                                           options.data_dir.string(), error.message()));
     }
     auto made = connect::worker::worker::create(std::move(options));
     if (!made) return std::unexpected(made.error());
@@ -139,11 +139,11 @@ std::expected<void, std::string> running_pipeline::start_pages() {
     auto made = connect::http::server::start(
         {.listen = listen}, connect::http::router(connect::http::rest_routes(pages())));
     if (!made) {
-        return std::unexpected(
-            fmt::format("{} (node.http: set another address, or \"\" for no pages)", made.error()));
+        return std::unexpected(fmt::format(
+            "{} (set node.http to another address, or to \"\" to disable HTTP)", made.error()));
     }
     server_ = std::move(*made);
-    base::log_info("pages: http://{}/metrics and Connect's REST", server_->address());
+    base::log_info("status pages: http://{}/metrics, /health and /connectors", server_->address());
     return {};
 }
 
@@ -160,10 +160,10 @@ const weir_connector* running_pipeline::connector_of(component_kind kind,
 void running_pipeline::start_component(const component& what) {
     const auto done = worker_->start(what, connector_of(what.kind, what.type));
     if (!done) {
-        base::log_error("{}: does not start: {}", name_of(what), done.error());
+        base::log_error("{}: cannot start: {}", name_of(what), done.error());
     } else if (what.kind == component_kind::source) {
         base::log_info("{}: started: {} to {}", name_of(what), what.type,
-                       what.topic.empty() ? "topics of its own" : what.topic);
+                       what.topic.empty() ? "topics named by the connector" : what.topic);
     } else {
         base::log_info("{}: started: {} from {}", name_of(what), what.type,
                        fmt::join(what.from, ", "));
@@ -172,12 +172,12 @@ void running_pipeline::start_component(const component& what) {
 
 void running_pipeline::update_component(const component& what) {
     const auto done = worker_->update(what, connector_of(what.kind, what.type));
-    if (!done) base::log_error("{}: does not start again: {}", name_of(what), done.error());
+    if (!done) base::log_error("{}: cannot restart: {}", name_of(what), done.error());
 }
 
 void running_pipeline::remove_component(const component& what) {
     const auto done = worker_->remove(id_of(what), connector_of(what.kind, what.type));
-    if (!done) base::log_error("{}: its connector was not told: {}", name_of(what), done.error());
+    if (!done) base::log_error("{}: cleanup after removal failed: {}", name_of(what), done.error());
 }
 
 // Components that left their file while nothing ran: their connectors are told now.
@@ -203,15 +203,17 @@ void running_pipeline::forget(const component& gone, const absent_component& fou
     const auto name = name_of(gone);
     switch (found.how) {
         case absence::elsewhere:
-            base::log_info("{} is left alone: it belongs to {}, which has this data directory, too",
-                           name, found.file);
+            base::log_info("keeping {}: it belongs to {}, which shares this data directory", name,
+                           found.file);
             return;
         case absence::unclaimed:
             base::log_warn(
-                "{} is in no file any more ({}), and what it keeps elsewhere, as a replication "
-                "slot, stays; to remove that, run {} with {} in it, and then without",
+                "{} is no longer in any pipeline file ({}); its external resources, such as a "
+                "replication slot, are kept; to remove them, run {} once with {} and once without "
+                "it",
                 name,
-                found.file.empty() ? "which one had it is not known" : found.file + " is gone",
+                found.file.empty() ? "its original file is unknown"
+                                   : found.file + " no longer exists",
                 loader_.path(), name);
             return;
         case absence::left:
@@ -222,11 +224,13 @@ void running_pipeline::forget(const component& gone, const absent_component& fou
         base::log_warn("{}", kept.error());
     }
     if (connector_of(gone.kind, gone.type) == nullptr) {
-        base::log_warn("{} has left the file, and its connector {} is not there to be told", name,
-                       gone.type);
+        base::log_warn(
+            "{} was removed from the pipeline file, but cannot be cleaned up: connector {} is not "
+            "installed",
+            name, gone.type);
         return;
     }
-    base::log_info("{} has left the file", name);
+    base::log_info("{} was removed from the pipeline file", name);
     remove_component(gone);
 }
 
@@ -256,7 +260,7 @@ void running_pipeline::reload() {
     for (const auto& each : read.errors)
         base::log_error("reload: {}", each.text());
     if (!read.errors.empty()) {
-        base::log_error("reload: refused, nothing has changed: {} is wrong", loader_.path());
+        base::log_error("reload: refused, nothing has changed: {} has errors", loader_.path());
         return;
     }
     const auto changes = connect::pipeline::difference_of(current_.what, read.result);

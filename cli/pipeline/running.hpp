@@ -1,5 +1,5 @@
-// running: the components of a pipeline at work, the pages about them, and what a reload changes.
-// One thread starts, reloads and stops; the pages are asked for from the server's.
+// running: the components and HTTP server of a running pipeline. One thread starts, reloads and
+// stops it; the server's thread reads its status.
 #pragma once
 
 #include <filesystem>

@@ -1,5 +1,5 @@
-// weir dlq replay: dead letters go back to where they came from, each once: what is sent and which
-// records it was are one transaction.
+// weir dlq replay: sends each dead letter back to its original topic exactly once. The records and
+// the progress are written in one transaction.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -122,7 +122,7 @@ text_result<void> replay::open_producer() {
     producer_ = std::move(*made);
     // Another replay of the topic that runs at the same time ends here: its next commit fails.
     if (auto done = producer_->init_transactions(broker_timeout); !done) {
-        return std::unexpected(fmt::format("no transactions: {}", done.error().text));
+        return std::unexpected(fmt::format("cannot start a transaction: {}", done.error().text));
     }
     return {};
 }
@@ -156,8 +156,9 @@ text_result<void> replay::read_progress() {
         if (each.offset >= 0) {
             const auto parsed = replay_progress::parse(each.offset, each.metadata);
             if (!parsed) {
-                return std::unexpected(fmt::format(
-                    "group {} holds a position of another program: '{}'", group_, each.metadata));
+                return std::unexpected(
+                    fmt::format("group {} has an offset that another program committed: '{}'",
+                                group_, each.metadata));
             }
             of.done = *parsed;
         }
@@ -262,8 +263,8 @@ text_result<void> replay::commit() {
                              .metadata = of.done.text()});
         if (positions.back().metadata.size() > replay_progress::text_size_max) {
             return std::unexpected(
-                "what --filter chooses is too scattered to keep which records were replayed; "
-                "choose fewer at a time with --from and --until");
+                "--filter selects too many separate offset ranges to record the progress; replay "
+                "in smaller steps with --from and --until");
         }
         of.is_changed = false;
     }
@@ -330,13 +331,13 @@ void print_text(const replay& of, const replay_options& how, tools::output& to) 
     for (const auto& [topic, records] : counted.sent)
         to.print("  {:>8} to {}\n", records, escaped(topic));
     if (counted.before > 0) to.print("  {:>8} were replayed before\n", counted.before);
-    if (counted.not_chosen > 0) to.print("  {:>8} not chosen by --filter\n", counted.not_chosen);
+    if (counted.not_chosen > 0) to.print("  {:>8} did not match --filter\n", counted.not_chosen);
     if (counted.without_origin > 0) {
-        to.print("  {:>8} stay: no header says where they came from (--to says where to)\n",
+        to.print("  {:>8} skipped: no header names the original topic (use --to)\n",
                  counted.without_origin);
     }
     if (counted.incomplete > 0) {
-        to.print("  {:>8} stay: they have only the beginning of a value (--to takes them, too)\n",
+        to.print("  {:>8} skipped: the value was truncated (use --to to replay them anyway)\n",
                  counted.incomplete);
     }
     if (!how.dry_run) to.print("progress is kept in group {}\n", escaped(of.group()));
@@ -367,7 +368,7 @@ std::optional<int> parse_replay(const arguments& given, replay_options& into) {
         into.filters.push_back(*parsed);
     }
     if (into.to == into.topic) {
-        fmt::print(stderr, "--to: a dead letter topic is not replayed into itself\n");
+        fmt::print(stderr, "--to: cannot replay a dead letter topic into itself\n");
         return exit_usage;
     }
     auto cluster = cluster_of(into.broker);

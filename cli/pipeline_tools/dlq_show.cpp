@@ -1,4 +1,4 @@
-// weir dlq show.
+// weir dlq show: prints dead letters with their origin and error.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -38,7 +38,7 @@ void show(const message& record, const dead_letter& letter, const show_options& 
     to.print("{}-{}@{}  {}\n", escaped(record.topic), record.partition, record.offset,
              utc_text(record.timestamp_ms));
     if (letter.empty()) {
-        to.put("  no headers say why it is here\n");
+        to.put("  no error headers\n");
     } else {
         to.print("  from   {}\n", escaped(letter.origin()));
         to.print("  by     {}, task {}, stage {}\n", escaped(letter.field("connector.name")),

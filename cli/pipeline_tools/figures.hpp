@@ -1,4 +1,4 @@
-// figures: what `weir top` shows, out of two readings of /metrics. Pure.
+// figures: computes what `weir top` shows from two readings of /metrics. Pure.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// The other part of figures: how they are shown.
+// Formats the figures of `weir top` as tables or JSON. Pure.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -114,7 +114,8 @@ std::expected<std::vector<metric_sample>, std::string> parse_metrics(std::string
         if (line.empty() || line.starts_with('#')) continue;
         auto sample = sample_of(line);
         if (!sample || out.size() == metric_samples_max) {
-            return std::unexpected(fmt::format("line {} is no line of Prometheus metrics", number));
+            return std::unexpected(
+                fmt::format("line {} is not in the Prometheus text format", number));
         }
         out.push_back(std::move(*sample));
     }

@@ -1,4 +1,4 @@
-// metrics_text: Prometheus' text format, read. Pure; the text comes from outside.
+// metrics_text: parses the Prometheus text format. Pure; the input is untrusted.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// weir tap: the records of topics, as they come.
+// weir tap: prints the records of topics as they arrive.
 #include <fmt/format.h>
 #include <unistd.h>
 

@@ -18,8 +18,8 @@ struct text_filter::compiled {
 std::expected<text_filter, std::string> text_filter::compile(const std::string& expression) {
     auto made = std::make_shared<compiled>(expression);
     if (!made->expression.ok()) {
-        return std::unexpected(
-            fmt::format("'{}' is no regular expression: {}", expression, made->expression.error()));
+        return std::unexpected(fmt::format("'{}' is not a valid regular expression: {}", expression,
+                                           made->expression.error()));
     }
     return text_filter(std::move(made));
 }

@@ -1,4 +1,4 @@
-// weir top: what a running pipeline does, out of its /metrics, again and again.
+// weir top: polls /metrics and /health of a running pipeline and shows its status.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -53,7 +53,7 @@ std::optional<int> parse_top(const arguments& given, top_options& into) {
     if (number > 0 && number < number_max && is_known && into.interval >= milliseconds(100)) {
         return std::nullopt;
     }
-    fmt::print(stderr, "--interval: '{}' is no time of 100ms or more\n", interval);
+    fmt::print(stderr, "--interval: '{}' is not a duration of at least 100ms\n", interval);
     return exit_usage;
 }
 
@@ -61,11 +61,11 @@ std::expected<reading, std::string> read(const top_options& options) {
     auto page = connect::http::get({.address = options.http, .path = "/metrics"});
     if (!page) {
         return std::unexpected(fmt::format(
-            "{}: does `weir run` run there? --http says where else to look", page.error()));
+            "{}; check that `weir run` is running, or give its address with --http", page.error()));
     }
     if (page->status != 200) {
         return std::unexpected(
-            fmt::format("{}/metrics answers {}, not 200", options.http, page->status));
+            fmt::format("{}/metrics returned HTTP status {}", options.http, page->status));
     }
     auto samples = parse_metrics(page->body);
     if (!samples) {

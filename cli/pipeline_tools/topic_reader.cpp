@@ -44,8 +44,8 @@ connect::kafka::client_options options_of(const read_plan& plan) {
 
 std::string unreachable_text(const std::string& bootstrap, const std::string& reason) {
     return fmt::format(
-        "no broker answers at {} ({}): does `weir run` or `weir broker` run there? "
-        "--bootstrap says where else to look",
+        "no broker answers at {} ({}); check that `weir run` or `weir broker` is running, or give "
+        "its address with --bootstrap",
         bootstrap, reason);
 }
 
@@ -82,7 +82,7 @@ text_result<void> topic_reader::find_topics() {
             *all, [&](const auto& each) { return each.name == name && each.error_code == 0; });
         if (!is_there && !has_begun_ && !base::is_glob(name)) {
             return std::unexpected(
-                fmt::format("there is no topic '{}' at {}", name, plan_.cluster.bootstrap));
+                fmt::format("topic '{}' does not exist at {}", name, plan_.cluster.bootstrap));
         }
     }
     for (const auto& each : *all) {
@@ -199,7 +199,8 @@ text_result<std::size_t> topic_reader::poll(std::chrono::milliseconds timeout,
     if (failure_) return std::unexpected(*failure_);
     if (came > 0) last_record_ = clock::now();
     if (plan_.to_end && !open_.empty() && clock::now() - last_record_ > silence_max) {
-        return std::unexpected(unreachable_text(plan_.cluster.bootstrap, "nothing came for 30 s"));
+        return std::unexpected(
+            unreachable_text(plan_.cluster.bootstrap, "no records received for 30 s"));
     }
     return count;
 }

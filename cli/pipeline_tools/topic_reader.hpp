@@ -1,5 +1,5 @@
-// topic_reader: the records of topics as they come, or up to where they end now. In no group: what
-// it reads is nobody's progress. One thread.
+// topic_reader: reads topics continuously or up to their current end. It joins no group and commits
+// nothing. Single-threaded.
 #pragma once
 
 #include <chrono>

@@ -161,8 +161,8 @@ std::expected<json_rules, std::string> rules_of(const converter_options& options
         each = each >= 'a' && each <= 'z' ? static_cast<char>(each - 'a' + 'A') : each;
     rules.numeric_decimals = format == "NUMERIC";
     if (!rules.numeric_decimals && format != "BASE64")
-        return std::unexpected(
-            fmt::format("decimal.format is BASE64 or NUMERIC, not \"{}\"", options.decimal_format));
+        return std::unexpected(fmt::format("decimal.format must be BASE64 or NUMERIC, not \"{}\"",
+                                           options.decimal_format));
     return rules;
 }
 
@@ -188,11 +188,10 @@ std::expected<std::unique_ptr<converter>, std::string> make_converter(
                 return std::make_unique<bytes_converter>();
         }
     }
-    return std::unexpected(fmt::format(
-        "there is no converter \"{}\"; the converters are auto, json, json_schema, string and "
-        "bytes, or Kafka's JsonConverter, StringConverter and ByteArrayConverter by the names of "
-        "their classes",
-        options.name));
+    return std::unexpected(
+        fmt::format("unknown converter \"{}\"; use auto, json, json_schema, string, bytes, or the "
+                    "class name of Kafka's JsonConverter, StringConverter or ByteArrayConverter",
+                    options.name));
 }
 
 converted<data::value> to_json(const data::value& from, data::arena& memory) {

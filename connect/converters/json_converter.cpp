@@ -53,7 +53,7 @@ converted<const data::schema*> json_schema_converter::schema_of(std::string_view
     auto found = by_text_.find(text);
     if (found == by_text_.end()) {
         if (schemas.count() >= json_schemas_max)
-            return std::unexpected("The topic has more different schemas than can be kept.");
+            return std::unexpected("The topic has too many distinct schemas.");
         const auto node = reader_.read(text, memory, json_numbers::raw);
         if (!node) return std::unexpected(node.error());
         const auto schema =

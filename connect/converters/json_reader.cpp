@@ -192,7 +192,7 @@ struct json_reader::state {
 
     bool is_finished(ondemand::document& document) {
         return document.current_location().error() == simdjson::OUT_OF_BOUNDS ||
-               fail("something follows the document");
+               fail("unexpected content after the document");
     }
 
     // What is between the quotes, its escapes resolved.
@@ -205,11 +205,11 @@ struct json_reader::state {
         if constexpr (build) {
             auto* const to = static_cast<char*>(memory->take(raw.size(), 1));
             const auto size = unescape_json(raw, to);
-            if (!size) return fail("an escape in a string is wrong");
+            if (!size) return fail("invalid escape sequence in a string");
             out = data::make_string({to, *size});
             return true;
         }
-        return is_escaped_json(raw) || fail("an escape in a string is wrong");
+        return is_escaped_json(raw) || fail("invalid escape sequence in a string");
     }
 
     template <bool build>
@@ -217,7 +217,7 @@ struct json_reader::state {
         token = trimmed(token);
         if (token.empty()) return fail("a value is missing");
         if (token.front() == '"') {
-            if (token.size() < 2 || token.back() != '"') return fail("a string has no end");
+            if (token.size() < 2 || token.back() != '"') return fail("unterminated string");
             return read_string<build>(token.substr(1, token.size() - 2), out);
         }
         if (token == "null") {
@@ -227,11 +227,11 @@ struct json_reader::state {
                 out = data::make_integer(WEIR_BOOLEAN, token.front() == 't' ? 1 : 0);
         } else {
             const auto kind = kind_of_number(token);
-            if (kind == json_number::none) return fail("a value is none of JSON's");
+            if (kind == json_number::none) return fail("invalid value");
             if constexpr (build) {
                 out = number_of(token, kind);
             } else if (has_leading_zero(token)) {
-                return fail("a number begins with a zero");
+                return fail("a number has a leading zero");
             }
         }
         return true;
@@ -314,9 +314,9 @@ struct json_reader::state {
     bool read_value(ondemand::value& in, std::size_t depth, value& out) {
         const auto token = in.raw_json_token();
         if (token.empty()) return fail("a value is missing");
-        if (is_key(token)) return fail("a colon follows a value");
+        if (is_key(token)) return fail("unexpected colon after a value");
         if (token.front() != '[' && token.front() != '{') return read_scalar<build>(token, out);
-        if (depth >= json_depth_max) return fail("it is nested too deeply");
+        if (depth >= json_depth_max) return fail("the document is nested too deeply");
         return token.front() == '[' ? read_array<build>(in, depth, out)
                                     : read_object<build>(in, depth, out);
     }
@@ -363,7 +363,7 @@ struct json_reader::state {
     bool read_raw(ondemand::value& in, std::string_view& out) {
         const auto token = in.raw_json_token();
         if (token.empty()) return fail("a value is missing");
-        if (is_key(token)) return fail("a colon follows a value");
+        if (is_key(token)) return fail("unexpected colon after a value");
         std::string_view raw = trimmed(token);
         if (token.front() == '{') {
             ondemand::object object;
@@ -401,8 +401,8 @@ std::expected<value, std::string> json_reader::read(std::string_view text, data:
     at.begin = document.data();
     const auto inner =
         document.substr(1, document.size() - std::min<std::size_t>(2, document.size()));
-    if (document.front() == '"' && !is_string_content(inner)) at.fail("a string is wrong");
-    if (!is_utf8(document)) at.fail("it is not UTF-8");
+    if (document.front() == '"' && !is_string_content(inner)) at.fail("invalid string");
+    if (!is_utf8(document)) at.fail("invalid UTF-8");
     if (at.problem != nullptr || !at.read_scalar<true>(document, out)) return at.sentence();
     return out;
 }

@@ -30,7 +30,7 @@ class question {
         asio::ip::tcp::resolver resolver(loop_);
         error_code error;
         const auto found = resolver.resolve(where.host, where.port, error);
-        if (error) return failed("is not known", error);
+        if (error) return failed("cannot be resolved", error);
         const auto end = std::chrono::steady_clock::now() + options_.timeout;
         connect(found, end);
         if (error_) return failed("cannot be reached", error_);
@@ -44,7 +44,7 @@ class question {
         if (!run()) return failed("does not answer", error_);
         beast::http::async_read(stream_, buffer_, parser_,
                                 [&](error_code read, std::size_t) { done(read); });
-        if (!run()) return failed("does not answer as HTTP does", error_);
+        if (!run()) return failed("did not send a valid HTTP response", error_);
         return got{.status = static_cast<int>(parser_.get().result_int()),
                    .body = std::move(parser_.get().body())};
     }

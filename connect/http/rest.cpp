@@ -91,7 +91,7 @@ handler action(const shared_runtime& from, connector_action what, int status) {
         if (!find_connector(*from, name)) {
             return error_response(404, fmt::format("Unknown connector {}", name));
         }
-        if (!from->act) return error_response(501, "This worker does not take orders.");
+        if (!from->act) return error_response(501, "This worker does not support this operation.");
         const restart_options how{.include_tasks = asked.asks("includeTasks", "true"),
                                   .only_failed = asked.asks("onlyFailed", "true")};
         if (const auto failed = from->act(name, what, how)) {
@@ -113,7 +113,8 @@ response restart_task(const runtime& from, const request& asked) {
     if (task == nullptr) {
         return error_response(404, fmt::format("Unknown task: {}-{}", name, asked.parameters[1]));
     }
-    if (!from.restart_task) return error_response(501, "This worker does not take orders.");
+    if (!from.restart_task)
+        return error_response(501, "This worker does not support this operation.");
     if (const auto failed = from.restart_task(name, task->id)) {
         return error_response(failed->status, failed->message);
     }
@@ -122,8 +123,8 @@ response restart_task(const runtime& from, const request& asked) {
 
 response only_in_file(const request&) {
     return error_response(405,
-                          "Connectors are made, changed and deleted in the pipeline file that "
-                          "`weir run` was started with, not over REST.");
+                          "Connectors cannot be created, changed or deleted over REST. Edit the "
+                          "pipeline file and send SIGHUP to `weir run`.");
 }
 
 response answer_task_status(const connector_view& which, const request& asked) {

@@ -1,5 +1,5 @@
-// rest_json: what the REST interface shows, as Connect's JSON. Pure. Gateway to nlohmann-json: its
-// types stay in rest_json.cpp.
+// rest_json: the JSON bodies of the REST API, in Kafka Connect's format. Pure. Gateway to
+// nlohmann-json: its types stay in rest_json.cpp.
 #pragma once
 
 #include <string>

@@ -1,6 +1,5 @@
-// runtime: what the REST interface shows and does, as functions that the program gives. It knows
-// neither the worker nor the broker. The functions are called on the server's thread and answer
-// from memory; secrets are not among what they give (component_settings::shown()).
+// runtime: the callbacks through which the REST API reads status and performs actions. They run on
+// the server's thread, answer from memory and return no secrets (component_settings::shown()).
 #pragma once
 
 #include <cstdint>

@@ -203,7 +203,7 @@ void server::connection::answer() {
     asked.segments = std::move(parsed->segments);
     asked.query = std::move(parsed->query);
     if (is_of_other_site(asked)) {
-        return send(error_response(403, "Pages of other sites may not change anything here."), true,
+        return send(error_response(403, "Cross-origin requests cannot change connectors."), true,
                     keep_alive);
     }
     send(owner_.routes.answer(asked), !is_head, keep_alive);
@@ -280,8 +280,8 @@ std::expected<void, std::string> server::state::listen() {
                           bound.port());
     if (!bound.address().is_loopback()) {
         base::log_warn(
-            "{} is not a loopback address: whoever reaches it can see and pause "
-            "connectors without a password",
+            "{} is not a loopback address: anyone who can reach it can view and pause connectors "
+            "without a password",
             address);
     }
     return {};

@@ -1,4 +1,4 @@
-// [kafka]: bootstrap, and settings of clients under librdkafka's or the Java clients' names.
+// Reads [kafka]: bootstrap, and client settings under their librdkafka or Java names.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -41,7 +41,7 @@ void read_cluster(const config::document_value& from, reading& into) {
         if (!text) {
             into.errors.push_back({.place = each.value->place,
                                    .key = key,
-                                   .reason = "a text, number, truth or list is needed"});
+                                   .reason = "must be a string, number, boolean or list"});
             continue;
         }
         if (each.name == "bootstrap" || each.name == "bootstrap.servers") {
@@ -56,15 +56,17 @@ void read_cluster(const config::document_value& from, reading& into) {
         if (!made.not_served.empty()) {
             into.warnings.push_back({.place = each.value->place,
                                      .key = key,
-                                     .reason = "is not served, and has no effect"});
+                                     .reason = "is not supported and has no effect"});
         }
         into.result.client_settings.insert(into.result.client_settings.end(), made.settings.begin(),
                                            made.settings.end());
     }
     if (into.result.bootstrap.empty()) {
-        into.errors.push_back({.place = from.place,
-                               .key = "kafka.bootstrap",
-                               .reason = "is needed: the cluster's brokers, as \"host:9092\""});
+        into.errors.push_back(
+            {.place = from.place,
+             .key = "kafka.bootstrap",
+             .reason =
+                 "is required: the addresses of the cluster's brokers, such as \"host:9092\""});
     }
 }
 

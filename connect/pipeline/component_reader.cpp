@@ -1,4 +1,4 @@
-// One component: reads its keys by the tables of its connector and of all components.
+// Reads one component, using its connector's options and the shared options.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -50,12 +50,12 @@ class component_reader {
     void read() {
         const auto errors_before = context_.into.errors.size();
         if (from_.value.kind != value_kind::table) {
-            return error(
-                from_.place, "",
-                fmt::format("is a table: name the component, [{}.NAME]", table_of(made_.kind)));
+            return error(from_.place, "",
+                         fmt::format("must be a table with a component name: [{}.NAME]",
+                                     table_of(made_.kind)));
         }
         if (!is_component_name(made_.name)) {
-            error(from_.place, "", "a component's name has letters, digits, _ - and . only");
+            error(from_.place, "", "a component name may contain only letters, digits, _ - and .");
         }
         entries_ = config::flattened(from_.value);
         if (!is_transform()) find_connector();
@@ -98,7 +98,8 @@ class component_reader {
         const auto* type = config::find_entry(from_.value, "type");
         if (type == nullptr || type->value.kind != value_kind::text) {
             return error(type == nullptr ? from_.place : type->value.place, "type",
-                         "is needed: the connector, as type = \"file\"; `weir plugins` lists them");
+                         "is required: the connector, such as type = \"file\"; `weir plugins` "
+                         "lists the types");
         }
         made_.type = type->value.text;
         const auto& all = context_.options.connectors;
@@ -114,7 +115,7 @@ class component_reader {
     std::string unknown_type(bool secret) const {
         const auto& all = context_.options.connectors;
         const auto types = all.types(kind_of(made_.kind));
-        if (secret) return fmt::format("there is no such {}", table_of(made_.kind));
+        if (secret) return fmt::format("unknown {} type", table_of(made_.kind));
         auto out = fmt::format("there is no {} of type '{}'", table_of(made_.kind), made_.type);
         for (const auto& each : all.broken()) {
             if (std::filesystem::path(each.file).stem() != made_.type) continue;
@@ -122,14 +123,15 @@ class component_reader {
         }
         if (types.empty()) {
             return out +
-                   ": none was found in connectors/ beside the program or in [node] plugin_path";
+                   ": no connectors were found in the program's connector directory or in "
+                   "node.plugin_path";
         }
         const auto nearest = base::nearest_of(types, made_.type);
         if (!nearest.empty()) return fmt::format("{}; did you mean {}?", out, nearest);
         std::string list;
         for (const auto each : types)
             list += fmt::format("{}{}", list.empty() ? "" : ", ", each);
-        return fmt::format("{}; there are: {}", out, list);
+        return fmt::format("{}; available types: {}", out, list);
     }
 
     const option_row* row_of(std::string_view name) const {
@@ -230,7 +232,7 @@ class component_reader {
                          fmt::format("is not served: {}", connects->instead));
         }
         if (is_of_listed(entries_, each.name))
-            return error(each.place, each.name, "is not served: smt = [...] changes values");
+            return error(each.place, each.name, "is not served: use smt = [...] to change values");
         std::vector<std::string_view> names;
         std::string below;
         for (const auto& row : rows_) {
@@ -245,19 +247,21 @@ class component_reader {
         }
         names.push_back(steps_key);
         if (!below.empty()) {
-            return error(each.place, each.name, fmt::format("is a table with the keys {}", below));
+            return error(each.place, each.name,
+                         fmt::format("must be a table with the keys {}", below));
         }
         const auto other =
             made_.kind == component_kind::source ? component_kind::sink : component_kind::source;
         if (find_shared(other, each.name) != nullptr) {
-            return error(
-                each.place, each.name,
-                fmt::format("is for a {}; this is a {}", table_of(other), table_of(made_.kind)));
+            return error(each.place, each.name,
+                         fmt::format("applies only to a {}; this is a {}", table_of(other),
+                                     table_of(made_.kind)));
         }
         const auto nearest = base::nearest_of(names, each.name);
         error(each.place, each.name,
-              nearest.empty() ? fmt::format("unknown key; `weir plugins {}` lists them", made_.type)
-                              : fmt::format("unknown key; did you mean {}?", nearest));
+              nearest.empty()
+                  ? fmt::format("unknown key; `weir plugins {}` lists the valid keys", made_.type)
+                  : fmt::format("unknown key; did you mean {}?", nearest));
     }
 
     // What is not written: the defaults, and what may not be missing.
@@ -272,7 +276,7 @@ class component_reader {
                 entries_, [&](const auto& each) { return each.name == row.name; });
             if (row.required && !tried && !(initial && *initial)) {
                 error(from_.place, row.name,
-                      fmt::format("is needed: {}{}{}", plugin::wanted(row.type),
+                      fmt::format("is required: {}{}{}", plugin::wanted(row.type),
                                   row.text.empty() ? "" : ". ", row.text));
             }
         }
@@ -286,11 +290,11 @@ class component_reader {
     }
     void check_required() {
         if (made_.kind == component_kind::sink && !is_written("from")) {
-            error(from_.place, "from", "is needed: the topics to read, as [\"logs.*\"]");
+            error(from_.place, "from", "is required: the topics to read, such as [\"logs.*\"]");
         }
         const bool topic = is_written("topic") || row_of("topic") != nullptr;
         if (made_.kind == component_kind::source && !topic) {
-            error(from_.place, "topic", "is needed: the topic to write to");
+            error(from_.place, "topic", "is required: the topic to write to");
         }
     }
 
@@ -303,8 +307,8 @@ class component_reader {
                                 !there->value->text.contains("partition");
             if (!shared) continue;
             error(there->value->place, row.name,
-                  fmt::format("with tasks = {} each task needs files of its own: put {{partition}} "
-                              "into it, or write tasks = 1",
+                  fmt::format("with tasks = {} each task needs its own files: add {{partition}} to "
+                              "the path, or set tasks = 1",
                               made_.tasks));
         }
     }

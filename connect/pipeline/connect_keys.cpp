@@ -19,43 +19,48 @@ constexpr std::string_view transforms = "transforms";
 constexpr std::string_view predicates = "predicates";
 
 constexpr std::array keys = {
-    connect_key{"name", false, true, "the component's name is in its table's"},
-    connect_key{"connector.class", false, true, "type says which connector it is"},
-    connect_key{"config.action.reload", false, true, "SIGHUP reads the files again"},
-    connect_key{"tasks.max.enforce", false, true, "tasks holds"},
+    connect_key{"name", false, true, "the table header names the component"},
+    connect_key{"connector.class", false, true, "the key type selects the connector"},
+    connect_key{"config.action.reload", false, true, "send SIGHUP to reload the pipeline"},
+    connect_key{"tasks.max.enforce", false, true, "the number of tasks is always enforced"},
     connect_key{"exactly.once.support", false, true, "delivery is exactly_once by default"},
-    connect_key{"transaction.boundary", false, true, "commit_interval says how long one is open"},
-    connect_key{"offsets.storage.topic", false, true, "positions have one topic"},
-    connect_key{"header.converter", true, true, "headers are JSON"},
+    connect_key{"transaction.boundary", false, true,
+                "commit_interval sets how long a transaction stays open"},
+    connect_key{"offsets.storage.topic", false, true,
+                "source positions are always stored in connect-offsets"},
+    connect_key{"header.converter", true, true, "headers are always converted as JSON"},
     connect_key{"errors.deadletterqueue.topic.replication.factor", false, true,
-                "the cluster's default holds"},
+                "the replication factor follows from the cluster"},
     connect_key{"errors.deadletterqueue.context.headers.enable", false, true,
-                "dead letters always have them"},
-    connect_key{"converters", false, false, "a step of smt = [...] changes values"},
-    connect_key{"post.processors", false, false, "a step of smt = [...] changes values"},
+                "dead letters always have the context headers"},
+    connect_key{"converters", false, false, "use smt = [...] to change values"},
+    connect_key{"post.processors", false, false, "use smt = [...] to change values"},
     connect_key{"config.providers", true, false, "write ${env:NAME} or ${file:path}"},
-    connect_key{"topic.creation", true, false, "partitions says how many a topic gets"},
-    connect_key{"value.converter", true, false,
-                "there are JsonConverter, StringConverter and ByteArrayConverter"},
-    connect_key{"key.converter", true, false,
-                "there are JsonConverter, StringConverter and ByteArrayConverter"},
-    connect_key{"producer.override", true, false, "write settings of clients into [kafka]"},
-    connect_key{"consumer.override", true, false, "write settings of clients into [kafka]"},
+    connect_key{"topic.creation", true, false,
+                "set partitions to choose the partition count of new topics"},
+    connect_key{
+        "value.converter", true, false,
+        "the supported converters are JsonConverter, StringConverter and ByteArrayConverter"},
+    connect_key{
+        "key.converter", true, false,
+        "the supported converters are JsonConverter, StringConverter and ByteArrayConverter"},
+    connect_key{"producer.override", true, false, "put client settings in [kafka]"},
+    connect_key{"consumer.override", true, false, "put client settings in [kafka]"},
 };
 
 // Transforms that have another form here.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> debeziums = {{
     {"io.debezium.transforms.ExtractNewRecordState",
-     "format = \"flat\" of the source postgres writes the row alone"},
+     "set format = \"flat\" in the postgres source to write only the row"},
     {"io.debezium.transforms.ByLogicalTableRouter",
-     "topic = \"...\" of the source names the topics, and a step RegexRouter changes them"},
+     "set topic = \"...\" in the source, or rename topics with a RegexRouter step"},
     {"io.debezium.transforms.Filter",
      "write a step { type = \"Filter$Value\", filter.condition = \"$[?(@.op == 'u')]\", "
      "filter.type = \"include\" }"},
     {"io.debezium.transforms.ContentBasedRouter",
-     "write a sink for each topic with a step Filter$Value"},
-    {"io.debezium.transforms.outbox.EventRouter", "there is no outbox"},
-    {"io.debezium.transforms.ExtractChangedRecordState", "there is nothing like it"},
+     "use one sink per topic, each with a Filter$Value step"},
+    {"io.debezium.transforms.outbox.EventRouter", "Weir has no outbox router"},
+    {"io.debezium.transforms.ExtractChangedRecordState", "Weir has no equivalent"},
 }};
 
 bool is_below(std::string_view name, std::string_view above) {
@@ -94,9 +99,8 @@ class refuser {
     static std::string summary(const document_value& steps) {
         if (!steps.items.empty())
             return fmt::format("is not served: write smt = {}", config::written_form(steps));
-        return "is not served: the transforms of a component are smt = [ { type = "
-               "\"Flatten$Value\" "
-               "} ], each with its predicate = { type = \"...\" }";
+        return "is not served: write transforms as smt = [ { type = \"Flatten$Value\" } ], each "
+               "with an optional predicate = { type = \"...\" }";
     }
 
     void add(const flat_entry& at, std::string reason) {
@@ -164,7 +168,7 @@ class refuser {
     // Why the step would not do in smt = [...]; empty when it would.
     std::string why_not(const document_value& step) const {
         const auto* type = config::find_entry(step, "type");
-        if (type == nullptr) return "a transform has a type";
+        if (type == nullptr) return "each transform requires a type";
         for (const auto& [name, instead] : debeziums) {
             if (type->value.text == name) return std::string(instead);
         }

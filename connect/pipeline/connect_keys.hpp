@@ -1,5 +1,5 @@
-// connect_keys: keys of Kafka Connect's and Debezium's configurations that a pipeline file writes
-// in another way, and what to write instead. Pure.
+// connect_keys: Kafka Connect and Debezium keys that Weir does not use, with their replacements.
+// Pure.
 #pragma once
 
 #include <string_view>

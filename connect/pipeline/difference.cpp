@@ -120,7 +120,7 @@ std::vector<std::string> changed_keys(const component& before, const component& 
         const auto now_text = shown_of(right, name);
         // The same text over another value: a secret, or what a step has in it.
         out.push_back(before_text == now_text
-                          ? fmt::format("{}: {} (another value)", name, now_text)
+                          ? fmt::format("{}: {} (changed)", name, now_text)
                           : fmt::format("{}: {} -> {}", name, before_text, now_text));
     }
     return out;

@@ -1,5 +1,5 @@
-// Control characters that an escape in double quotes made: in TOML (and JSON) "\bERROR\b" has two
-// backspaces, where a regular expression was to have two ends of a word.
+// Detects accidental control characters: in TOML and JSON, "\bERROR\b" contains two backspaces
+// instead of the word boundaries of a regular expression.
 #include <fmt/format.h>
 
 #include "connect/pipeline/reader.hpp"
@@ -41,10 +41,10 @@ std::string with_backslashes(std::string_view text) {
 }
 
 std::string reason_of(const escape& found, const document_value& value) {
-    const auto said =
-        fmt::format("has {}, which is what \\{} is in double quotes", found.name, found.letter);
-    if (value.is_secret()) return said + "; a backslash is written as \\\\, or in single quotes";
-    return fmt::format("{}; in single quotes it stays a backslash: '{}'", said,
+    const auto said = fmt::format("contains {}, because \\{} is an escape in double quotes",
+                                  found.name, found.letter);
+    if (value.is_secret()) return said + "; to keep the backslash, write \\\\ or use single quotes";
+    return fmt::format("{}; use single quotes to keep the backslash: '{}'", said,
                        with_backslashes(value.text));
 }
 

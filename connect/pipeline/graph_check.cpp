@@ -1,5 +1,5 @@
-// What components are to each other: names that are taken twice, dead letters that come back,
-// transforms that form a loop, topics that nobody writes.
+// Checks across components: duplicate names, dead letter topics that are also inputs, loops of
+// transforms, and topics without a writer.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,14 +26,15 @@ void check_names(reading& of) {
                 of.errors.push_back(
                     {.place = each.place,
                      .key = key_of(each),
-                     .reason = fmt::format("{} at {} has this name, too; rename one", key_of(other),
-                                           other.place)});
+                     .reason = fmt::format("{} at {} has the same name; rename one of them",
+                                           key_of(other), other.place)});
             }
             if (!each.group.empty() && other.group == each.group && other.name != each.name) {
                 of.errors.push_back(
                     {.place = each.place,
                      .key = key_of(each) + ".group",
-                     .reason = fmt::format("{} reads as the group {}, too: each would get a part",
+                     .reason = fmt::format("{} also uses the consumer group {}, so each would get "
+                                           "only part of the records",
                                            key_of(other), each.group)});
             }
         }
@@ -53,10 +54,9 @@ void check_dead_letters(reading& of) {
         of.errors.push_back(
             {.place = each.place,
              .key = key_of(each) + ".dlq",
-             .reason = fmt::format("its dead letters would come back: {} is {} {}; name another "
-                                   "topic",
-                                   topic, each.kind == component_kind::source ? "its topic" : "in",
-                                   *met)});
+             .reason = fmt::format(
+                 "the dead letter topic {} matches {} {}; choose another topic", topic,
+                 each.kind == component_kind::source ? "this source's topic" : "the input", *met)});
     }
 }
 

@@ -38,12 +38,11 @@ void merge(const std::string& table, document_value& into, document_value&& from
             into.entries.push_back(std::move(each));
             continue;
         }
-        errors.push_back(
-            {.place = each.place,
-             .key = fmt::format("{}.{}", table, each.key),
-             .reason = fmt::format(
-                 "is at {}, too; {}", there->place,
-                 holds_components(table) ? "give one of them another name" : "write it once")});
+        errors.push_back({.place = each.place,
+                          .key = fmt::format("{}.{}", table, each.key),
+                          .reason = fmt::format("is already defined at {}; {}", there->place,
+                                                holds_components(table) ? "rename one of them"
+                                                                        : "remove one of them")});
     }
 }
 
@@ -91,7 +90,7 @@ class node_reader {
             into_.errors.push_back(
                 {.place = entry->place,
                  .key = "kafka",
-                 .reason = fmt::format("there is a [broker] at {}; a pipeline has one of the two",
+                 .reason = fmt::format("conflicts with [broker] at {}; use only one of the two",
                                        config::find_entry(from_.root, "broker")->place)});
         }
         take(broker);
@@ -109,7 +108,7 @@ class node_reader {
         if (entry->value.kind == value_kind::table) return &entry->value;
         into_.errors.push_back({.place = entry->place,
                                 .key = entry->key,
-                                .reason = fmt::format("is a table: [{}]", name)});
+                                .reason = fmt::format("must be a table: [{}]", name)});
         return nullptr;
     }
 
@@ -141,7 +140,7 @@ class node_reader {
         }
         into_.errors.push_back({.place = entry->value.place,
                                 .key = fmt::format("node.{}", key),
-                                .reason = "is \"auto\", \"own\" or \"librdkafka\""});
+                                .reason = "must be \"auto\", \"own\" or \"librdkafka\""});
     }
 
     // The node's own part; the pages are served by the program, not by its broker.
@@ -174,10 +173,10 @@ class node_reader {
         if (http.value.empty()) return;
         const auto parsed = config::parse_listeners("HTTP://" + http.value);
         if (parsed && parsed->size() == 1) return;
-        into_.errors.push_back({.place = http.place,
-                                .key = "node.http",
-                                .reason = "is not host:port, as \"127.0.0.1:8083\"; \"\" is for "
-                                          "no pages"});
+        into_.errors.push_back(
+            {.place = http.place,
+             .key = "node.http",
+             .reason = "must be host:port, such as \"127.0.0.1:8083\", or \"\" to disable HTTP"});
     }
 
     const config::document& from_;

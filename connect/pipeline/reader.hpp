@@ -1,4 +1,4 @@
-// reader: pipeline files as a pipeline, or all that is wrong with them, each with its place.
+// reader: parses pipeline files and reports every error with its position.
 //
 // Three steps, as the connectors have to be loaded in between: read_files (syntax, ${...}), then
 // plugin_path and the catalogue, then read_pipeline. Pure but for what it is given to ask: the

@@ -37,8 +37,7 @@ class applier {
         for (const auto& each : from_) {
             const auto done = take(each.value);
             if (done) continue;
-            const auto shown =
-                each.value.secret ? std::string("the value cannot be used") : done.error();
+            const auto shown = each.value.secret ? std::string("invalid value") : done.error();
             errors_.push_back({.place = each.place, .key = each.value.name, .reason = shown});
         }
         converters();
@@ -72,7 +71,7 @@ class applier {
                 errors_.push_back(
                     {.place = from_[index].place,
                      .key = from_[index].value.name,
-                     .reason = fmt::format("is the same as {} at {}; write one",
+                     .reason = fmt::format("sets the same option as {} at {}; remove one of them",
                                            from_[before].value.name, from_[before].place)});
             }
         }
@@ -96,7 +95,7 @@ class applier {
             return patterns ? topics(*patterns) : std::unexpected(std::move(patterns.error()));
         }
         if (name == "group" || name == "consumer.override.group.id") {
-            if (value.text.empty()) return std::unexpected("a group has a name");
+            if (value.text.empty()) return std::unexpected("the group name must not be empty");
             to_.group = value.text;
         }
         if (name == "start") to_.from_beginning = value.text == "beginning";
@@ -167,7 +166,7 @@ class applier {
                               : config::parse_duration(std::string_view(text).substr(dots + 2));
         if (!low || !high || *low < 1 || *low > *high) {
             return std::unexpected(
-                fmt::format("'{}' is not a range of pauses, as \"200ms..30s\"", text));
+                fmt::format("'{}' is not a range of durations, such as \"200ms..30s\"", text));
         }
         to_.errors.retry_backoff_min = milliseconds(*low);
         to_.errors.retry_backoff_max = milliseconds(*high);
@@ -203,8 +202,8 @@ class applier {
             errors_.push_back(
                 {.place = written->place,
                  .key = connects,
-                 .reason = "is not a converter that is served; there are JsonConverter, "
-                           "StringConverter and ByteArrayConverter of org.apache.kafka.connect"});
+                 .reason = "is not a supported converter; use JsonConverter, StringConverter or "
+                           "ByteArrayConverter from org.apache.kafka.connect"});
             return;
         }
         into.name = found->second;
@@ -215,7 +214,7 @@ class applier {
 
     static std::string bad_name(std::string_view text) {
         return fmt::format(
-            "'{}' is no topic's name: letters, digits, . _ and -, at most 249 characters", text);
+            "'{}' is not a valid topic name: use up to 249 letters, digits, . _ and -", text);
     }
     // Connect's lists are texts with commas.
     static std::vector<std::string> split(const std::vector<std::string>& texts) {

@@ -20,8 +20,7 @@ class step_reader {
     data::transform_step read() {
         if (from_.kind != value_kind::table) {
             error(from_.place, "",
-                  "a step is a table, as { type = \"DropHeaders\", headers = "
-                  "[\"a\"] }");
+                  "a step must be a table, such as { type = \"DropHeaders\", headers = [\"a\"] }");
             return made_;
         }
         for (const auto& each : from_.entries) {
@@ -36,10 +35,10 @@ class step_reader {
             }
         }
         if (made_.type.empty()) {
-            error(from_.place, "type", "is needed: the transform, as \"MaskField$Value\"");
+            error(from_.place, "type", "is required: the transform, such as \"MaskField$Value\"");
         }
         if (made_.negate && made_.predicate.empty()) {
-            error(from_.place, "negate", "is about a predicate, and there is none");
+            error(from_.place, "negate", "requires a predicate");
         }
         return made_;
     }
@@ -56,7 +55,7 @@ class step_reader {
 
     void read_text(const std::string& key, const document_value& value, std::string& into) {
         if (value.kind != value_kind::text || value.text.empty()) {
-            return error(value.place, key, "a text is needed");
+            return error(value.place, key, "must be a string");
         }
         into = value.text;
     }
@@ -76,15 +75,16 @@ class step_reader {
             if (text) {
                 into.emplace_back(each.name, std::move(*text));
             } else {
-                error(each.value->place, each.name, "a text, number, truth or list is needed");
+                error(each.value->place, each.name, "must be a string, number, boolean or list");
             }
         }
     }
 
     void read_predicate(const document_value& value) {
         if (value.kind != value_kind::table) {
-            return error(value.place, "predicate",
-                         "is a table, as { type = \"TopicNameMatches\", pattern = \"a.*\" }");
+            return error(
+                value.place, "predicate",
+                "must be a table, such as { type = \"TopicNameMatches\", pattern = \"a.*\" }");
         }
         for (const auto& each : value.entries) {
             if (each.key == "type") {
@@ -94,7 +94,8 @@ class step_reader {
             }
         }
         if (made_.predicate.empty()) {
-            error(value.place, "predicate.type", "is needed, as \"RecordIsTombstone\"");
+            error(value.place, "predicate.type",
+                  "is required: the predicate, such as \"RecordIsTombstone\"");
         }
     }
 
@@ -119,11 +120,11 @@ std::vector<data::transform_step> read_steps(const document_value& from, const s
     std::vector<data::transform_step> out;
     auto& errors = context.into.errors;
     if (from.kind != value_kind::list || from.items.size() > steps_max) {
-        errors.push_back({.place = from.place,
-                          .key = key,
-                          .reason =
-                              "is a list of at most 100 tables, as [ { type = \"Flatten$Value\" "
-                              "} ]"});
+        errors.push_back(
+            {.place = from.place,
+             .key = key,
+             .reason =
+                 "must be a list of at most 100 tables, such as [ { type = \"Flatten$Value\" } ]"});
         return out;
     }
     // Those that were read are checked further, whatever is wrong with the others.

@@ -91,8 +91,8 @@ std::expected<std::vector<std::string>, std::string> patterns_of_regex(std::stri
     std::vector<std::string> out(1);
     const auto refuse = [] {
         return std::unexpected(
-            "of regular expressions only names with \\. and .* and | are served; write them as "
-            "from = [\"logs.*\"]");
+            "the regular expression may contain only names, \\. and .* and |; use patterns "
+            "instead, such as from = [\"logs.*\"]");
     };
     for (std::size_t at = 0; at < regex.size(); ++at) {
         const char each = regex[at];

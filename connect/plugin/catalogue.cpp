@@ -68,7 +68,7 @@ void catalogue::take(const weir_plugin& from, const std::string& file) {
         const auto* first = find(kind, text(table->type));
         broken_.push_back(
             {.file = file,
-             .reason = fmt::format("its {} {} is not used: {} has one, too", kind_name(kind),
+             .reason = fmt::format("{} type {} is ignored: {} already provides it", kind_name(kind),
                                    text(table->type), first->file.empty() ? "weir" : first->file)});
     }
 }

@@ -1,5 +1,5 @@
-// catalogue: the connectors there are, by kind and type, and the shared objects that are none. One
-// thread at a time; what it has loaded stays loaded until the process ends.
+// catalogue: the available connectors by kind and type, and the plugins that failed to load. Not
+// thread safe. Plugins stay loaded until the process exits.
 #pragma once
 
 #include <cstdint>

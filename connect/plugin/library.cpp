@@ -35,13 +35,13 @@ std::expected<const weir_plugin*, std::string> open_unguarded(const std::string&
     void* opened = ::dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
     if (opened == nullptr) {
         const char* reason = ::dlerror();
-        return std::unexpected(
-            fmt::format("it cannot be loaded: {}", reason == nullptr ? "unknown reason" : reason));
+        return std::unexpected(fmt::format("cannot load the plugin: {}",
+                                           reason == nullptr ? "unknown reason" : reason));
     }
     void* symbol = ::dlsym(opened, WEIR_PLUGIN_ENTRY);
     if (symbol == nullptr) {
         return std::unexpected(
-            fmt::format("it is no plugin: it has no symbol {}", WEIR_PLUGIN_ENTRY));
+            fmt::format("not a plugin: the symbol {} is missing", WEIR_PLUGIN_ENTRY));
     }
     const auto* given = reinterpret_cast<weir_plugin_entry_function>(symbol)(WEIR_ABI_VERSION);
     if (auto reason = check_plugin(given)) return std::unexpected(std::move(*reason));
@@ -61,7 +61,8 @@ attempt begin(const std::string& file, const probe_options& options) {
     attempt out;
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) {
-        out.failure = fmt::format("it cannot be tried: {}", std::strerror(errno));
+        out.failure =
+            fmt::format("cannot start a process to test the plugin: {}", std::strerror(errno));
         return out;
     }
     posix_spawn_file_actions_t actions;
@@ -78,7 +79,8 @@ attempt begin(const std::string& file, const probe_options& options) {
     if (error != 0) {
         ::close(ends[0]);
         out.process = -1;
-        out.failure = fmt::format("it cannot be tried: {}", std::strerror(error));
+        out.failure =
+            fmt::format("cannot start a process to test the plugin: {}", std::strerror(error));
         return out;
     }
     out.output = ends[0];
@@ -115,20 +117,20 @@ std::string verdict(attempt& of, const probe_options& options) {
     }
     ::close(of.output);
     if (of.overdue) {
-        return fmt::format("it hangs: loading it took longer than {} s",
+        return fmt::format("the plugin hangs: loading took longer than {} s",
                            options.deadline.count() / 1000);
     }
     if (WIFSIGNALED(status)) {
-        return fmt::format("it crashes when it is loaded: {}", ::strsignal(WTERMSIG(status)));
+        return fmt::format("the plugin crashes while loading: {}", ::strsignal(WTERMSIG(status)));
     }
     const int code = WEXITSTATUS(status);
     if (code == 0 && of.said.ends_with(sound)) return {};
     if (code == exit_refused && !of.said.empty()) return of.said;
-    return fmt::format("it ended the process that tried it, with code {}", code);
+    return fmt::format("the plugin exits while loading, with code {}", code);
 }
 
 std::string thrown_text(const std::exception& thrown) {
-    return fmt::format("it throws an exception when it is loaded: {}", thrown.what());
+    return fmt::format("the plugin throws an exception while loading: {}", thrown.what());
 }
 
 [[noreturn]] void answer(const std::string& said, int code) {
@@ -143,7 +145,7 @@ std::string thrown_text(const std::exception& thrown) {
     } catch (const std::exception& thrown) {
         answer(thrown_text(thrown), exit_refused);
     } catch (...) {
-        answer("it throws an exception when it is loaded", exit_refused);
+        answer("the plugin throws an exception while loading", exit_refused);
     }
 }
 
@@ -155,7 +157,7 @@ std::expected<const weir_plugin*, std::string> open_plugin(const std::string& fi
     } catch (const std::exception& thrown) {
         return std::unexpected(thrown_text(thrown));
     } catch (...) {
-        return std::unexpected("it throws an exception when it is loaded");
+        return std::unexpected("the plugin throws an exception while loading");
     }
 }
 

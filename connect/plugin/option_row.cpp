@@ -169,7 +169,7 @@ std::optional<std::string> check_valid(const option_row& of, const component_set
 }
 
 std::string said_of(const component_setting& value) {
-    if (value.secret) return "the value (not shown: it comes out of ${...} or is a secret)";
+    if (value.secret) return "the value (not shown: it is a secret or comes from ${...})";
     constexpr std::size_t longest = 60;
     return value.written.size() <= longest
                ? fmt::format("'{}'", value.written)
@@ -179,7 +179,7 @@ std::string said_of(const component_setting& value) {
 // A number without its unit is the commonest of mistakes.
 std::string hint(const option_row& of, const document_value& value) {
     if (of.type == WEIR_OPTION_DURATION && value.kind == value_kind::integer) {
-        return fmt::format("; it has no unit: write \"{0}ms\" or \"{0}s\"", value.integer);
+        return fmt::format("; add a unit: \"{0}ms\" or \"{0}s\"", value.integer);
     }
     const bool scalar = value.kind != value_kind::list && value.kind != value_kind::table;
     if (of.type == WEIR_OPTION_STRING && scalar) {
@@ -218,15 +218,15 @@ std::string_view type_name(weir_option_type type) {
 
 std::string_view wanted(weir_option_type type) {
     constexpr std::string_view texts[] = {
-        "a text, as \"abc\"",
+        "a string, such as \"abc\"",
         "true or false",
-        "a whole number, as 10",
-        "a number, as 0.5",
-        "a duration, as \"10s\", \"200ms\" or \"1m30s\"",
-        "a size, as \"64MiB\", \"1kB\" or 4096",
-        "a list of texts, as [\"a\", \"b\"]",
-        "a text, as \"${env:NAME}\"",
-        "a table, as { name = \"value\" }",
+        "an integer, such as 10",
+        "a number, such as 0.5",
+        "a duration, such as \"10s\", \"200ms\" or \"1m30s\"",
+        "a size, such as \"64MiB\", \"1kB\" or 4096",
+        "a list of strings, such as [\"a\", \"b\"]",
+        "a string, such as \"${env:NAME}\"",
+        "a table, such as { name = \"value\" }",
     };
     const auto index = static_cast<std::size_t>(type);
     return index < std::size(texts) ? texts[index] : "another type";
@@ -253,7 +253,7 @@ std::expected<component_setting, std::string> read_map(
     for (const auto& each : entries) {
         const auto key = each.name.substr(of.name.size() + 1);
         auto text = config::text_of(*each.value);
-        if (!text) return std::unexpected(fmt::format("{}: a text is needed", key));
+        if (!text) return std::unexpected(fmt::format("{}: must be a string", key));
         out.secret = out.secret || each.value->is_secret();
         out.written += out.written.empty() ? "{ " : ", ";
         out.written += fmt::format("{} = {}", key, config::written_form(*each.value));

@@ -1,5 +1,4 @@
-// option_row: an option of a component: of its connector's table, or one that all components have.
-// Reading a value of the pipeline file by it. Pure.
+// option_row: describes one option of a component and parses its value. Pure.
 #pragma once
 
 #include <expected>

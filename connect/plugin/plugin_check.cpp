@@ -35,28 +35,30 @@ bool is_name(weir_text text) {
 std::optional<std::string> check_option(const weir_option* given,
                                         std::set<std::string_view>& names) {
     if (given == nullptr) return "is null";
-    if (given->size < sizeof(weir_option)) return fmt::format("has the size {}", given->size);
-    if (!is_name(given->name)) return "has no proper name";
+    if (given->size < sizeof(weir_option))
+        return fmt::format("has an invalid size: {}", given->size);
+    if (!is_name(given->name)) return "has an invalid name";
     const auto name = view(given->name);
-    if (!names.insert(name).second) return fmt::format("{} is there twice", name);
-    if (given->type > WEIR_OPTION_MAP) return fmt::format("{} has type {}", name, given->type);
+    if (!names.insert(name).second) return fmt::format("{} is declared twice", name);
+    if (given->type > WEIR_OPTION_MAP)
+        return fmt::format("{} has unknown type {}", name, given->type);
     const bool texts = is_text(given->initial, text_size_max) &&
                        is_text(given->valid, text_size_max) && is_text(given->text, text_size_max);
-    if (!texts) return fmt::format("{} has a text without data or too long", name);
+    if (!texts) return fmt::format("{} has a string that is null or too long", name);
     const option_row row{.name = name,
                          .type = static_cast<weir_option_type>(given->type),
                          .initial = given->initial.data == nullptr
                                         ? std::optional<std::string_view>()
                                         : view(given->initial)};
     if (const auto initial = read_initial(row); !initial) {
-        return fmt::format("{} has a default that it cannot have: {}", name, initial.error());
+        return fmt::format("{} has an invalid default: {}", name, initial.error());
     }
     return std::nullopt;
 }
 
 std::optional<std::string> check_functions(const weir_connector& given) {
     if ((given.source == nullptr) == (given.sink == nullptr)) {
-        return "is neither a source nor a sink, or both";
+        return "must be either a source or a sink";
     }
     if (given.source != nullptr) {
         const auto& table = *given.source;
@@ -79,18 +81,18 @@ std::optional<std::string> check_functions(const weir_connector& given) {
 std::optional<std::string> check_connector(const weir_connector* given) {
     if (given == nullptr) return "a connector is null";
     if (given->size < sizeof(weir_connector)) {
-        return fmt::format("a connector's table has the size {}", given->size);
+        return fmt::format("a connector's table has an invalid size: {}", given->size);
     }
-    if (!is_name(given->type)) return "a connector has no proper type";
+    if (!is_name(given->type)) return "a connector has an invalid type name";
     const auto type = view(given->type);
     if (!is_text(given->version, name_size_max) || !is_text(given->text, text_size_max)) {
-        return fmt::format("connector {}: a text has no data or is too long", type);
+        return fmt::format("connector {}: a string is null or too long", type);
     }
     if (given->option_count > options_max) {
-        return fmt::format("connector {} has {} options", type, given->option_count);
+        return fmt::format("connector {} has too many options: {}", type, given->option_count);
     }
     if (given->options == nullptr && given->option_count > 0) {
-        return fmt::format("connector {}: its options are null", type);
+        return fmt::format("connector {}: the option list is null", type);
     }
     std::set<std::string_view> names;
     for (std::uint32_t index = 0; index < given->option_count; ++index) {
@@ -106,28 +108,31 @@ std::optional<std::string> check_connector(const weir_connector* given) {
 
 std::optional<std::string> check_plugin(const weir_plugin* given) {
     if (given == nullptr) {
-        return fmt::format("it cannot work with ABI version {}; it needs another version of weir",
-                           WEIR_ABI_VERSION);
+        return fmt::format(
+            "the plugin does not support ABI version {}; it needs another version of Weir",
+            WEIR_ABI_VERSION);
     }
     if (given->size < sizeof(weir_plugin)) {
-        return fmt::format("its table has the size {}", given->size);
+        return fmt::format("the plugin's table has an invalid size: {}", given->size);
     }
     if (given->abi_version != WEIR_ABI_VERSION) {
-        return fmt::format("it was built for ABI version {}, this weir has {}; build it anew",
-                           given->abi_version, WEIR_ABI_VERSION);
+        return fmt::format(
+            "the plugin was built for ABI version {}, but this Weir uses {}; rebuild the plugin",
+            given->abi_version, WEIR_ABI_VERSION);
     }
-    if (!is_name(given->name)) return "it has no proper name";
+    if (!is_name(given->name)) return "the plugin has an invalid name";
     if (given->connector_count == 0 || given->connector_count > connectors_max) {
-        return fmt::format("it has {} connectors", given->connector_count);
+        return fmt::format("the plugin has an invalid number of connectors: {}",
+                           given->connector_count);
     }
-    if (given->connectors == nullptr) return "its connectors are null";
+    if (given->connectors == nullptr) return "the plugin's connector list is null";
     std::set<std::string> seen;
     for (std::uint32_t index = 0; index < given->connector_count; ++index) {
         const auto* each = given->connectors[index];
         if (auto reason = check_connector(each)) return reason;
         const auto key =
             fmt::format("{} {}", each->source != nullptr ? "source" : "sink", view(each->type));
-        if (!seen.insert(key).second) return fmt::format("it has the {} twice", key);
+        if (!seen.insert(key).second) return fmt::format("the plugin declares the {} twice", key);
     }
     return std::nullopt;
 }

@@ -1,6 +1,5 @@
-// plugin_check: whether the tables that a plugin gives can be used: sizes, versions, pointers,
-// names. Pure; follows the pointers that are there, so it runs first in a process of its own
-// (probe.hpp).
+// plugin_check: validates the sizes, versions, pointers and names in a plugin's tables. Pure. It
+// follows the plugin's pointers, so it first runs in a child process (library.hpp).
 #pragma once
 
 #include <optional>

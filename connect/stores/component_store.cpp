@@ -143,10 +143,10 @@ std::string write_components(const seen_components& all) {
 std::expected<seen_components, std::string> read_components(std::string_view text,
                                                             const std::string& file) {
     const auto damaged = [&file] {
-        return std::unexpected(fmt::format(
-            "{}: it cannot be read; remove it, and connectors are set up again as if for the first "
-            "time",
-            file));
+        return std::unexpected(
+            fmt::format("{}: cannot be read; if you remove the file, all connectors repeat their "
+                        "first-time setup",
+                        file));
     };
     const auto parsed = parse_json(text, bounds);
     if (!parsed || !parsed->is_object()) return damaged();
@@ -190,7 +190,7 @@ std::expected<void, std::string> component_store::save() const {
             part, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write, error);
         file << write_components(all_);
         file.flush();
-        if (!file) return std::unexpected(fmt::format("{}: it cannot be written", part.string()));
+        if (!file) return std::unexpected(fmt::format("{}: cannot be written", part.string()));
     }
     std::filesystem::rename(part, file_, error);
     if (!error) return {};

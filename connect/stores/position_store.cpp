@@ -65,7 +65,7 @@ class reader {
 
 kafka::client_error timed_out() {
     return {.kind = kafka::client_errc::timed_out,
-            .text = "the topic of positions could not be read in time"};
+            .text = "timed out reading source positions from connect-offsets"};
 }
 
 void set_up(std::vector<std::pair<std::string, std::string>>& settings) {

@@ -1,5 +1,5 @@
-// position_store: the positions of one source as they are in the topic of positions, read to its
-// end. Belongs to the thread that calls it.
+// position_store: reads the stored positions of one source from connect-offsets, on the calling
+// thread.
 #pragma once
 
 #include <functional>

@@ -73,7 +73,7 @@ kafka::client_result<void> dead_letter_writer::flush() {
     if (flushed) return {};
     return std::unexpected(
         kafka::client_error{.kind = kafka::client_errc::timed_out,
-                            .text = "the dead letters were not delivered in time"});
+                            .text = "timed out writing to the dead letter topic"});
 }
 
 }  // namespace weir::connect::worker

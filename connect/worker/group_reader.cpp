@@ -89,7 +89,7 @@ void group_reader::take_out_left_members() {
         const auto left = setup_.options->leave_group(each.group, each.id);
         setup_.members->forget(each.id);
         if (left) continue;
-        base::log_info("{}: the group {} waits for the session of a process that has ended: {}",
+        base::log_info("{}: group {} must wait for the session of an exited process to expire: {}",
                        task_name(setup_), each.group, left.error().text);
     }
 }

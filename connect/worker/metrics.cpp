@@ -62,27 +62,32 @@ class task_page {
 
 void add_source(task_page& page, const task_metrics& of) {
     const std::string prefix = "kafka_connect_source_task_";
-    page.total(prefix + "source_record_poll_total", "Records that the source gave.", of.records_in);
+    page.total(prefix + "source_record_poll_total", "Records polled from the source.",
+               of.records_in);
     page.total(prefix + "source_record_write_total", "Records written to topics.", of.records_out);
     page.gauge(prefix + "source_record_active_count", "Records written and not yet committed.",
                static_cast<double>(of.records_active.load()));
     const auto batches = static_cast<double>(of.batches.load());
-    page.gauge(prefix + "poll_batch_avg_time_ms", "Average time of a poll that gave records.",
+    page.gauge(prefix + "poll_batch_avg_time_ms",
+               "Average duration of a poll that returned records, in milliseconds.",
                ratio(static_cast<double>(of.batch_us.load()) / 1000, batches));
-    page.gauge(prefix + "poll_batch_max_time_ms", "Longest time of a poll that gave records.",
+    page.gauge(prefix + "poll_batch_max_time_ms",
+               "Longest duration of a poll that returned records, in milliseconds.",
                static_cast<double>(of.batch_us_max.load()) / 1000);
 }
 
 void add_sink(task_page& page, const task_metrics& of) {
     const std::string prefix = "kafka_connect_sink_task_";
     page.total(prefix + "sink_record_read_total", "Records read from topics.", of.records_in);
-    page.total(prefix + "sink_record_send_total", "Records that the sink took.", of.records_out);
+    page.total(prefix + "sink_record_send_total", "Records accepted by the sink.", of.records_out);
     const auto batches = static_cast<double>(of.batches.load());
-    page.gauge(prefix + "put_batch_avg_time_ms", "Average time of a put.",
+    page.gauge(prefix + "put_batch_avg_time_ms",
+               "Average time the sink takes for a batch, in milliseconds.",
                ratio(static_cast<double>(of.batch_us.load()) / 1000, batches));
-    page.gauge(prefix + "put_batch_max_time_ms", "Longest time of a put.",
+    page.gauge(prefix + "put_batch_max_time_ms",
+               "Longest time the sink took for a batch, in milliseconds.",
                static_cast<double>(of.batch_us_max.load()) / 1000);
-    page.total(prefix + "offset_commit_completion_total", "Commits of offsets.", of.commits);
+    page.total(prefix + "offset_commit_completion_total", "Successful offset commits.", of.commits);
     page.gauge(prefix + "partition_count", "Partitions that the task reads.",
                static_cast<double>(of.partitions.load()));
     for (const auto& each : of.lags()) {
@@ -97,35 +102,38 @@ void add_task(task_page& page, const task_metrics& of) {
     const std::string prefix = "kafka_connect_connector_task_";
     const auto running = static_cast<double>(of.running_us.load());
     const auto paused = static_cast<double>(of.paused_us.load());
-    page.gauge(prefix + "running_ratio", "Share of its time that the task has not been paused.",
+    page.gauge(prefix + "running_ratio", "Fraction of time that the task was not paused.",
                running > 0 ? 1 - ratio(paused, running) : (paused > 0 ? 0 : 1));
     page.gauge(
-        prefix + "batch_size_avg", "Average records of a batch.",
+        prefix + "batch_size_avg", "Average number of records in a batch.",
         ratio(static_cast<double>(of.records_in.load()), static_cast<double>(of.batches.load())));
-    page.gauge(prefix + "batch_size_max", "Most records of a batch.",
+    page.gauge(prefix + "batch_size_max", "Largest number of records in a batch.",
                static_cast<double>(of.batch_size_max.load()));
     const auto commits = static_cast<double>(of.commits.load());
     const auto failures = static_cast<double>(of.commit_failures.load());
-    page.gauge(prefix + "offset_commit_success_percentage", "Share of commits that succeeded.",
+    page.gauge(prefix + "offset_commit_success_percentage", "Fraction of commits that succeeded.",
                commits + failures > 0 ? commits / (commits + failures) : 1);
-    page.gauge(prefix + "offset_commit_avg_time_ms", "Average time of a commit.",
+    page.gauge(prefix + "offset_commit_avg_time_ms",
+               "Average duration of a commit, in milliseconds.",
                ratio(static_cast<double>(of.commit_us.load()) / 1000, commits));
 }
 
 void add_errors(task_page& page, const errors::error_counts& of) {
     const std::string prefix = "kafka_connect_task_error_";
-    page.total(prefix + "total_record_failures", "Tries with records that failed.",
-               of.record_failures);
+    page.total(prefix + "total_record_failures",
+               "Failed attempts, including those that were retried.", of.record_failures);
     page.total(prefix + "total_record_errors", "Records that could not be processed.",
                of.record_errors);
     page.total(prefix + "total_records_skipped", "Records skipped because of errors.",
                of.records_skipped);
-    page.total(prefix + "total_retries", "Operations tried again.", of.retries);
-    page.total(prefix + "deadletterqueue_produce_requests", "Records for the dead letter topic.",
-               of.dead_letter_requests);
+    page.total(prefix + "total_retries", "Retried operations.", of.retries);
+    page.total(prefix + "deadletterqueue_produce_requests",
+               "Records sent to the dead letter topic.", of.dead_letter_requests);
     page.total(prefix + "deadletterqueue_produce_failures",
-               "Records that could not be written to it.", of.dead_letter_failures);
-    page.gauge(prefix + "last_error_timestamp", "When the last error was, in ms since 1970.",
+               "Records that could not be written to the dead letter topic.",
+               of.dead_letter_failures);
+    page.gauge(prefix + "last_error_timestamp",
+               "Time of the last error, in milliseconds since 1970.",
                static_cast<double>(of.last_error_ms.load()));
 }
 
@@ -143,16 +151,18 @@ void add_worker(task_page& page, const std::vector<metered_component>& all) {
             add(failures, task.metrics->startup_failures.load());
         }
     }
-    page.gauge(prefix + "connector_count", "Connectors of this worker.",
+    page.gauge(prefix + "connector_count", "Number of connectors in this worker.",
                static_cast<double>(all.size()));
-    page.gauge(prefix + "task_count", "Tasks of this worker.", static_cast<double>(tasks.load()));
+    page.gauge(prefix + "task_count", "Number of tasks in this worker.",
+               static_cast<double>(tasks.load()));
     for (const std::string what : {"connector", "task"}) {
         page.total(prefix + what + "_startup_success_total", "Starts that succeeded.", startups);
         page.total(prefix + what + "_startup_failure_total", "Starts that failed.", failures);
     }
-    page.gauge(prefix + "rebalance_epoch", "Rebalances of this worker.", 0);
+    page.gauge(prefix + "rebalance_epoch", "Number of worker rebalances; always 0.", 0);
     page.gauge(prefix + "rebalancing", "Whether this worker is rebalancing.", 0);
-    page.gauge(prefix + "rebalance_avg_time_ms", "Average time of its rebalances.", 0);
+    page.gauge(prefix + "rebalance_avg_time_ms",
+               "Average duration of a worker rebalance; always 0.", 0);
 }
 
 }  // namespace
@@ -162,13 +172,13 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
     task_page worker(into, {});
     for (const auto& component : all) {
         task_page page(into, {{"connector", component.name}});
-        page.labelled("kafka_connect_connector_status", "The connector is in this state.",
+        page.labelled("kafka_connect_connector_status", "1 for the connector's current state.",
                       {{"status", lower(component.status)}});
         for (const auto& task : component.tasks) {
             const metric_labels labels = {{"connector", component.name},
                                           {"task", fmt::format("{}", task.task)}};
             task_page each(into, labels);
-            each.labelled("kafka_connect_connector_task_status", "The task is in this state.",
+            each.labelled("kafka_connect_connector_task_status", "1 for the task's current state.",
                           {{"status", lower(task.status)}});
             // A transform reads like a sink and writes like a source.
             if (component.kind != pipeline::component_kind::sink) add_source(each, *task.metrics);

@@ -93,7 +93,7 @@ plugin_task<Table>::~plugin_task() {
 
 template <class Table>
 call_end plugin_task<Table>::begun(weir_status status) {
-    if (status == WEIR_OK && task_ == nullptr) return {WEIR_FATAL, "create() made no task"};
+    if (status == WEIR_OK && task_ == nullptr) return {WEIR_FATAL, "create() returned no task"};
     if (status != WEIR_OK) task_ = nullptr;
     if (task_ != nullptr && table_.request_stop != nullptr) {
         setup_.control->on_ask_end([stop = table_.request_stop, task = task_] { stop(task); });

@@ -1,5 +1,5 @@
-// plugin_task: calls a task of a connector through the plugin ABI: a table of any size, a host that
-// logs and counts, reasons as text. Belongs to the thread of its run.
+// plugin_task: calls a connector's task through the plugin ABI and provides the host functions.
+// Accepts function tables of any size. Belongs to the thread of its run.
 #pragma once
 
 #include <array>

@@ -53,7 +53,8 @@ std::expected<record_tools, std::string> make_tools(const task_setup& setup) {
     out.key = std::move(*key);
     out.value = std::move(*value);
     if (of.smt.empty()) return out;
-    if (!setup.options->transforms) return std::unexpected("there are no transforms here");
+    if (!setup.options->transforms)
+        return std::unexpected("this worker does not support smt steps");
     auto made = setup.options->transforms(of.smt);
     if (!made) return std::unexpected(problems_of(made.error()));
     out.transform = std::move(*made);
@@ -143,7 +144,7 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
     kafka::record out{.topic = own.empty() ? std::string_view(component_.topic) : own};
     if (out.topic.empty()) {
         return failed(stage::kafka_produce, connector_type_,
-                      "the record has no topic, and neither has the component (topic = \"...\")");
+                      "the record has no topic; set topic = \"...\" in the source");
     }
     auto key = bytes_of(record->key, *tools_.key, component_.key_converter.name);
     if (!key) return failed(stage::key_converter, component_.key_converter.name, key.error());

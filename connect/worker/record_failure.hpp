@@ -1,5 +1,5 @@
-// record_failure: what is told of a record that cannot be processed, whatever the error policy does
-// with it. Called by the thread of a run.
+// record_failure: counts and logs a record that cannot be processed, under any error policy. Called
+// by the thread of a run.
 #pragma once
 
 #include "connect/errors/dead_letter.hpp"
@@ -8,8 +8,7 @@
 
 namespace weir::connect::worker {
 
-inline constexpr const char* how_to_skip =
-    "; to go on without such records, name a dlq or set tolerance = \"all\"";
+inline constexpr const char* how_to_skip = "; to skip such records, set dlq or tolerance = \"all\"";
 
 errors::origin origin_of(const task_setup& setup, const kafka::message& record);
 

@@ -15,8 +15,8 @@ std::string too_large(const kafka::record& what, std::size_t size, std::size_t b
         key = " with the key " + base::to_valid_utf8(base::as_text(*what.key).substr(0, shown_max));
     }
     return fmt::format(
-        "the record{} has {} bytes, and the topic takes {}: raise record_bytes_max (and "
-        "max.message.bytes of a topic that is there already)",
+        "the record{} has {} bytes, but the limit is {}: raise record_bytes_max (and "
+        "max.message.bytes if the topic already exists)",
         key, size, bytes_max);
 }
 
@@ -34,7 +34,7 @@ std::string refusal_of(const kafka::record& what, const record_limits& limits,
     const auto ahead = *what.timestamp_ms - now_ms;
     if (ahead <= limits.ahead_ms_max && -ahead <= limits.behind_ms_max) return {};
     return fmt::format(
-        "the record's time is {} s {} now, more than the topic takes "
+        "the record's timestamp is {} s {} the current time, more than the topic allows "
         "(message.timestamp.{}.max.ms)",
         (ahead > 0 ? ahead : -ahead) / 1000, ahead > 0 ? "after" : "before",
         ahead > 0 ? "after" : "before");

@@ -1,5 +1,5 @@
-// record_limits: what a broker takes of the records of a topic, so that one that it would refuse is
-// a bad record and takes no other with it. Pure.
+// record_limits: checks a record against its topic's limits, so that the broker does not reject a
+// whole batch because of it. Pure.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,4 @@
-// run_control: how the worker speaks with the thread of one run of a task. Any thread may call
-// anything.
+// run_control: passes requests and status between the worker and one run of a task. Thread safe.
 #pragma once
 
 #include <atomic>

@@ -91,7 +91,7 @@ read_result sink_reader::commit_offsets() {
     }
     if (offsets.empty()) return {};
     if (auto durable = letters_.flush(); !durable) {
-        return std::unexpected(may_heal("dead letters: " + durable.error().text));
+        return std::unexpected(may_heal("cannot write dead letters: " + durable.error().text));
     }
     const auto began = std::chrono::steady_clock::now();
     const auto done = consumer().commit(offsets, setup_.options->request_timeout);
@@ -99,7 +99,7 @@ read_result sink_reader::commit_offsets() {
     if (!done) {
         // Somebody else has the partitions by now, or the coordinator is away: they come again.
         add(metrics.commit_failures);
-        base::log_info("{}: commit: {}", task_name(setup_), done.error().text);
+        base::log_info("{}: cannot commit offsets: {}", task_name(setup_), done.error().text);
         return {};
     }
     add(metrics.commits);

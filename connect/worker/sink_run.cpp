@@ -1,5 +1,5 @@
-// One run of a task of a sink: reads, gives, gives again, commits, until it is asked to end or
-// something ends it. Belongs to the thread of the run.
+// One run of a sink task: reads records, passes them to the connector, retries and commits until it
+// is stopped or fails. Belongs to the thread of the run.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -274,7 +274,8 @@ class sink_run {
                 auto written = letters_.write(message, why);
                 if (written) return {};
                 ++counts.dead_letter_failures;
-                return std::unexpected(may_heal("dead letter topic: " + written.error().text));
+                return std::unexpected(
+                    may_heal("cannot write dead letters: " + written.error().text));
             }
             case errors::verdict::fail:
                 break;
@@ -303,7 +304,7 @@ class sink_run {
     read_result hold(const errors::retry_schedule& retries) {
         metrics_.count_retry(wall_ms());
         if (retries.tries() == 1) {
-            base::log_warn("{}: put: {}; it is tried again", task_name(setup_), last_trouble_);
+            base::log_warn("{}: cannot write: {}; retrying", task_name(setup_), last_trouble_);
         }
         control_.set_trouble(last_trouble_);
         const auto until = steady_ms() + pause_ms_;

@@ -1,5 +1,5 @@
-// One run of a task of a source: positions, then polls, sends and commits until it is asked to end
-// or something ends it. Belongs to the thread of the run.
+// One run of a source task: loads its positions, then polls, sends and commits until it is stopped
+// or fails. Belongs to the thread of the run.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -131,7 +131,7 @@ class source_run {
         if (retries_.is_over(now)) return std::unexpected(may_heal(polled.reason));
         metrics_.count_retry(wall_ms());
         if (retries_.tries() == 1) {
-            base::log_warn("{}: poll: {}; it is tried again", task_name(setup_), polled.reason);
+            base::log_warn("{}: cannot read: {}; retrying", task_name(setup_), polled.reason);
         }
         control_.set_trouble(polled.reason);
         control_.wait(milliseconds(pause));
@@ -142,7 +142,8 @@ class source_run {
         const bool garbage = (batch.records == nullptr && batch.record_count > 0) ||
                              (batch.positions == nullptr && batch.position_count > 0);
         if (garbage) {
-            return std::unexpected(cannot_heal("poll() counts records that it does not give"));
+            return std::unexpected(cannot_heal(
+                "poll() returned a null array with a nonzero count of records or positions"));
         }
         encoder_.clear();
         for (std::uint32_t index = 0; index < batch.record_count; ++index) {
@@ -234,7 +235,9 @@ class source_run {
         commit_ms_ = static_cast<std::int64_t>(took_us / 1000);
         const auto told = plugin_.committed(*done);
         if (told.status == WEIR_FATAL) return std::unexpected(end_of(told));
-        if (!told.is_ok()) base::log_warn("{}: committed: {}", task_name(setup_), told.reason);
+        if (!told.is_ok())
+            base::log_warn("{}: the connector could not confirm a commit: {}", task_name(setup_),
+                           told.reason);
         return {};
     }
 

@@ -73,7 +73,7 @@ write_result source_writer::send_positions(const core::progress& of, std::uint64
         auto offset = position_value(each.offset);
         if (!made || !offset) {
             return std::unexpected(cannot_heal(
-                fmt::format("the connector gave a position that is no JSON object: {} = {}",
+                fmt::format("the connector returned a position that is not a JSON object: {} = {}",
                             each.partition.substr(0, 200), each.offset.substr(0, 200))));
         }
         const auto& key = texts.emplace_back(std::move(*made));

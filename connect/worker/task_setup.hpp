@@ -1,5 +1,5 @@
-// task_setup: what one run of a task is made of. Shared by value: a run that is given up goes on
-// using it when the worker is gone.
+// task_setup: everything one run of a task needs. It is copied, because an abandoned run may
+// outlive the worker.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// topic_patterns: the topics of a sink, with * and ? as in file names, as librdkafka subscribes to
-// them. Pure.
+// topic_patterns: turns topic names with the wildcards * and ? into a librdkafka subscription.
+// Pure.
 #pragma once
 
 #include <string>

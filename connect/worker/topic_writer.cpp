@@ -53,8 +53,8 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
     const bool is_source = setup_.component->kind == pipeline::component_kind::source;
     if (is_source && (error.fenced || (fatal && fatal->fenced))) {
         return cannot_heal(
-            "another worker runs this source: it has begun later and this one is fenced (" +
-            error.text + ")");
+            "another worker runs this source; it started later and fenced this one (" + error.text +
+            ")");
     }
     if (error.kind == kafka::client_errc::bad_setting) return cannot_heal(error.text);
     return may_heal(error.text);
@@ -225,7 +225,9 @@ write_result topic_writer::send_offsets(const kafka::membership& of,
 write_result topic_writer::flush(milliseconds timeout) {
     const bool flushed = producer_->flush(timeout);
     if (failed_) return std::unexpected(end_of(*failed_));
-    if (!flushed) return std::unexpected(may_heal("not all records were delivered in time"));
+    if (!flushed)
+        return std::unexpected(
+            may_heal("timed out waiting for the cluster to acknowledge records"));
     return {};
 }
 
@@ -291,7 +293,9 @@ void topic_writer::watch_progress(std::uint64_t progress, bool is_waiting) {
 void topic_writer::abort() {
     if (!producer_ || !in_transaction_) return;
     const auto done = producer_->abort_transaction(setup_.options->request_timeout);
-    if (!done) base::log_info("{}: abort: {}", task_name(setup_), done.error().text);
+    if (!done)
+        base::log_info("{}: cannot abort the transaction: {}", task_name(setup_),
+                       done.error().text);
     in_transaction_ = false;
 }
 

@@ -246,7 +246,8 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         thread.detach();
         has_abandoned = true;
         changed.notify_all();
-        return std::unexpected("the connector did not return from deleted(); it is left to itself");
+        return std::unexpected(
+            "the connector did not return from deleted(); its thread was abandoned");
     }
 
     plugin::component_settings settings_of(const stores::seen_component& of,
@@ -268,17 +269,17 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
     outcome start(std::unique_lock<std::mutex>&, pipeline::component what,
                   const weir_connector* connector) {
         const component_id id{what.kind, what.name};
-        if (ending) return std::unexpected("the worker stops");
+        if (ending) return std::unexpected("the worker is stopping");
         if (entries.contains(id)) {
             return std::unexpected(
-                fmt::format("{} is there already", stores::component_key(id.kind, id.name)));
+                fmt::format("{} already exists", stores::component_key(id.kind, id.name)));
         }
         const bool source = what.kind == pipeline::component_kind::source;
         const bool has_it = connector != nullptr &&
                             (source ? connector->source != nullptr : connector->sink != nullptr);
         if (!has_it && what.kind != pipeline::component_kind::transform) {
             return std::unexpected(
-                fmt::format("type {} has no {}", what.type, source ? "source" : "sink"));
+                fmt::format("type {} is not a {}", what.type, source ? "source" : "sink"));
         }
         auto& entry = entries[id];
         entry.component = std::make_shared<const pipeline::component>(std::move(what));
@@ -320,7 +321,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
     }
 
     static std::string missing(const component_id& which) {
-        return fmt::format("there is no {}", stores::component_key(which.kind, which.name));
+        return fmt::format("{} does not exist", stores::component_key(which.kind, which.name));
     }
 
     template <class Event>
@@ -385,7 +386,7 @@ worker::outcome worker::remove(const component_id& which, const weir_connector* 
         before = state_->seen(key);
     }
     if (!before) return {};
-    if (connector == nullptr) return std::unexpected(key + ": its connector is not there");
+    if (connector == nullptr) return std::unexpected(key + ": the connector is not installed");
     auto component = std::make_shared<pipeline::component>();
     component->kind = which.kind;
     component->name = which.name;
@@ -449,7 +450,7 @@ worker::outcome worker::restart_task(const component_id& which, std::int32_t tas
     if (entry == nullptr) return std::unexpected(state::missing(which));
     const auto index = static_cast<std::size_t>(task);
     if (task < 0 || index >= entry->tasks.size()) {
-        return std::unexpected(fmt::format("there is no task {}", task));
+        return std::unexpected(fmt::format("task {} does not exist", task));
     }
     state_->step(entry->tasks[index], core::event::restart_asked{steady_ms()});
     return {};

@@ -1,11 +1,11 @@
-// worker: runs the components of a pipeline: a thread for each task, supervised, with what /metrics
-// and the REST API want to know of them. Knows the cluster as a Kafka client does.
+// worker: runs and supervises the components of a pipeline, one thread per task, and provides their
+// status and metrics. It reaches the cluster only as a Kafka client.
 //
 // All functions may be called from any thread. A component is named by its kind and name.
 //
-// Connectors are told when a component is there for the first time, has changed, or has left the
-// file (created, updated, deleted): the first two before the component's first task begins, tried
-// again with it until they succeed; what they were told is remembered in data_dir/components.json.
+// The worker calls a connector's hooks created, updated and deleted when a component is added,
+// changed or removed. The first two run before the first task starts and are retried until they
+// succeed. Completed calls are recorded in data_dir/components.json.
 #pragma once
 
 #include <expected>

@@ -43,23 +43,23 @@ GOLDEN = """\
 F:3:9: node.httpp: unknown key
 F:6:19: broker.num.partitons: unknown key; did you mean num.partitions?
 F:8:8: source.clock.type: there is no source of type 'tick'; did you mean ticks?
-F:12:9: source.second.topic: 'a/b' is no topic's name: letters, digits, . _ and -, at most 249 \
-characters
-F:13:8: source.second.rate: the value (not shown: it comes out of ${...} or is a secret) is not a \
-whole number, as 10
-F:14:9: source.second.pause: '10' is not a duration, as "10s", "200ms" or "1m30s"; it has no unit: \
-write "10ms" or "10s"
+F:12:9: source.second.topic: 'a/b' is not a valid topic name: use up to 249 letters, digits, \
+. _ and -
+F:13:8: source.second.rate: the value (not shown: it is a secret or comes from ${...}) is not an \
+integer, such as 10
+F:14:9: source.second.pause: '10' is not a duration, such as "10s", "200ms" or "1m30s"; \
+add a unit: "10ms" or "10s"
 F:15:8: source.second.word: the environment variable NOT_SET is not set; \
 set it, or write a default: \
 ${env:NOT_SET:-...}
-F:16:9: source.second.smt[0].type: is needed: the transform, as "MaskField$Value"
-F:17:7: sink.out.dlq: its dead letters would come back: a.bad is in a.*; name another topic
-F:17:7: sink.out.url: is needed: a text, as "abc". Where to.
+F:16:9: source.second.smt[0].type: is required: the transform, such as "MaskField$Value"
+F:17:7: sink.out.dlq: the dead letter topic a.bad matches the input a.*; choose another topic
+F:17:7: sink.out.url: is required: a string, such as "abc". Where to.
 F:20:17: sink.out.batch.max: '0' must be at least 1
 F:20:20: sink.out.batch.evry: unknown key; did you mean batch.every?
-F:21:8: sink.out.size: '64 mB' is not a size, as "64MiB", "1kB" or 4096
+F:21:8: sink.out.size: '64 mB' is not a size, such as "64MiB", "1kB" or 4096
 F:22:8: sink.out.mode: 'fats' must be one of fast, slow
-F:23:1: sink.out.token: unknown key; `weir plugins swallow` lists them
+F:23:1: sink.out.token: unknown key; `weir plugins swallow` lists the valid keys
 F:25:2: sinks: unknown; did you mean [sink]?
 F:28:8: transform.t.sql: FROM is missing: name a topic, FROM "logs.raw"
 """
@@ -148,7 +148,7 @@ def reaching_out(directory):
     assert f":10:8: sink.b.path: {far} is not a directory" in done.stdout, done
     write(directory, "far.toml", '[kafka]\nbootstrap = "127.0.0.1:1"\n')
     done = check(far, "--connect")
-    assert done.returncode == 2 and "no broker of it answers" in done.stdout, done
+    assert done.returncode == 2 and "cannot reach any broker" in done.stdout, done
 
 
 def plugins():
@@ -162,11 +162,11 @@ def plugins():
                              WEIR_PLUGIN_PATH=f"{PLUGINS}/broken:{PLUGINS}").stdout)
     assert any(each["type"] == "ticks" for each in broken["connectors"]), broken
     reasons = {os.path.basename(each["file"]): each["reason"] for each in broken["broken"]}
-    for name, wanted in (("throwing", "no mood"), ("crashing", "it crashes"),
+    for name, wanted in (("throwing", "no mood"), ("crashing", "plugin crashes"),
                          ("unresolved", "weir_test_function_of_nobody"),
-                         ("versioned", "ABI version 2"), ("speechless", "no symbol"),
-                         ("garbage", "it crashes"), ("hanging", "it hangs"),
-                         ("refusing", "another version of weir")):
+                         ("versioned", "ABI version 2"), ("speechless", "entry is missing"),
+                         ("garbage", "plugin crashes"), ("hanging", "plugin hangs"),
+                         ("refusing", "another version of Weir")):
         assert wanted in reasons[name + ".so"], (name, reasons)
 
 

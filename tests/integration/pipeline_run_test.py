@@ -108,7 +108,7 @@ def reloads(pipeline):
     with open(os.path.join(pipeline.directory, "token"), "w", encoding="utf-8") as out:
         out.write(OTHER)
     said = pipeline.reload()
-    assert "~ sink.out: headers: " in said and "(another value)" in said, said
+    assert "~ sink.out: headers: " in said and "(changed)" in said, said
 
 
 def tells_no_secret(pipeline):
@@ -152,7 +152,7 @@ def ends_without(pipeline):
     """A connector that never returns holds up the end for ten seconds and not for ever."""
     assert pipeline.process.wait(timeout=60) == 0
     log = pipeline.log()
-    assert "did not return" in log and "leaving connectors behind" in log, log
+    assert "did not return" in log and "exiting without waiting for connectors" in log, log
 
 
 def main():
@@ -174,16 +174,16 @@ def shares_its_directory(pipeline):
     pipeline.start()
     said = pipeline.log()[begin:]
     for each in ("source.clock", "source.spoilt", "sink.out"):
-        assert f"{each} is left alone: it belongs to {mine}" in said, said
-    assert "has left" not in said, said
+        assert f"keeping {each}: it belongs to {mine}" in said, said
+    assert "was removed from" not in said, said
     pipeline.stop()
     pipeline.file = mine
     pipeline.write(SOURCE % 3 + SINK % "w")
     begin = len(pipeline.log())
     pipeline.start()
     said = pipeline.log()[begin:]
-    assert "source.spoilt has left the file" in said, said
-    assert f"source.other is left alone: it belongs to {other}" in said, said
+    assert "source.spoilt was removed from the pipeline file" in said, said
+    assert f"keeping source.other: it belongs to {other}" in said, said
 
 
 def run():
@@ -202,7 +202,7 @@ def run():
         pipeline.start()
         flows(pipeline)
         pipeline.stop()
-        assert "all components have ended" in pipeline.log()
+        assert "all components have stopped" in pipeline.log()
         tells = pipeline.log()
         assert SECRET not in tells and OTHER not in tells
         shares_its_directory(pipeline)

@@ -187,7 +187,7 @@ def showing(tools):
     assert "  from   orders-2@17\n  by     hook, task 0, stage VALUE_CONVERTER\n" in out, out
     assert "DataException: no such \\x1b[2Jfield\n  trace  at x\n" in out, out
     assert "  key    null\n  value  0x00ff\n  header trace: 0x00ff\n" in out, out
-    assert "no headers say why it is here" in out, out
+    assert "no error headers" in out, out
     shown = tools.lines("dlq", "show", "shop.dlq", "--json", "--filter", "connector.name=lake")
     assert len(shown) == 1 and shown[0]["value_hex"] == "00ff" and shown[0]["key"] is None, shown
     assert shown[0]["errors"]["stage"] == "TASK_PUT", shown
@@ -309,16 +309,16 @@ def errors(tools):
             (["dlq", "list", "--bootstrap", dead], 1, f"no broker answers at {dead}"),
             (["top", "--http", dead], 1, f"{dead} cannot be reached"),
             (["top", "--http", "x"], 2, "'x' is not HOST:PORT"),
-            (["top", "--interval", "soon"], 2, "is no time"),
+            (["top", "--interval", "soon"], 2, "is not a duration"),
             (["tap"], 2, "topics is required"),
-            (["tap", "x", "--filter", "("], 2, "is no regular expression"),
+            (["tap", "x", "--filter", "("], 2, "is not a valid regular expression"),
             (["tap", "x", "--from", "1", "--last", "2"], 2, "excludes"),
             (["tap", "x", "--file", "/nonexistent"], 2, "cannot be read"),
             (["dlq"], 2, "usage"), (["dlq", "eat"], 2, "unknown verb"),
             (["dlq", "replay", "x", "--to", "x"], 2, "into itself"),
             (["dlq", "replay", "x", "--filter", "y"], 2, "is not FIELD=VALUE"),
             (["tap", "missing", "--bootstrap", tools.node.address], 1,
-             "there is no topic 'missing'")):
+             "topic 'missing' does not exist")):
         done = subprocess.run([WEIR, *arguments], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                               timeout=60, check=False)
         assert done.returncode == code, (arguments, done)

@@ -58,7 +58,7 @@ def answers(node):
 
 def mistakes(node):
     out = sql(node, "SELECT levle FROM nothing", code=1)
-    assert "there is no topic 'nothing'" in out, out
+    assert "topic 'nothing' does not exist" in out, out
     out = sql(node, "SELECT n,\n  uper(level) FROM logs.raw", code=2)
     assert out == ("weir sql: function does not exist: uper(value of a JSON record)\n"
                    "LINE 2:   uper(level) FROM logs.raw\n          ^\n"), out

@@ -156,7 +156,7 @@ supervision::effects supervision::on(const event::tick& what) {
         end_by_.reset();
         again_ = false;
         state_ = task_state::failed;
-        reason_ = "the connector did not return when it was asked to stop; it is left to itself";
+        reason_ = "the connector did not return after a stop request; its thread was abandoned";
         return {effect::give_up};
     }
     if (!present_ && launch_at_ && what.now >= *launch_at_ && goal_ == goal::run) return launch();

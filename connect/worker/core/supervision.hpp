@@ -1,10 +1,9 @@
-// supervision: when a task is started, stopped, started again or given up: the states of Kafka
-// Connect, and what Connect leaves to a person. Pure: step(event) -> effects, time in the event.
+// supervision: decides when a task is started, stopped, restarted or abandoned, using the states of
+// Kafka Connect. Pure: step(event) -> effects, with the time in the event.
 //
-// What may heal is tried again for ever, after 1 s, 2 s, 4 s ... 60 s; what cannot heal is FAILED
-// with its reason until somebody asks for a restart. At most one run of a task is there at a time;
-// one that does not end in time when it is asked to is given up: FAILED, and not started again by
-// itself, because it may still be at work.
+// After a temporary error the task restarts in 1 s, 2 s, 4 s ... 60 s, without limit. After a
+// permanent error it is FAILED until a user restarts it. A task has at most one run at a time. A
+// run that does not stop in time is abandoned; the task is then FAILED, as the run may be active.
 #pragma once
 
 #include <cstdint>

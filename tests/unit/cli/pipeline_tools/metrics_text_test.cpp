@@ -39,7 +39,7 @@ TEST(metrics_text, a_line_that_is_none_is_told_with_its_number) {
                              "a{x=\"1\"y=\"2\"} 1", "a one", "a 1e999", "<html>", "a \"1\""}) {
         const auto page = parse_metrics("ok 1\n" + std::string(each) + "\nok 2\n");
         ASSERT_FALSE(page) << each;
-        EXPECT_EQ(page.error(), "line 2 is no line of Prometheus metrics") << each;
+        EXPECT_EQ(page.error(), "line 2 is not in the Prometheus text format") << each;
     }
     EXPECT_TRUE(parse_metrics("")->empty());
 }

@@ -92,7 +92,7 @@ TEST(text_filter, an_expression_matches_somewhere) {
     EXPECT_FALSE(made->matches("errand"));
     const auto wrong = text_filter::compile("(");
     ASSERT_FALSE(wrong);
-    EXPECT_EQ(wrong.error(), "'(' is no regular expression: missing ): (");
+    EXPECT_EQ(wrong.error(), "'(' is not a valid regular expression: missing ): (");
 }
 
 }  // namespace

@@ -44,9 +44,9 @@ TEST(connect_keys, a_transform_that_is_none_says_so) {
     EXPECT_THAT(
         texts_of(made.errors),
         ElementsAre(
-            HasSubstr("p:4:14: source.a.transforms.u.type: is not served: format = \"flat\""),
+            HasSubstr("p:4:14: source.a.transforms.u.type: is not served: set format = \"flat\""),
             "p:5:14: source.a.transforms.o.type: is not served: there is no transform \"Odd\"",
-            "p:6:14: source.a.transforms.n.field: is not served: a transform has a type"));
+            "p:6:14: source.a.transforms.n.field: is not served: each transform requires a type"));
 }
 
 TEST(connect_keys, what_changes_nothing_is_a_warning) {

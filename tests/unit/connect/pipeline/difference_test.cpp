@@ -51,7 +51,7 @@ TEST(difference, changed_keys_are_told_with_both_values) {
 TEST(difference, secrets_are_not_told) {
     const auto found = between(source + "token = \"first-secret\"\nword = \"${env:SECRET}\"\n",
                                source + "token = \"other-secret\"\nword = \"w\"\n");
-    EXPECT_THAT(lines_of(found), ElementsAre("~ source.a: token: **** (another value); word: "
+    EXPECT_THAT(lines_of(found), ElementsAre("~ source.a: token: **** (changed); word: "
                                              "${env:SECRET} -> w"));
 }
 

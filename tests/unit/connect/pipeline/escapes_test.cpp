@@ -16,8 +16,8 @@ reading read_source(const std::string& lines) {
 }
 
 TEST(escapes, a_backspace_is_an_error_wherever_it_is) {
-    const auto fix = HasSubstr(R"(has a backspace, which is what \b is in double quotes; in single)"
-                               R"( quotes it stays a backslash: '\bE\t\b')");
+    const auto fix = HasSubstr(R"(contains a backspace, because \b is an escape in double quotes;)"
+                               R"( use single quotes to keep the backslash: '\bE\t\b')");
     EXPECT_THAT(texts_of(read_source(R"(word = "\bE\t\b")").errors), ElementsAre(fix));
     EXPECT_THAT(
         texts_of(read_source(R"(smt = [ { type = "RegexRouter", regex = "\bE\t\b" } ])").errors),
@@ -33,7 +33,7 @@ TEST(escapes, a_tab_is_no_part_of_a_name_but_one_of_a_text) {
 
 TEST(escapes, an_unknown_one_is_reported_with_the_fix) {
     EXPECT_THAT(texts_of(read_source(R"(word = "^\d+")").errors),
-                ElementsAre(HasSubstr("in single quotes")));
+                ElementsAre(HasSubstr("use single quotes")));
 }
 
 }  // namespace

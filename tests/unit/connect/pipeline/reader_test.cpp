@@ -86,10 +86,10 @@ TEST(reader, all_errors_are_told_together_with_their_places) {
           "p:6:1: source.b.rat: unknown key; did you mean rate?",
           "p:7:8: source.b.rate: '0' must be from 1 to 1000",
           "p:9:1: source.b.from: is for a sink; this is a source",
-          "p:4:9: source.b.topic: is needed: the topic to write to",
-          "p:10:7: sink.c.from: is needed: the topics to read, as [\"logs.*\"]",
-          "p:10:7: sink.c.url: is needed: a text, as \"abc\". Where to.",
-          "p:12:1: sink.c.batch: is a table with the keys max, every",
+          "p:4:9: source.b.topic: is required: the topic to write to",
+          "p:10:7: sink.c.from: is required: the topics to read, such as [\"logs.*\"]",
+          "p:10:7: sink.c.url: is required: a string, such as \"abc\". Where to.",
+          "p:12:1: sink.c.batch: must be a table with the keys max, every",
           "p:13:8: sink.c.mode: 'fats' must be one of fast, slow"}) {
         EXPECT_THAT(errors, Contains(each));
     }
@@ -105,7 +105,7 @@ TEST(reader, a_program_without_its_connectors_tells_where_they_belong) {
                              .sources = test_sources()};
     const plugin::catalogue none;
     const auto read = read_pipeline(read_files({file}), {.connectors = none});
-    EXPECT_THAT(texts_of(read.errors), Contains(HasSubstr("connectors/ beside the program")));
+    EXPECT_THAT(texts_of(read.errors), Contains(HasSubstr("the program's connector directory")));
 }
 
 TEST(reader, no_problem_tells_a_secret) {
@@ -188,8 +188,8 @@ TEST(reader, what_two_files_have_is_an_error_that_names_both) {
     const auto read = read_texts({"[node]\nid = 1\n[source.a]\ntype = \"ticks\"\ntopic = \"t\"\n",
                                   "[node]\nid = 2\n[source.a]\ntype = \"ticks\"\ntopic = \"t\"\n"});
     EXPECT_THAT(texts_of(read.errors),
-                ElementsAre("q:2:1: node.id: is at p:2:1, too; write it once",
-                            "q:3:9: source.a: is at p:3:9, too; give one of them another name"));
+                ElementsAre("q:2:1: node.id: is already defined at p:2:1; remove one of them",
+                            "q:3:9: source.a: is already defined at p:3:9; rename one of them"));
 }
 
 TEST(reader, clients_are_chosen_by_name) {
@@ -197,7 +197,7 @@ TEST(reader, clients_are_chosen_by_name) {
     EXPECT_EQ(read.result.producer, "own");
     EXPECT_EQ(read.result.consumer, "librdkafka");
     EXPECT_THAT(texts_of(read_texts({"[node]\nconsumer = \"other\"\n"}).errors),
-                Contains("p:2:12: node.consumer: is \"auto\", \"own\" or \"librdkafka\""));
+                Contains("p:2:12: node.consumer: must be \"auto\", \"own\" or \"librdkafka\""));
 }
 
 TEST(reader, the_graph_is_checked) {
@@ -208,10 +208,10 @@ TEST(reader, the_graph_is_checked) {
                     "dlq = \"x.dlq\"\ngroup = \"connect-a\"\n"
                     "[sink.c]\ntype = \"swallow\"\nfrom = \"nobody\"\nurl = \"u\"\n"});
     const auto errors = texts_of(read.errors);
-    EXPECT_THAT(errors, Contains(HasSubstr("source.a.dlq: its dead letters would come back")));
-    EXPECT_THAT(errors, Contains(HasSubstr("sink.b.dlq: its dead letters would come back")));
-    EXPECT_THAT(errors, Contains(HasSubstr("sink.a: source.a at p:1:9 has this name, too")));
-    EXPECT_THAT(errors, Contains(HasSubstr("sink.b.group: sink.a reads as the group")));
+    EXPECT_THAT(errors, Contains(HasSubstr("source.a.dlq: the dead letter topic ")));
+    EXPECT_THAT(errors, Contains(HasSubstr("sink.b.dlq: the dead letter topic ")));
+    EXPECT_THAT(errors, Contains(HasSubstr("sink.a: source.a at p:1:9 has the same name")));
+    EXPECT_THAT(errors, Contains(HasSubstr("sink.b.group: sink.a also uses the consumer group")));
     EXPECT_THAT(texts_of(read.warnings),
                 Contains("p:15:7: sink.c.from: no source of this pipeline writes to nobody"));
 }
@@ -250,10 +250,10 @@ TEST(reader, steps_that_are_none_are_told) {
                     "\"p\" } ]\n"
                     "[source.b]\ntype = \"ticks\"\ntopic = \"t\"\nsmt = \"x\"\n"});
     const auto errors = texts_of(read.errors);
-    EXPECT_THAT(errors, Contains(HasSubstr("p:4:9: source.a.smt[0]: a step is a table")));
-    EXPECT_THAT(errors, Contains(HasSubstr("source.a.smt[1].type: is needed")));
-    EXPECT_THAT(errors, Contains(HasSubstr("source.a.smt[2].predicate: is a table")));
-    EXPECT_THAT(errors, Contains(HasSubstr("source.b.smt: is a list of")));
+    EXPECT_THAT(errors, Contains(HasSubstr("p:4:9: source.a.smt[0]: a step must be a table")));
+    EXPECT_THAT(errors, Contains(HasSubstr("source.a.smt[1].type: is required")));
+    EXPECT_THAT(errors, Contains(HasSubstr("source.a.smt[2].predicate: must be a table")));
+    EXPECT_THAT(errors, Contains(HasSubstr("source.b.smt: must be a list of")));
 }
 
 TEST(reader, a_cluster_has_settings_of_both_kinds_of_names) {
@@ -272,20 +272,20 @@ TEST(reader, a_cluster_has_settings_of_both_kinds_of_names) {
 TEST(reader, a_pipeline_has_a_broker_or_a_cluster) {
     const auto both = read_texts({"[broker]\n[kafka]\nbootstrap = \"h:1\"\n"});
     EXPECT_THAT(texts_of(both.errors),
-                ElementsAre("p:2:2: kafka: there is a [broker] at p:1:2; a pipeline has one of the "
+                ElementsAre("p:2:2: kafka: conflicts with [broker] at p:1:2; use only one of the "
                             "two"));
     const auto none = read_texts({"[kafka]\n"});
-    EXPECT_THAT(texts_of(none.errors), Contains(HasSubstr("kafka.bootstrap: is needed")));
+    EXPECT_THAT(texts_of(none.errors), Contains(HasSubstr("kafka.bootstrap: is required")));
     EXPECT_TRUE(read_texts({""}).result.broker.has_value());
 }
 
 TEST(reader, tables_that_are_none_and_names_that_cannot_be_are_errors) {
     const auto read = read_texts({"node = 1\nsink = 2\n[source]\nx = 1\n[source.\"a b\"]\n"});
     const auto errors = texts_of(read.errors);
-    EXPECT_THAT(errors, Contains(HasSubstr("node: is a table: [node]")));
+    EXPECT_THAT(errors, Contains(HasSubstr("node: must be a table: [node]")));
     EXPECT_THAT(errors, Contains(HasSubstr("p:2:1: sink: ")));
-    EXPECT_THAT(errors, Contains(HasSubstr("source.x: is a table: name the component")));
-    EXPECT_THAT(errors, Contains(HasSubstr("source.a b: a component's name has")));
+    EXPECT_THAT(errors, Contains(HasSubstr("source.x: must be a table with a component name")));
+    EXPECT_THAT(errors, Contains(HasSubstr("source.a b: a component name may contain only")));
 }
 
 }  // namespace

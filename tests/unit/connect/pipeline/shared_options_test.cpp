@@ -48,7 +48,7 @@ TEST(shared_options, json_with_schemas_is_connect_s_default) {
     EXPECT_EQ(read.result.components[1].value_converter.name, "json_schema");
     const auto other = sink_with("from = \"logs.a\"\n\"value.converter\" = \"com.x.Avro\"\n");
     EXPECT_THAT(texts_of(other.errors),
-                Contains(HasSubstr("sink.b.value.converter: is not a converter that is served")));
+                Contains(HasSubstr("sink.b.value.converter: is not a supported converter")));
 }
 
 TEST(shared_options, null_becomes_the_default_for_keys_and_values_by_themselves) {
@@ -75,8 +75,10 @@ TEST(shared_options, a_connector_knows_whether_bad_records_stop_it) {
 
 TEST(shared_options, one_option_under_two_names_is_an_error) {
     const auto read = sink_with("from = \"logs.a\"\ntopics = \"x\"\n");
-    EXPECT_THAT(texts_of(read.errors),
-                ElementsAre("p:8:10: sink.b.topics: is the same as from at p:7:8; write one"));
+    EXPECT_THAT(
+        texts_of(read.errors),
+        ElementsAre(
+            "p:8:10: sink.b.topics: sets the same option as from at p:7:8; remove one of them"));
 }
 
 TEST(shared_options, expressions_for_topics_are_patterns) {
@@ -96,10 +98,10 @@ TEST(shared_options, values_that_cannot_be_have_their_place) {
     const auto read =
         sink_with("from = [\"a b\"]\ndlq = \"a/b\"\nretry.backoff = \"9s..1s\"\ngroup = \"\"\n");
     const auto errors = texts_of(read.errors);
-    EXPECT_THAT(errors, Contains(HasSubstr("p:7:8: sink.b.from: 'a b' is no topic's name")));
-    EXPECT_THAT(errors, Contains(HasSubstr("p:8:7: sink.b.dlq: 'a/b' is no topic's name")));
+    EXPECT_THAT(errors, Contains(HasSubstr("p:7:8: sink.b.from: 'a b' is not a valid topic name")));
+    EXPECT_THAT(errors, Contains(HasSubstr("p:8:7: sink.b.dlq: 'a/b' is not a valid topic name")));
     EXPECT_THAT(errors, Contains(HasSubstr("sink.b.retry.backoff: '9s..1s' is not a range")));
-    EXPECT_THAT(errors, Contains(HasSubstr("sink.b.group: a group has a name")));
+    EXPECT_THAT(errors, Contains(HasSubstr("sink.b.group: the group name must not be empty")));
 }
 
 }  // namespace

@@ -34,35 +34,35 @@ TEST(catalogue, a_whole_plugin_is_loaded_with_its_connectors) {
 }
 
 TEST(catalogue, each_way_of_being_broken_is_told_apart) {
-    EXPECT_TRUE(verdict_on("throwing").ends_with("exception when it is loaded: no mood"))
+    EXPECT_TRUE(verdict_on("throwing").ends_with("exception while loading: no mood"))
         << verdict_on("throwing");
-    EXPECT_TRUE(verdict_on("crashing").starts_with("it crashes when it is loaded: Segm"))
+    EXPECT_TRUE(verdict_on("crashing").starts_with("the plugin crashes while loading: Segm"))
         << verdict_on("crashing");
     const auto unresolved = verdict_on("unresolved");
-    EXPECT_TRUE(unresolved.starts_with("it cannot be loaded: ") &&
+    EXPECT_TRUE(unresolved.starts_with("cannot load the plugin: ") &&
                 unresolved.contains("weir_test_function_of_nobody"))
         << unresolved;
     EXPECT_EQ(verdict_on("versioned"),
-              "it was built for ABI version 2, this weir has 1; build it anew");
-    EXPECT_TRUE(verdict_on("refusing").starts_with("it cannot work with ABI version 1"));
-    EXPECT_EQ(verdict_on("speechless"), "it is no plugin: it has no symbol weir_plugin_entry");
-    EXPECT_TRUE(verdict_on("garbage").starts_with("it crashes when it is loaded: "))
+              "the plugin was built for ABI version 2, but this Weir uses 1; rebuild the plugin");
+    EXPECT_TRUE(verdict_on("refusing").starts_with("the plugin does not support ABI version 1"));
+    EXPECT_EQ(verdict_on("speechless"), "not a plugin: the symbol weir_plugin_entry is missing");
+    EXPECT_TRUE(verdict_on("garbage").starts_with("the plugin crashes while loading: "))
         << verdict_on("garbage");
     EXPECT_EQ(verdict_on("countless"), "it has 1073741824 connectors");
-    EXPECT_EQ(verdict_on("throwing_entry"), "it throws an exception when it is loaded");
-    EXPECT_TRUE(verdict_on("no_such_file").starts_with("it cannot be loaded: "));
+    EXPECT_EQ(verdict_on("throwing_entry"), "the plugin throws an exception while loading");
+    EXPECT_TRUE(verdict_on("no_such_file").starts_with("cannot load the plugin: "));
 }
 
 TEST(catalogue, one_that_hangs_is_given_up_at_the_deadline) {
     const auto begin = std::chrono::steady_clock::now();
     EXPECT_EQ(probe({plugins + "/broken/hanging.so"}, {.deadline = std::chrono::seconds(1)})[0],
-              "it hangs: loading it took longer than 1 s");
+              "the plugin hangs: loading took longer than 1 s");
     EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));
 }
 
 // It says nothing, and its process ends well: only the word at the end tells it apart.
 TEST(catalogue, one_that_ends_the_process_is_not_taken_for_sound) {
-    EXPECT_EQ(verdict_on("exiting"), "it ended the process that tried it, with code 0");
+    EXPECT_EQ(verdict_on("exiting"), "the plugin exits while loading, with code 0");
 }
 
 TEST(catalogue, the_others_are_loaded_beside_broken_ones) {

@@ -58,16 +58,16 @@ TEST(option_row, numbers_and_truths_may_be_texts) {
 
 TEST(option_row, an_error_says_what_is_needed) {
     EXPECT_EQ(error(duration, "10"),
-              "'10' is not a duration, as \"10s\", \"200ms\" or \"1m30s\"; it has no unit: write "
+              "'10' is not a duration, such as \"10s\", \"200ms\" or \"1m30s\"; add a unit: "
               "\"10ms\" or \"10s\"");
     EXPECT_EQ(error(duration, "\"2h\""), "'2h' must be from 1ms to 1h");
     EXPECT_EQ(error(number, "10"), "'10' must be from 1 to 9 or -1");
-    EXPECT_EQ(error(number, "1.5"), "'1.5' is not a whole number, as 10");
+    EXPECT_EQ(error(number, "1.5"), "'1.5' is not an integer, such as 10");
     EXPECT_EQ(error(word, "\"medium\""), "'medium' must be one of fast, slow");
-    EXPECT_EQ(error(text, "5"), "'5' is not a text, as \"abc\"; write \"5\"");
+    EXPECT_EQ(error(text, "5"), "'5' is not a string, such as \"abc\"; write \"5\"");
     EXPECT_EQ(error(size, "\"64 miles\""),
-              "'64 miles' is not a size, as \"64MiB\", \"1kB\" or 4096");
-    EXPECT_EQ(error(list, "[[1]]"), "'[[1]]' is not a list of texts, as [\"a\", \"b\"]");
+              "'64 miles' is not a size, such as \"64MiB\", \"1kB\" or 4096");
+    EXPECT_EQ(error(list, "[[1]]"), "'[[1]]' is not a list of strings, such as [\"a\", \"b\"]");
     EXPECT_EQ(error(flag, "1"), "'1' is not true or false");
 }
 

@@ -51,7 +51,7 @@ TEST(plugin_check, sound_tables_pass) {
 TEST(plugin_check, sizes_counts_and_pointers_are_looked_at_first) {
     tables of;
     of.plugin.size = 4;
-    EXPECT_EQ(of.verdict(), "its table has the size 4");
+    EXPECT_EQ(of.verdict(), "the plugin's table has an invalid size: 4");
     of = {};
     of.plugin.connector_count = 2;
     of.connectors[1] = nullptr;
@@ -66,14 +66,14 @@ TEST(plugin_check, sizes_counts_and_pointers_are_looked_at_first) {
     EXPECT_EQ(other.verdict(), "connector ticks has 2147483648 options");
     tables without;
     without.connector.options = nullptr;
-    EXPECT_EQ(without.verdict(), "connector ticks: its options are null");
+    EXPECT_EQ(without.verdict(), "connector ticks: the option list is null");
 }
 
 TEST(plugin_check, options_are_whole_and_there_once) {
     tables twice;
     twice.options[1] = &twice.option;
     twice.connector.option_count = 2;
-    EXPECT_EQ(twice.verdict(), "connector ticks: option 2 rate is there twice");
+    EXPECT_EQ(twice.verdict(), "connector ticks: option 2 rate is declared twice");
     tables null;
     null.connector.option_count = 2;
     EXPECT_EQ(null.verdict(), "connector ticks: option 2 is null");
@@ -82,10 +82,10 @@ TEST(plugin_check, options_are_whole_and_there_once) {
     EXPECT_EQ(type.verdict(), "connector ticks: option 1 rate has type 77");
     tables initial;
     initial.option.initial = text("many");
-    EXPECT_TRUE(initial.verdict().contains("rate has a default that it cannot have"));
+    EXPECT_TRUE(initial.verdict().contains("rate has an invalid default"));
     tables name;
     name.option.name = {nullptr, 5};
-    EXPECT_EQ(name.verdict(), "connector ticks: option 1 has no proper name");
+    EXPECT_EQ(name.verdict(), "connector ticks: option 1 has an invalid name");
     tables long_text;
     long_text.option.text.size = 1UL << 40;
     EXPECT_TRUE(long_text.verdict().contains("too long"));
@@ -94,20 +94,20 @@ TEST(plugin_check, options_are_whole_and_there_once) {
 TEST(plugin_check, a_connector_is_one_of_the_two_and_has_its_functions) {
     tables neither;
     neither.connector.source = nullptr;
-    EXPECT_EQ(neither.verdict(), "connector ticks is neither a source nor a sink, or both");
+    EXPECT_EQ(neither.verdict(), "connector ticks must be either a source or a sink");
     tables lame;
     lame.source.poll = nullptr;
     EXPECT_EQ(lame.verdict(),
               "connector ticks lacks one of create, poll, request_stop and destroy");
     tables named;
     named.connector.type = text("a/b");
-    EXPECT_EQ(named.verdict(), "a connector has no proper type");
+    EXPECT_EQ(named.verdict(), "a connector has an invalid type name");
 }
 
 TEST(plugin_check, the_same_connector_twice_is_refused) {
     tables of;
     of.plugin.connector_count = 2;
-    EXPECT_EQ(of.verdict(), "it has the source ticks twice");
+    EXPECT_EQ(of.verdict(), "the plugin declares the source ticks twice");
 }
 
 }  // namespace

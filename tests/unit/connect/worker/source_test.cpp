@@ -220,8 +220,8 @@ TEST_F(sources, fail_at_a_bad_record_that_nobody_tolerates) {
     ASSERT_TRUE(running->start(source("strict"), counting_connector()).has_value());
     ASSERT_TRUE(eventually([&] { return is_in(*running, "strict", task_state::failed); }));
     EXPECT_EQ(status_of(*running, "strict").reason,
-              "strict: TASK_POLL: line 3 is no line; to go on without such records, name a dlq or "
-              "set tolerance = \"all\"");
+              "strict: TASK_POLL: line 3 is no line; to skip such records, set dlq or "
+              "tolerance = \"all\"");
     // What came before is there; nothing of the batch is.
     expect_count("strict", 2);
 }
@@ -236,7 +236,7 @@ TEST_F(sources, fail_when_their_positions_are_no_json) {
     const auto running = make_worker();
     ASSERT_TRUE(running->start(source("garbage"), counting_connector()).has_value());
     ASSERT_TRUE(eventually([&] { return is_in(*running, "garbage", task_state::failed); }));
-    EXPECT_NE(status_of(*running, "garbage").reason.find("no JSON object"), std::string::npos);
+    EXPECT_NE(status_of(*running, "garbage").reason.find("not a JSON object"), std::string::npos);
     EXPECT_TRUE(read("garbage", 0).empty());
 }
 
