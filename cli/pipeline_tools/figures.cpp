@@ -137,7 +137,7 @@ void read_sides(const reading& now, rates& between, by_name& into) {
             each_of(now, name, [&](const metric_sample& each) {
                 auto& of = into[std::string(each.label("connector"))];
                 // A transform has the metrics of both sides.
-                of.kind = of.kind.empty() || of.kind == side.kind ? side.kind : "transform";
+                of.kind = of.kind == "-" || of.kind == side.kind ? side.kind : "transform";
                 if (name != side.batch_ms || !std::isfinite(each.value)) return;
                 of.batch_ms = std::max(of.batch_ms.value_or(0), each.value);
             });

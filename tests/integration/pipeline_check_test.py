@@ -126,7 +126,8 @@ def directories(directory):
     write(both, "b.toml", '[sink.out]\ntype = "swallow"\nfrom = "a"\nurl = "u"\n')
     write(both, "c.toml", "[node\n")
     done = check(both)
-    assert f"{both}/b.toml:1:7: sink.out: is at {both}/a.toml:7:7, too" in done.stdout, done
+    wanted = f"{both}/b.toml:1:7: sink.out: is already defined at {both}/a.toml:7:7"
+    assert wanted in done.stdout, done
     assert f"{both}/c.toml:" in done.stdout and "syntax" in done.stdout, done
     missing = check(os.path.join(directory, "missing.toml"))
     assert missing.returncode == 2 and "cannot be read" in missing.stdout, missing

@@ -3,6 +3,7 @@ letters if it was refused; an outage makes none. Method: the program with a sink
 and one of _bulk; the stub server answers 429, 5xx, 400 for some, hangs, resets, is away, comes back
 with 503 for everybody, and is well again. What it took and the dead letters are counted."""
 import json
+import re
 
 import confluent_kafka
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -95,9 +96,17 @@ def trouble_of(pipeline, name):
     return " ".join(each.get("trace", "") for each in tasks)
 
 
+def seconds_of_trouble(pipeline):
+    found = re.search(r"\(for (?:(\d+)m)?(\d+)s, ", trouble_of(pipeline, "hook"))
+    return int(found[1] or 0) * 60 + int(found[2]) if found else 0
+
+
 def wait_for_trouble(pipeline, what):
+    """Returns when the trouble has outlasted retry.for."""
     for name in ("hook", "index"):
         wait_for(lambda name=name: what in trouble_of(pipeline, name), 30, f"{name} says: {what}")
+    until = seconds_of_trouble(pipeline) + 4
+    wait_for(lambda: seconds_of_trouble(pipeline) >= until, 30, f"{what} lasts")
 
 
 def letters(pipeline, topic):

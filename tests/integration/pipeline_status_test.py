@@ -20,6 +20,7 @@ to = "copied"
 
 [sink.idle]
 type = "blackhole"
+tasks = 2
 from = ["in.orders"]
 """
 SERVERS = """
@@ -27,7 +28,6 @@ SERVERS = """
 type = "http"
 from = ["in.*"]
 url = "URL"
-tasks = 2
 retry.backoff = "50ms..200ms"
 
 [source.db]

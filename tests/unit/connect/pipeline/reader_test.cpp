@@ -85,7 +85,7 @@ TEST(reader, all_errors_are_told_together_with_their_places) {
          {"p:2:8: source.a.type: there is no source of type 'tics'; did you mean ticks?",
           "p:6:1: source.b.rat: unknown key; did you mean rate?",
           "p:7:8: source.b.rate: '0' must be from 1 to 1000",
-          "p:9:1: source.b.from: is for a sink; this is a source",
+          "p:9:1: source.b.from: applies only to a sink; this is a source",
           "p:4:9: source.b.topic: is required: the topic to write to",
           "p:10:7: sink.c.from: is required: the topics to read, such as [\"logs.*\"]",
           "p:10:7: sink.c.url: is required: a string, such as \"abc\". Where to.",

@@ -86,7 +86,8 @@ TEST(shared_options, expressions_for_topics_are_patterns) {
     EXPECT_THAT(texts_of(read.errors), IsEmpty());
     EXPECT_THAT(read.result.components[1].from, ElementsAre("logs.*", "x"));
     const auto bad = sink_with("\"topics.regex\" = \"logs[0-9]+\"\n");
-    EXPECT_THAT(texts_of(bad.errors), Contains(HasSubstr("sink.b.topics.regex: of regular")));
+    EXPECT_THAT(texts_of(bad.errors),
+                Contains(HasSubstr("sink.b.topics.regex: the regular expression may")));
 }
 
 TEST(shared_options, a_tolerance_that_is_written_stands) {
