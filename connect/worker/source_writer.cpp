@@ -26,13 +26,13 @@ void source_writer::on_delivered(std::uint64_t tag) {
 
 write_result source_writer::open() {
     const auto id = fmt::format("connect-cluster-{}-{}", setup_.component->name, setup_.task);
-    auto opened = out_.open({.transactional_id = is_exactly_once() ? id : "",
-                             .transaction_timeout = transaction_timeout,
-                             .on_delivered = [this](std::uint64_t tag) { on_delivered(tag); }});
-    if (!opened) return opened;
-    return out_.create({.name = std::string(stores::positions_topic),
-                        .partitions = 1,
-                        .configs = {{"cleanup.policy", "compact"}}});
+    kafka::topic_spec positions{.name = std::string(stores::positions_topic),
+                                .partitions = 1,
+                                .configs = {{"cleanup.policy", "compact"}}};
+    return out_.open({.transactional_id = is_exactly_once() ? id : "",
+                      .transaction_timeout = transaction_timeout,
+                      .on_delivered = [this](std::uint64_t tag) { on_delivered(tag); },
+                      .required_topic = std::move(positions)});
 }
 
 write_result source_writer::send(batch what) {

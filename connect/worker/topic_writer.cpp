@@ -119,6 +119,9 @@ write_result topic_writer::open(plan wanted) {
         options.settings.emplace_back("batch.size", fmt::to_string(component_topic_bytes_max_));
         if (auto made = make_producer(options); !made) return std::unexpected(end_of(made.error()));
     }
+    if (plan_.required_topic) {
+        if (auto made = create(*plan_.required_topic); !made) return made;
+    }
     if (!is_transactional()) return {};
     const auto at_once = std::min(timeout, silent_wait_max);
     auto begun = producer_->init_transactions(at_once);

@@ -23,6 +23,8 @@ class topic_writer {
         milliseconds transaction_timeout{0};
         // Without transactions: called for each acknowledged record.
         std::function<void(std::uint64_t tag)> on_delivered = {};
+        // Created first, so that open() fails if the cluster is unreachable.
+        std::optional<kafka::topic_spec> required_topic = {};
     };
 
     explicit topic_writer(const task_setup& setup)

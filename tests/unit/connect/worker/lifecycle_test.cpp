@@ -177,7 +177,7 @@ TEST_F(components, of_another_kind_than_their_connector_are_refused) {
     const auto running = make_worker();
     const auto refused = running->start(sink("wrong", {"in"}), counting_connector());
     ASSERT_FALSE(refused.has_value());
-    EXPECT_EQ(refused.error(), "type record has no sink");
+    EXPECT_EQ(refused.error(), "type record is not a sink");
 }
 
 TEST_F(components, without_their_converter_fail_and_say_so) {
