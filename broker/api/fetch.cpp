@@ -242,6 +242,26 @@ io::task<fetch_round> read_until_enough(request_context& context,
     co_return round;
 }
 
+// Counts only the round that is sent. Neighbouring partitions of a topic share one lookup.
+void count_fetch(services& node, const std::vector<fetch_partition>& wishes,
+                 const fetch_round& round) {
+    const fetch_key* last = nullptr;
+    topic_counts* counts = nullptr;
+    for (std::size_t index = 0; index < wishes.size(); ++index) {
+        const auto& key = wishes[index].key;
+        if (!last || last->topic != key.topic || last->name != key.name) {
+            const auto* topic = topic_of(node, key);
+            counts = topic ? &node.traffic[topic->id] : nullptr;
+            last = &key;
+        }
+        if (!counts) continue;
+        const auto& answer = round.answers[index];
+        ++counts->fetches;
+        counts->failed_fetches += answer.error_code == error_code::none ? 0 : 1;
+        counts->bytes_out += answer.records.external_size;
+    }
+}
+
 void add_answer(protocol::fetch_response& response, const fetch_key& key, partition_data answer) {
     const bool same = !response.responses.empty() &&
                       response.responses.back().topic_id == key.topic &&
@@ -271,6 +291,7 @@ io::task<protocol::fetch_response> fetch(request_context& context,
                                               opened->session->partitions().end());
     if (opened->session_id == 0 && !opened->changes_only) opened->session.reset();
     auto round = co_await read_until_enough(context, request, wishes);
+    count_fetch(node, wishes, round);
     response.session_id = opened->session_id;
     for (const auto& wish : wishes) {
         auto answer = std::move(round.answers.front());

@@ -130,6 +130,32 @@ std::vector<shard_jobs> plan(const request_context& context, protocol::produce_r
     return work;
 }
 
+void count_produce(const request_context& context, const std::vector<shard_jobs>& work,
+                   protocol::produce_response& response) {
+    auto& node = context.node;
+    const bool by_id = context.version >= 13;
+    for (const auto& topic : response.responses) {
+        const auto* known =
+            by_id ? node.image().topic(topic.topic_id) : node.image().topic(topic.name);
+        if (!known) continue;
+        auto& counts = node.traffic[known->id];
+        counts.produces += topic.partition_responses.size();
+        for (const auto& answer : topic.partition_responses)
+            counts.failed_produces += answer.error_code == error_code::none ? 0 : 1;
+    }
+    for (const auto& jobs : work) {
+        for (const auto& job : jobs) {
+            const auto& answer = job.answer_in(response);
+            if (answer.error_code != error_code::none) continue;
+            const auto counts = node.traffic.find(job.topic);
+            if (counts == node.traffic.end()) continue;  // the topic was deleted meanwhile
+            counts->second.bytes_in += job.batch.size();
+            counts->second.records_in +=
+                static_cast<std::uint64_t>(job.committed_at - answer.base_offset.value());
+        }
+    }
+}
+
 }  // namespace
 
 bool any_error(const protocol::produce_response& response) {
@@ -187,6 +213,7 @@ io::task<protocol::produce_response> produce(request_context& context,
         auto finishing = finish_commit(context, *commit, std::move(ended), response);
         co_await std::move(finishing);
     }
+    count_produce(context, work, response);
     if (request.acks == 0) {
         context.no_reply = true;
         context.close = any_error(response);

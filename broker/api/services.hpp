@@ -11,6 +11,7 @@
 #include "base/prng.hpp"
 #include "broker/api/fetch_session.hpp"
 #include "broker/api/request_meter.hpp"
+#include "broker/api/topic_meter.hpp"
 #include "broker/controller/controller.hpp"
 #include "broker/coordinator/group_service.hpp"
 #include "broker/coordinator/transaction_service.hpp"
@@ -63,6 +64,7 @@ struct services {
     producer_id_pool producer_ids;
     base::prng random;  // seeded from the system's entropy
     request_meter requests;
+    topic_meter traffic = {};
 
     // The metadata as this shard knows it now.
     const controller::metadata_image& image() const { return replicas.image(); }

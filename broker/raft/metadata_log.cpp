@@ -163,10 +163,13 @@ io::task<std::expected<committed, std::string>> metadata_log::append(
         co_return outcome(std::unexpected(failure_));
     }
     const committed done{.last_offset = *written, .epoch = epoch_};
+    const auto written_at = home_.now();
     if (!syncing_) start_sync();
     while (high_watermark_ <= done.last_offset && failure_.empty())
         co_await progress_.wait();
     if (high_watermark_ <= done.last_offset) co_return outcome(std::unexpected(failure_));
+    ++commits_;
+    commit_time_ += home_.now() - written_at;
     co_return outcome(done);
 }
 

@@ -65,6 +65,10 @@ class metadata_log {
     const std::string& failure() const { return failure_; }
     leader_epoch epoch() const { return epoch_; }
     offset high_watermark() const { return high_watermark_; }
+    offset end_offset() const { return log_->end_offset(); }
+    io::duration commit_time_average() const {
+        return commits_ > 0 ? commit_time_ / commits_ : io::duration{};
+    }
     node_id self() const { return self_; }
     // Waits for the syncs under way; nothing is appended any more.
     io::task<void> stop();
@@ -91,6 +95,8 @@ class metadata_log {
     std::string failure_;  // why nothing can be committed any more
     bool may_come_back_ = false;
     bool syncing_ = false;
+    std::int64_t commits_ = 0;
+    io::duration commit_time_{};  // of all commits
     io::condition progress_;
     io::blocking_thread sync_thread_;
 };

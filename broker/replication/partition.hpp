@@ -99,6 +99,7 @@ class partition {
     bool is_reopened() const { return options_.is_reopened; }
     // acks=all is refused below min.insync.replicas.
     bool has_enough_replicas() const { return in_sync_replicas_ >= options_.min_insync_replicas; }
+    std::int32_t min_insync_replicas() const { return options_.min_insync_replicas; }
     void set_min_insync_replicas(std::int32_t count) { options_.min_insync_replicas = count; }
 
     const std::string& topic() const { return options_.topic; }

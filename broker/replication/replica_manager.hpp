@@ -84,6 +84,7 @@ class replica_manager {
     // Applies a committed image: the partitions that are this shard's come and go.
     void apply(controller::metadata_snapshot image, const controller::metadata_delta& delta);
     const controller::metadata_image& image() const { return *image_; }
+    controller::metadata_snapshot snapshot() const { return image_; }
 
     // The shard that owns a partition.
     std::uint32_t shard_of(const topic_id& topic, partition_index index) const;

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <array>
+#include <ctime>
 #include <fstream>
 #include <map>
 
@@ -19,6 +20,7 @@ using enum base::metric_type;
 
 enum class metric : std::size_t {
 #define X(id, name, type, labels, help) id,
+#include "broker/server/exporter_metrics.tbl"
 #include "broker/server/metrics.tbl"
 #undef X
 };
@@ -28,6 +30,7 @@ class page {
     page()
         : families_{
 #define X(id, name, type, labels, help) metric_family{name, help, type, {}},
+#include "broker/server/exporter_metrics.tbl"
 #include "broker/server/metrics.tbl"
 #undef X
           } {
@@ -49,6 +52,8 @@ struct partition_numbers {
     offset start;
     offset end;
     bool offline = false;
+    bool is_leader = false;
+    std::int32_t min_insync_replicas = 1;
 };
 
 struct group_position {
@@ -67,14 +72,24 @@ struct shard_numbers {
     double dirty_ratio = 0;
     std::size_t request_memory = 0;
     std::uint64_t evictions = 0;
+    api::topic_meter traffic;
+    double cpu_seconds = 0;
 };
+
+double thread_cpu_seconds() {
+    timespec used{};
+    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
+}
 
 shard_numbers read_shard(api::services& services, coordinator::group_service& groups,
                          replication::log_cleaner* cleaner, const network::memory_budget& memory) {
     shard_numbers read{.requests = services.requests.counts(),
                        .flushes = services.replicas.flush_stats(),
                        .request_memory = memory.taken(),
-                       .evictions = memory.evictions()};
+                       .evictions = memory.evictions(),
+                       .traffic = services.traffic,
+                       .cpu_seconds = thread_cpu_seconds()};
     if (cleaner) {
         read.cleaning = cleaner->counters();
         read.dirty_ratio = cleaner->dirty_ratio_max();
@@ -86,7 +101,9 @@ shard_numbers read_shard(api::services& services, coordinator::group_service& gr
                                    .bytes = log.size_bytes(),
                                    .start = log.start_offset(),
                                    .end = each->high_watermark(),
-                                   .offline = log.is_offline()});
+                                   .offline = log.is_offline(),
+                                   .is_leader = each->is_leader(),
+                                   .min_insync_replicas = each->min_insync_replicas()});
     });
     for (const auto& runtime : groups.all()) {
         for (const auto& group : runtime->core().list()) {
@@ -139,6 +156,9 @@ void add_partitions(page& to, const std::vector<shard_numbers>& shards, bool met
             to.add(metric::log_size, static_cast<double>(each.bytes), labels);
             to.add(metric::log_start, static_cast<double>(each.start.value()), labels);
             to.add(metric::log_end, static_cast<double>(each.end.value()), labels);
+            to.add(metric::jmx_log_size, static_cast<double>(each.bytes), labels);
+            to.add(metric::oldest_offset, static_cast<double>(each.start.value()), labels);
+            to.add(metric::current_offset, static_cast<double>(each.end.value()), labels);
             ends[{.topic = each.topic, .partition = each.index}] = each.end;
             ++count;
             offline += each.offline ? 1 : 0;
@@ -146,6 +166,8 @@ void add_partitions(page& to, const std::vector<shard_numbers>& shards, bool met
     }
     to.add(metric::partitions, static_cast<double>(count));
     to.add(metric::offline_partitions, static_cast<double>(offline));
+    to.add(metric::jmx_partitions, static_cast<double>(count));
+    to.add(metric::jmx_offline_partitions, static_cast<double>(offline));
     to.add(metric::offline_replicas, static_cast<double>(offline));
     to.add(metric::offline_directories, offline > 0 || metadata_log_offline ? 1 : 0);
     to.add(metric::metadata_log_offline, metadata_log_offline ? 1 : 0);
@@ -154,11 +176,103 @@ void add_partitions(page& to, const std::vector<shard_numbers>& shards, bool met
             const auto end = ends.find(each.where);
             if (end == ends.end()) continue;
             const auto lag = std::max<std::int64_t>(0, end->second - each.committed);
-            to.add(metric::group_lag, static_cast<double>(lag),
-                   {{"group", each.group},
-                    {"topic", each.where.topic},
-                    {"partition", std::to_string(each.where.partition.value())}});
+            metric_labels labels{{"group", each.group},
+                                 {"topic", each.where.topic},
+                                 {"partition", std::to_string(each.where.partition.value())}};
+            to.add(metric::group_lag, static_cast<double>(lag), labels);
+            labels.front().first = "consumergroup";
+            to.add(metric::exporter_group_lag, static_cast<double>(lag), labels);
+            to.add(metric::group_offset, static_cast<double>(each.committed.value()), labels);
         }
+    }
+}
+
+void add_replicas(page& to, const std::vector<shard_numbers>& shards,
+                  const controller::metadata_image& image) {
+    double leaders = 0;
+    double under_replicated = 0;
+    for (const auto& shard : shards) {
+        for (const auto& each : shard.partitions) {
+            const auto* topic = image.topic(each.topic);
+            const auto* state = topic ? image.partition(topic->id, each.index) : nullptr;
+            if (!state || state->replicas.empty()) continue;
+            const metric_labels labels{{"topic", each.topic},
+                                       {"partition", std::to_string(each.index.value())}};
+            const auto replicas = std::ssize(state->replicas);
+            const auto in_sync = std::ssize(state->isr);
+            to.add(metric::replicas, static_cast<double>(replicas), labels);
+            to.add(metric::jmx_replicas, static_cast<double>(replicas), labels);
+            to.add(metric::in_sync_replicas, static_cast<double>(in_sync), labels);
+            to.add(metric::under_replicated, in_sync < replicas ? 1 : 0, labels);
+            to.add(metric::at_min_isr, in_sync == each.min_insync_replicas ? 1 : 0, labels);
+            to.add(metric::under_min_isr, in_sync < each.min_insync_replicas ? 1 : 0, labels);
+            to.add(metric::preferred_leader, state->leader == state->replicas[0] ? 1 : 0, labels);
+            leaders += each.is_leader && !each.offline ? 1 : 0;
+            under_replicated += in_sync < replicas ? 1 : 0;
+        }
+    }
+    to.add(metric::leaders, leaders);
+    to.add(metric::under_replicated_count, under_replicated);
+}
+
+constexpr std::pair<metric, std::uint64_t api::topic_counts::*> topic_counters[] = {
+    {metric::topic_records_in, &api::topic_counts::records_in},
+    {metric::topic_bytes_in, &api::topic_counts::bytes_in},
+    {metric::topic_bytes_out, &api::topic_counts::bytes_out},
+    {metric::produces, &api::topic_counts::produces},
+    {metric::failed_produces, &api::topic_counts::failed_produces},
+    {metric::fetches, &api::topic_counts::fetches},
+    {metric::failed_fetches, &api::topic_counts::failed_fetches},
+};
+
+void add_topics(page& to, const std::vector<shard_numbers>& shards,
+                const controller::metadata_image& image) {
+    for (const auto& topic : image.sorted_topics()) {
+        const metric_labels labels{{"topic", topic->name}};
+        to.add(metric::topic_partitions, static_cast<double>(topic->partitions.size()), labels);
+        for (const auto& [which, field] : topic_counters) {
+            std::uint64_t sum = 0;
+            for (const auto& shard : shards) {
+                const auto found = shard.traffic.find(topic->id);
+                if (found != shard.traffic.end()) sum += found->second.*field;
+            }
+            to.add(which, static_cast<double>(sum), labels);
+        }
+    }
+}
+
+// This node is the only voter and has the only replica of each partition.
+void add_quorum(page& to, const raft::metadata_log& log, const controller::metadata_image& image) {
+    to.add(metric::raft_state, 1, {{"current_state", "leader"}});
+    to.add(metric::raft_leader, log.self().value());
+    to.add(metric::raft_vote, log.self().value());
+    to.add(metric::raft_epoch, log.epoch().value());
+    to.add(metric::raft_high_watermark, static_cast<double>(log.high_watermark().value()));
+    to.add(metric::raft_end, static_cast<double>(log.end_offset().value()));
+    to.add(metric::raft_commit_time,
+           std::chrono::duration<double, std::milli>(log.commit_time_average()).count());
+    to.add(metric::active_controller, log.is_offline() ? 0 : 1);
+    to.add(metric::unclean_elections, 0);
+    for (const auto& [id, each] : image.brokers()) {
+        if (each.endpoints.empty()) continue;
+        const auto& first = each.endpoints.front();
+        to.add(metric::broker_info, 1,
+               {{"id", std::to_string(id.value())},
+                {"address", first.host + ":" + std::to_string(first.port)}});
+    }
+}
+
+void add_disk(page& to, io::disk& disk) {
+    if (const auto space = disk.space()) {
+        to.add(metric::disk_size, static_cast<double>(space->total_bytes));
+        to.add(metric::disk_available, static_cast<double>(space->usable_bytes));
+    }
+    std::ifstream counters("/proc/self/io");
+    std::string name;
+    double value = 0;
+    while (counters >> name >> value) {
+        if (name == "read_bytes:") to.add(metric::disk_read, value);
+        if (name == "write_bytes:") to.add(metric::disk_written, value);
     }
 }
 
@@ -224,6 +338,9 @@ void add_process(page& to) {
         ::closedir(directory);
     }
     to.add(metric::open_files, static_cast<double>(files));
+    rlimit limit{};
+    if (::getrlimit(RLIMIT_NOFILE, &limit) == 0)
+        to.add(metric::open_files_max, static_cast<double>(limit.rlim_cur));
 }
 
 }  // namespace
@@ -239,9 +356,19 @@ io::task<std::vector<metric_family>> gather_metrics(metrics_sources from) {
         };
         shards.push_back(
             co_await io::submit<decltype(read)>(from.home, services.shard, std::move(read)));
+        made.add(metric::shard_cpu, shards.back().cpu_seconds, {{"shard", std::to_string(index)}});
     }
     add_requests(made, shards);
-    add_partitions(made, shards, from.metadata_log.is_offline());
+    const auto image = from.shards.front()->replicas.snapshot();
+    add_quorum(made, from.metadata_log, *image);
+    auto build = [&, is_offline = from.metadata_log.is_offline()] {
+        add_partitions(made, shards, is_offline);
+        add_replicas(made, shards, *image);
+        add_topics(made, shards, *image);
+        add_disk(made, from.shards.front()->disk);
+        add_process(made);
+    };
+    co_await io::run_blocking(from.home, from.builder, std::move(build));
     add_flushes(made, shards);
     add_cleaning(made, shards);
     add_request_memory(made, shards);
@@ -258,7 +385,6 @@ io::task<std::vector<metric_family>> gather_metrics(metrics_sources from) {
     }
     made.add(metric::bytes_in, static_cast<double>(traffic.bytes_in));
     made.add(metric::bytes_out, static_cast<double>(traffic.bytes_out));
-    add_process(made);
     co_return made.take();
 }
 

@@ -17,6 +17,7 @@ struct metrics_sources {
     io::shard& home;
     const raft::metadata_log& metadata_log;  // on `home`
     const network::shared_limits& limits;
+    io::blocking_thread& builder;  // makes the samples, so that a large page delays no request
     std::vector<api::services*> shards;
     std::vector<replication::log_cleaner*> cleaners;  // of the shards; null: none
     std::vector<network::server*> servers;

@@ -101,6 +101,7 @@ struct node::parts {
     std::unique_ptr<server::listener_set> listeners;
     std::unique_ptr<server::option_changes> changes;
     std::unique_ptr<network::http_pages> pages;
+    io::blocking_thread metrics_thread{"metrics"};
     std::uint16_t port = 0;
     base::uuid incarnation = base::uuid::from_random(entropy(), entropy());
     std::uint16_t metrics_port = 0;
@@ -413,7 +414,10 @@ std::expected<void, std::string> node::parts::serve_pages() {
 }
 
 server::metrics_sources node::parts::sources() {
-    server::metrics_sources out{.home = home(), .metadata_log = *metadata_log, .limits = *limits};
+    server::metrics_sources out{.home = home(),
+                                .metadata_log = *metadata_log,
+                                .limits = *limits,
+                                .builder = metrics_thread};
     for (auto& part : shards) {
         out.shards.push_back(part.services.get());
         out.cleaners.push_back(part.cleaner.get());
@@ -427,8 +431,10 @@ server::metrics_sources node::parts::sources() {
 
 io::task<network::page> node::parts::metrics_page() {
     auto gathering = server::gather_metrics(sources());
-    const auto families = co_await std::move(gathering);
-    network::page made{.text = base::metrics_page(families)};
+    auto families = co_await std::move(gathering);
+    network::page made;
+    auto print = [&] { made.text = base::metrics_page(std::exchange(families, {})); };
+    co_await io::run_blocking(home(), metrics_thread, std::move(print));
     co_return made;
 }
 
@@ -473,6 +479,7 @@ io::task<void> node::parts::publish(controller::metadata_snapshot image,
             for (const auto& id : delta.removed_topics) {
                 const auto* topic = part.replicas->image().topic(id);
                 if (topic) removed.insert(topic->name);
+                part.services->traffic.erase(id);
             }
             auto changed = removed;
             for (const auto& id : delta.changed_topics) {

@@ -60,6 +60,37 @@ class task_page {
     metric_labels labels_;
 };
 
+void add_connector(task_page& page, const metered_component& of) {
+    const std::string prefix = "kafka_connect_connector_connector_";
+    page.labelled(prefix + "class", "1 for the connector's type option.",
+                  {{"connector_class", of.type}});
+    page.labelled(prefix + "version", "1 for the connector's version.",
+                  {{"connector_version", of.version}});
+    page.labelled(prefix + "type", "1 for the kind of component: source, transform or sink.",
+                  {{"connector_type", std::string(table_of(of.kind))}});
+    // Kafka Connect destroys the tasks of a stopped connector.
+    for (const std::string state :
+         {"running", "paused", "failed", "restarting", "unassigned", "destroyed"}) {
+        const auto count = std::ranges::count(of.tasks, state == "destroyed" ? "stopped" : state,
+                                              [](const auto& task) { return lower(task.status); });
+        page.gauge("kafka_connect_worker_connector_" + state + "_task_count",
+                   "Tasks of the connector in this state.", static_cast<double>(count));
+    }
+}
+
+// A worker runs all tasks of its pipeline.
+void add_assignment(task_page& page, const std::vector<metered_component>& all) {
+    std::size_t tasks = 0;
+    for (const auto& component : all)
+        tasks += component.tasks.size();
+    page.gauge("kafka_connect_coordinator_assigned_connectors",
+               "Connectors assigned to this worker.", static_cast<double>(all.size()));
+    page.gauge("kafka_connect_coordinator_assigned_tasks", "Tasks assigned to this worker.",
+               static_cast<double>(tasks));
+    page.gauge("kafka_connect_worker_rebalance_rebalancing",
+               "Always 0: tasks do not move between workers.", 0);
+}
+
 void add_source(task_page& page, const task_metrics& of) {
     const std::string prefix = "kafka_connect_source_task_";
     page.total(prefix + "source_record_poll_total", "Records polled from the source.",
@@ -174,6 +205,7 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
         task_page page(into, {{"connector", component.name}});
         page.labelled("kafka_connect_connector_status", "1 for the connector's current state.",
                       {{"status", lower(component.status)}});
+        add_connector(page, component);
         for (const auto& task : component.tasks) {
             const metric_labels labels = {{"connector", component.name},
                                           {"task", fmt::format("{}", task.task)}};
@@ -189,6 +221,7 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
         }
     }
     add_worker(worker, all);
+    add_assignment(worker, all);
     std::vector<base::metric_family> out;
     for (auto& [name, family] : into)
         out.push_back(std::move(family));

@@ -24,6 +24,8 @@ struct metered_component {
     pipeline::component_kind kind = pipeline::component_kind::sink;
     std::string_view status;
     std::vector<metered_task> tasks;
+    std::string type = {};     // "postgres"
+    std::string version = {};  // of the connector; empty for a transform
 };
 
 // Reads the counters; thread safe. Statuses are "RUNNING"; their labels "running", as exporters

@@ -494,6 +494,8 @@ std::vector<base::metric_family> worker::metrics() const {
                                   .status = core::state_name(task->supervision.state()),
                                   .metrics = task->setup.metrics});
         }
+        each.type = entry.component->type;
+        if (entry.connector) each.version = data::view(entry.connector->version);
         all.push_back(std::move(each));
     }
     return metric_families(all);

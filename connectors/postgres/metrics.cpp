@@ -11,6 +11,8 @@ constexpr std::int64_t publish_every_us = 1'000'000;
 // The server writes a little by itself, and what is written is not always to be read yet.
 constexpr std::uint64_t log_slack = 16 << 10;
 
+constexpr std::string_view skipped_help = "Changes skipped because their table is not captured.";
+
 double number(auto value) {
     return static_cast<double>(value);
 }
@@ -154,6 +156,8 @@ void metrics::publish(std::int64_t now_us) {
     to.publish_stream(counts_, now_us);
     to.publish_queue(counts_);
     to.publish_tables();
+    to.counter("debezium_metrics_NumberOfEventsSkipped", "streaming", skipped_help,
+               number(counts_.filtered));
 }
 
 void metrics::publish_snapshot(const snapshot_progress& now) {
@@ -177,6 +181,10 @@ void metrics::publish_snapshot(const snapshot_progress& now) {
     to.gauge("debezium_metrics_SnapshotDurationInSeconds", snapshot,
              "Duration of the snapshot in seconds.", number(now.duration_ms) / 1000);
     to.publish_rows(now);
+    to.counter("debezium_metrics_TotalNumberOfEventsSeen", snapshot, "Events since the start.",
+               number(now.rows()));
+    // A snapshot selects only the rows that it captures.
+    to.counter("debezium_metrics_NumberOfEventsSkipped", snapshot, skipped_help, 0);
 }
 
 void metrics::publish_backfill(const backfill_progress& now) {

@@ -1,11 +1,13 @@
 """Goal: /metrics shows what the table of metrics promises, with values that move. Method: a node is
 used and the page is read over HTTP."""
+import os
 import re
 import subprocess
 import urllib.error
 import urllib.request
 
 from node import Node, wait_for
+from raw_client import RawClient, batch
 from wire import Connection, metadata_request
 
 LISTENER = '{listener="PLAINTEXT"}'
@@ -18,8 +20,9 @@ def get(node, path):
 
 
 def promised_names():
-    with open("broker/server/metrics.tbl", encoding="utf-8") as table:
-        return re.findall(r'X\(\w+, "(\w+)"', table.read())
+    for name in ("metrics", "exporter_metrics"):
+        with open(f"broker/server/{name}.tbl", encoding="utf-8") as table:
+            yield from re.findall(r'X\(\w+, "(\w+)"', table.read())
 
 
 def values(page):
@@ -62,8 +65,68 @@ def check_open_connections(node):
     wait_for(lambda: node.metric(CONNECTIONS) == 0, 10, "ours are gone, too")
 
 
+def traffic_of(node, topic):
+    pattern = rf'^kafka_server_brokertopicmetrics_(\w+)_total{{topic="{topic}"}} (.+)$'
+    return {name: float(value) for name, value in re.findall(pattern, get(node, "/metrics"), re.M)}
+
+
+def check_topic_traffic(node):
+    """The counts are exact, cover all shards and start again when a topic is recreated."""
+    first, second = RawClient(node.port), RawClient(node.port)
+    assert first.create_topics({"counted": 2}) == {"counted": 0}
+    data = batch([b"a", b"b", b"c"])
+    assert first.produce_many("counted", {0: data, 1: data}) == {0: (0, 0), 1: (0, 0)}
+    assert second.produce("counted", 0, data) == (0, 3)
+    assert second.produce("counted", 0, data[:-1] + b"x")[0] != 0
+    first.fetch_many("counted", {0: 3, 1: 0})
+    assert second.fetch("counted", 0, 6, wait_ms=20) == (0, 6, [])  # the broker reads repeatedly
+    assert second.fetch("counted", 0, 99)[0] != 0
+    assert second.fetch("missing", 0, 0)[0] != 0
+    expected = {"messagesin": 9, "bytesin": 3 * len(data), "bytesout": 2 * len(data),
+                "totalproducerequests": 4, "failedproducerequests": 1,
+                "totalfetchrequests": 4, "failedfetchrequests": 1}
+    assert traffic_of(node, "counted") == expected, traffic_of(node, "counted")
+    assert first.delete_topics(["counted"]) == {"counted": 0}
+    assert traffic_of(node, "counted") == traffic_of(node, "missing") == {}
+    assert first.create_topics({"counted": 1}) == {"counted": 0}
+    assert traffic_of(node, "counted") == dict.fromkeys(expected, 0)
+
+
+def check_exporter_values(node):
+    client = RawClient(node.port)
+    before = values(get(node, "/metrics"))
+    strict = [("min.insync.replicas", "2")]
+    assert client.create_topics({"strict": 2}, configs=strict) == {"strict": 0}
+    assert client.delete_records("orders", 0, 1) == (0, 1)
+    assert client.commit("slow", "orders", 0, 2) == 0
+    after = values(get(node, "/metrics"))
+    orders = 'topic="orders",partition="0"}'
+    disk = os.statvfs(node.data)
+    for name, value in {
+        "kafka_topic_partition_oldest_offset{" + orders: 1,
+        "kafka_topic_partition_current_offset{" + orders: 3,
+        "kafka_topic_partition_in_sync_replica{" + orders: 1,
+        "kafka_cluster_partition_atminisr{" + orders: 1,
+        "kafka_cluster_partition_underminisr{" + orders: 0,
+        'kafka_cluster_partition_atminisr{topic="strict",partition="0"}': 0,
+        'kafka_cluster_partition_underminisr{topic="strict",partition="0"}': 1,
+        'kafka_topic_partitions{topic="strict"}': 2,
+        'kafka_consumergroup_current_offset{consumergroup="slow",' + orders: 2,
+        'kafka_consumergroup_lag{consumergroup="slow",' + orders: 1,
+        f'kafka_broker_info{{id="1",address="{node.address}"}}': 1,
+        "kafka_server_raftmetrics_current_leader": 1,
+        "weir_data_directory_size_bytes": disk.f_blocks * disk.f_frsize,
+    }.items():
+        assert after[name] == value, (name, after[name])
+    assert grown(before, after, "kafka_server_replicamanager_leadercount") == 2
+    # The topic, its setting and its two partitions.
+    assert grown(before, after, "kafka_server_raftmetrics_log_end_offset") == 4
+    assert grown(before, after, 'weir_shard_cpu_seconds_total{shard="0"}') > 0
+    assert after["kafka_server_raftmetrics_commit_latency_avg"] > 0
+
+
 def main():
-    with Node() as node:
+    with Node(weir_shards="2") as node:
         before = values(get(node, "/metrics"))
         kcat = ["kcat", "-q", "-b", node.address]
         subprocess.run([*kcat, "-P", "-t", "orders"], input="a\nb\nc\n", text=True, check=True)
@@ -78,6 +141,8 @@ def main():
         assert lag in page, page
         check_what_moved(before, values(page))
         check_open_connections(node)
+        check_topic_traffic(node)
+        check_exporter_values(node)
         assert get(node, "/health") == "ok\n"
         try:
             get(node, "/nothing")
