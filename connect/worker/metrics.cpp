@@ -216,6 +216,8 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
             if (component.kind != pipeline::component_kind::sink) add_source(each, *task.metrics);
             if (component.kind != pipeline::component_kind::source) add_sink(each, *task.metrics);
             add_task(each, *task.metrics);
+            each.gauge("weir_task_problem", "1 while the task is retrying or has failed.",
+                       task.has_problem ? 1 : 0);
             add_errors(each, task.metrics->errors);
             task.metrics->add_samples(labels, into);
         }

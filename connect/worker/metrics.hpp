@@ -17,6 +17,7 @@ struct metered_task {
     std::int32_t task = 0;
     std::string_view status;
     std::shared_ptr<const task_metrics> metrics;
+    bool has_problem = false;
 };
 
 struct metered_component {

@@ -19,7 +19,7 @@ foreach(name restart compat crash crash_changes crash_transactions compaction
         listeners quickstart pipeline_groups
         tools dump_log console_tools consumer_groups_tool transaction_tools features
         postgres_golden postgres_differential postgres_crash postgres_interrupted postgres_slot
-        postgres_tables postgres_guide
+        postgres_tables dashboards postgres_guide
         postgres_large postgres_watch
         pipeline_files pipeline_status pipeline_terminal
         pipeline_tools sql pipeline_kafka pipeline_disk_full pipeline_http http_servers
