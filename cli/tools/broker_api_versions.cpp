@@ -1,5 +1,5 @@
-// kafka-broker-api-versions: what each broker of the cluster serves, beside what Kafka 4.3's client
-// could use of it.
+// kafka-broker-api-versions: lists the API versions that each broker supports, and those that
+// Kafka 4.3's client can use.
 #include <fmt/format.h>
 
 #include <algorithm>

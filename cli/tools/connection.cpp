@@ -143,7 +143,7 @@ tool_result<admin_options> connection_of(const command_line& line, std::string_v
     const auto protocol = properties->find("security.protocol");
     if (protocol != properties->end() && protocol->second != "PLAINTEXT") {
         return std::unexpected(invalid(fmt::format(
-            "Invalid value {} for configuration security.protocol: this tool speaks PLAINTEXT only",
+            "Invalid value {} for configuration security.protocol: only PLAINTEXT is supported",
             protocol->second)));
     }
     return options;

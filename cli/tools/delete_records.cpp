@@ -1,4 +1,4 @@
-// kafka-delete-records: cuts partitions off below given offsets.
+// kafka-delete-records: deletes the records before a given offset of each partition.
 #include <fmt/format.h>
 
 #include <algorithm>

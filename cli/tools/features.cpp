@@ -1,4 +1,4 @@
-// kafka-features: the levels of features, shown and changed, and what the levels of Kafka 4.3 mean.
+// kafka-features: shows and changes feature levels, and maps Kafka releases to them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,7 +33,7 @@ constexpr option describe_options[] = {
     {"node-id", "The node to ask.", takes::value, "Integer"},
     help_option,
 };
-constexpr option dry_run_option{"dry-run", "Only say whether it could be done."};
+constexpr option dry_run_option{"dry-run", "Validate the change without applying it."};
 constexpr option feature_option{.name = "feature",
                                 .text = "A feature and its level, as feature=level.",
                                 .argument = takes::value,
@@ -41,8 +41,9 @@ constexpr option feature_option{.name = "feature",
 constexpr option metadata_option{"metadata", "DEPRECATED: the level of metadata.version.",
                                  takes::value};
 constexpr option release_option{
-    "release-version", "All features as a release begins with them, as 3.9-IV0.", takes::value};
-constexpr option unsafe_option{"unsafe", "Even if metadata is lost."};
+    "release-version", "Use the default feature levels of this release, for example 3.9-IV0.",
+    takes::value};
+constexpr option unsafe_option{"unsafe", "Allow a downgrade that loses metadata."};
 constexpr option upgrade_options[] = {metadata_option, release_option, feature_option,
                                       dry_run_option, help_option};
 constexpr option downgrade_options[] = {metadata_option, release_option, feature_option,

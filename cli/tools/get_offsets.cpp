@@ -1,4 +1,4 @@
-// kafka-get-offsets: the offset of each partition at a time.
+// kafka-get-offsets: prints the offset of each partition at a given time.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,19 +22,18 @@ constexpr option options[] = {
     {"bootstrap-server", "REQUIRED: the brokers to connect to first.", takes::value, "String",
      "HOST1:PORT1,...,HOST3:PORT3"},
     {"command-config", "A properties file for the client.", takes::value, "String", "config file"},
-    {"exclude-internal-topics", "Without Kafka's internal topics."},
+    {"exclude-internal-topics", "Skip Kafka's internal topics."},
     {"partitions", "The partitions, separated by commas; not with --topic-partitions.",
      takes::value, "String", "partition ids"},
-    {"time", "The time: an offset is that of the first record then or later.", takes::value,
-     "String",
+    {"time", "Print the offset of the first record at or after this time.", takes::value, "String",
      "<timestamp> / -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / "
      "-5 or latest-tiered / -6 or earliest-pending-upload",
      "latest"},
     {"topic", "The topic, or a regular expression; not with --topic-partitions.", takes::value,
      "String", "topic"},
     {"topic-partitions",
-     "Rules separated by commas: a regular expression of topics (all when there is none), and "
-     "behind a colon one partition, FROM-TO without TO, FROM- or -TO.",
+     "Comma-separated TOPIC:PARTITIONS rules. TOPIC is a regular expression; an empty one matches "
+     "all topics. PARTITIONS is a number or a range (FROM-TO, FROM- or -TO) that excludes TO.",
      takes::value, "String", "topic1:1,topic2:0-3,topic3,topic4:5-,topic5:-3"},
     help_option,
     version_option,

@@ -1,4 +1,4 @@
-// kafka-groups: the groups of all types.
+// kafka-groups: lists groups of all types.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,14 +19,13 @@ constexpr option options[] = {
     {"command-config", "A properties file for the client.", takes::value, "String",
      "command config property file"},
     {"consumer",
-     "All kinds of consumer groups: those of type consumer, and classic groups whose protocol is "
-     "consumer or empty."},
-    {"group-type", "The groups of a type: classic, consumer, share or streams.", takes::value,
-     "String", "type"},
+     "List only groups of type consumer, and classic groups whose protocol is consumer or empty."},
+    {"group-type", "List only groups of this type: classic, consumer, share or streams.",
+     takes::value, "String", "type"},
     {"list", "List the groups."},
-    {"protocol", "The groups of a protocol type.", takes::value, "String", "protocol"},
-    {"share", "The share groups."},
-    {"streams", "The streams groups."},
+    {"protocol", "List only groups with this protocol type.", takes::value, "String", "protocol"},
+    {"share", "List only share groups."},
+    {"streams", "List only streams groups."},
     help_option,
     version_option,
 };

@@ -1,4 +1,4 @@
-// kafka-leader-election: preferred leaders lead again, or any replica that lives.
+// kafka-leader-election: starts a preferred or an unclean leader election.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,18 +26,19 @@ constexpr std::string_view purpose =
 
 constexpr option options[] = {
     {"admin.config", "(DEPRECATED) Use --command-config.", takes::value, "String", "config file"},
-    {"all-topic-partitions", "Every partition that needs an election of this type."},
+    {"all-topic-partitions", "Select every partition that needs an election of this type."},
     {"bootstrap-server", "REQUIRED: the brokers to connect to first.", takes::value, "String",
      "host:port"},
     {"command-config", "A properties file for the client.", takes::value, "String", "Config file"},
     {"election-type", "REQUIRED: preferred, or unclean.", takes::value, "[PREFERRED,UNCLEAN]",
      "election type"},
     help_option,
-    {"partition", "The partition; with --topic.", takes::value, "Integer", "partition id"},
+    {"partition", "The partition number. Requires --topic.", takes::value, "Integer",
+     "partition id"},
     {"path-to-json-file",
      "A file of partitions: {\"partitions\": [{\"topic\": \"foo\", \"partition\": 1}]}",
      takes::value, "String", "Path to JSON file"},
-    {"topic", "The topic of a partition.", takes::value, "String", "topic name"},
+    {"topic", "The topic name. Requires --partition.", takes::value, "String", "topic name"},
     version_option,
 };
 

@@ -1,4 +1,4 @@
-// kafka-log-dirs: the log directories of brokers and what is in them, as JSON.
+// kafka-log-dirs: prints each broker's log directories and their partitions as JSON.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,12 +27,12 @@ constexpr std::string_view purpose =
 constexpr option options[] = {
     {"bootstrap-server", "REQUIRED: the brokers to connect to first.", takes::value, "String",
      "The server(s) to use for bootstrapping"},
-    {"broker-list", "The brokers to ask, as \"0,1,2\"; all when there is none.", takes::value,
-     "String", "Broker list", ""},
+    {"broker-list", "The brokers to query, as \"0,1,2\". If empty, all brokers are queried.",
+     takes::value, "String", "Broker list", ""},
     {"command-config", "A properties file for the client.", takes::value, "String",
      "Admin client property file"},
     {"describe", "Describe the log directories."},
-    {"topic-list", "The topics to show, as \"topic1,topic2\"; all when there is none.",
+    {"topic-list", "The topics to show, as \"topic1,topic2\". If empty, all topics are shown.",
      takes::value, "String", "Topic list", ""},
     help_option,
     version_option,

@@ -1,4 +1,4 @@
-// kafka-metadata-quorum: the quorum of the metadata log. `describe` is served.
+// kafka-metadata-quorum: describes the quorum of the metadata log.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,9 +20,9 @@ using broker::protocol::describe_quorum_response;
 using replica_state = describe_quorum_response::replica_state;
 
 constexpr option describe_options[] = {
-    {"status", "A summary of the quorum."},
-    {"replication", "How far each replica has come."},
-    {"human-readable", "With --replication: times as distances from now."},
+    {"status", "Show a summary of the quorum."},
+    {"replication", "Show the offset and lag of each replica."},
+    {"human-readable", "With --replication, show times relative to now."},
     help_option,
 };
 constexpr std::string_view commands[] = {"describe", "add-controller", "remove-controller"};
@@ -227,7 +227,7 @@ int metadata_quorum(const arguments& given) {
         return misused(general_usage, problem);
     }
     if (line.rest.front() != "describe") {
-        return fail_with(line.rest.front() + " is not served by this tool, only describe is");
+        return fail_with(line.rest.front() + " is not supported; this tool supports only describe");
     }
     const auto rest = split_options(describe_options, {line.rest.begin() + 1, line.rest.end()});
     const auto wanted = command_line::parse(describe_options, rest.options);

@@ -84,7 +84,7 @@ tool_result<void> alter_credentials(admin_client& client, const std::string& use
     }
     if (wanted.add.empty()) return {};
     return std::unexpected(
-        illegal_argument("Setting SCRAM credentials is not served by this tool."));
+        illegal_argument("Setting SCRAM credentials is not supported by this tool."));
 }
 
 }  // namespace weir::cli::tools::entities

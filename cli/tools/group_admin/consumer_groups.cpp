@@ -1,4 +1,4 @@
-// kafka-consumer-groups.sh: the groups of consumers, and their offsets.
+// kafka-consumer-groups.sh: lists, describes and deletes consumer groups, and resets their offsets.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -24,7 +24,7 @@ namespace {
 using namespace group_admin;
 
 constexpr option options[] = {
-    {"bootstrap-server", "The brokers to connect to first; needed but for --validate-regex.",
+    {"bootstrap-server", "The brokers to connect to first. Required except with --validate-regex.",
      takes::value, "String", "server to connect to"},
     {"group", "The group.", takes::value, "String", "consumer group", {}, true},
     {"topic",
@@ -34,41 +34,44 @@ constexpr option options[] = {
      "topic",
      {},
      true},
-    {"all-topics", "All topics that the group has offsets of."},
+    {"all-topics", "Select all topics for which the group has offsets."},
     {"list", "List the groups."},
     {"describe", "Describe groups: their offsets, unless --members or --state is given."},
-    {"all-groups", "All groups."},
+    {"all-groups", "Select all groups."},
     {"delete", "Delete groups."},
     {"timeout", "How long to wait for an answer, in ms.", takes::value, "Long", "timeout (ms)",
      "30000"},
     {"command-config", "A properties file for the client.", takes::value, "String",
      "command config property file"},
     {"reset-offsets",
-     "Set the offsets of groups without members: with --dry-run only show them, with --execute "
-     "do it; with --export as lines for --from-file."},
+     "Reset the offsets of groups that have no members. --dry-run shows the offsets, --execute "
+     "commits them, and --export prints them in the format of --from-file."},
     {"delete-offsets", "Delete the offsets of a group for topics."},
     {"dry-run", "Only show what would be done."},
-    {"execute", "Do it."},
+    {"execute", "Apply the reset."},
     {"export", "Show offsets as lines of a CSV file."},
     {"to-offset", "Reset to this offset.", takes::value, "Long", "offset"},
     {"from-file", "Reset to the offsets of a CSV file.", takes::value, "String",
      "path to CSV file"},
     {"to-datetime", "Reset to a time, YYYY-MM-DDThh:mm:ss.sss.", takes::value, "String",
      "datetime"},
-    {"by-duration", "Reset to so long ago, PnDTnHnMnS.", takes::value, "String", "duration"},
+    {"by-duration", "Reset to this duration before now, written as PnDTnHnMnS.", takes::value,
+     "String", "duration"},
     {"to-earliest", "Reset to the first offset."},
     {"to-latest", "Reset to the end."},
     {"to-current", "Reset to the current offset."},
-    {"shift-by", "Move the current offset by so many, back when negative.", takes::value, "Long",
-     "number-of-offsets"},
+    {"shift-by", "Add this number, which may be negative, to the current offset.", takes::value,
+     "Long", "number-of-offsets"},
     {"members", "Describe the members of groups."},
-    {"verbose", "Describe more of them."},
+    {"verbose", "With --describe, show additional columns."},
     {"offsets", "Describe the offsets of groups."},
-    {"state", "Describe the state of groups; with --list show it, or those of some states.",
+    {"state",
+     "Show the state of each group. With --list, a value selects the groups in those states.",
      takes::maybe_value},
-    {"type", "With --list show the types, or the groups of some types.", takes::maybe_value},
-    {"validate-regex", "Is this a regular expression for a subscription?", takes::value, "String",
-     "regex"},
+    {"type", "With --list, show the type of each group. A value selects the groups of those types.",
+     takes::maybe_value},
+    {"validate-regex", "Check that a regular expression is valid for a subscription.", takes::value,
+     "String", "regex"},
     help_option,
     version_option,
 };

@@ -1,4 +1,4 @@
-// kafka-dump-log.sh: what stands in the files of a partition.
+// kafka-dump-log.sh: prints the contents of a partition's files.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -14,25 +14,27 @@ namespace {
 using namespace segments;
 
 constexpr option options[] = {
-    {"files", "REQUIRED: the files, between commas: .log, .index, .timeindex, .snapshot ...",
+    {"files",
+     "REQUIRED: a comma-separated list of files (.log, .index, .timeindex, .snapshot ...).",
      takes::value, "String", "file1, file2, ..."},
-    {"print-data-log", "Print keys and values; any decoder does that, too."},
-    {"deep-iteration", "Go into the batches: print their records."},
-    {"skip-record-metadata", "Print the content of records only; leaves out control records."},
-    {"max-bytes", "Stop behind so many bytes of a .log file.", takes::value, "Integer", "size",
-     "2147483647"},
+    {"print-data-log", "Print keys and values. Every decoder option implies this."},
+    {"deep-iteration", "Print the records in each batch."},
+    {"skip-record-metadata", "Print only the contents of records, and skip control records."},
+    {"max-bytes", "Maximum number of bytes to read from a .log file.", takes::value, "Integer",
+     "size", "2147483647"},
     {"verify-index-only", "Compare an index with its log without printing it."},
     {"index-sanity-check", "Check an index as a node does when it starts, without printing it."},
-    {"max-message-size", "No batch that an index points to is larger.", takes::value, "Integer",
-     "size", "5242880"},
+    {"max-message-size", "Maximum size of a batch that an index entry points to.", takes::value,
+     "Integer", "size", "5242880"},
     {"value-decoder-class", "How to print values: one of the classes org.apache.kafka.tools.api.*.",
      takes::maybe_value, "String", "", string_decoder},
     {"key-decoder-class", "How to print keys.", takes::maybe_value, "String", "", string_decoder},
-    {"offsets-decoder", "The files are those of __consumer_offsets."},
-    {"transaction-log-decoder", "The files are those of __transaction_state."},
-    {"cluster-metadata-decoder", "The files are those of __cluster_metadata."},
+    {"offsets-decoder", "Decode records of __consumer_offsets."},
+    {"transaction-log-decoder", "Decode records of __transaction_state."},
+    {"cluster-metadata-decoder", "Decode records of __cluster_metadata."},
     {"remote-log-metadata-decoder", "Not supported: there is no tiered storage."},
-    {"share-group-state-decoder", "The files are those of __share_group_state."},
+    {"share-group-state-decoder",
+     "Not supported: records of __share_group_state cannot be decoded."},
     help_option,
     version_option,
 };

@@ -1,5 +1,5 @@
-// kafka-transactions: transactional ids and producers as a cluster has them, and the end of
-// transactions that nobody else ends.
+// kafka-transactions: lists and describes transactions and producers, and aborts hanging
+// transactions.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -28,9 +28,12 @@ constexpr option partition_option{"partition", "The number of the partition.", t
                                   "Integer"};
 constexpr option broker_option{"broker-id", "The broker to ask.", takes::value, "Integer"};
 constexpr option list_options[] = {
-    {"duration-filter", "Those that have run for longer, in ms; all below 0.", takes::value,
-     "Long"},
-    {"transactional-id-pattern", "Those whose id matches the expression.", takes::value},
+    {"duration-filter",
+     "List only transactions that have run longer than this many milliseconds. A negative value "
+     "lists all.",
+     takes::value, "Long"},
+    {"transactional-id-pattern", "List only transactional ids that match this regular expression.",
+     takes::value},
     help_option,
 };
 constexpr option describe_options[] = {{"transactional-id", "The transactional id.", takes::value},
@@ -39,17 +42,17 @@ constexpr option producers_options[] = {broker_option, topic_option, partition_o
 constexpr option abort_options[] = {
     topic_option,
     partition_option,
-    {"start-offset", "Where the transaction begins.", takes::value, "Long"},
-    {"producer-id", "Of brokers before 3.0: its producer.", takes::value, "Long"},
-    {"producer-epoch", "Of brokers before 3.0: the producer's epoch.", takes::value, "Short"},
-    {"coordinator-epoch", "Of brokers before 3.0: the coordinator's epoch.", takes::value,
+    {"start-offset", "The first offset of the transaction.", takes::value, "Long"},
+    {"producer-id", "The producer id, for brokers older than 3.0.", takes::value, "Long"},
+    {"producer-epoch", "The producer epoch, for brokers older than 3.0.", takes::value, "Short"},
+    {"coordinator-epoch", "The coordinator epoch, for brokers older than 3.0.", takes::value,
      "Integer"},
     help_option,
 };
 constexpr option hanging_options[] = {
     broker_option,
-    {"max-transaction-timeout", "Those that are older, in minutes.", takes::value, "Integer", "",
-     "15"},
+    {"max-transaction-timeout", "Look only for transactions older than this many minutes.",
+     takes::value, "Integer", "", "15"},
     topic_option,
     partition_option,
     help_option,
