@@ -1,3 +1,4 @@
+weir_library(weir_help help.cpp)
 add_subdirectory(tools)
 add_subdirectory(pipeline_tools)
 

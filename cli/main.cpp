@@ -1,10 +1,13 @@
-// weir: the program. The first argument names a verb; the name of the program itself may name one
-// of Kafka's tools (cli/tools).
+// The entry point of weir. Runs the verb named by the first argument, or one of Kafka's tools
+// (cli/tools) if the program is called through a link with that tool's name.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <string_view>
 
+#include "base/nearest_name.hpp"
+#include "cli/help.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"
 #include "connect/plugin/library.hpp"
@@ -12,44 +15,140 @@
 namespace weir::cli {
 namespace {
 
+help_row pipeline_argument() {
+    return {"FILE|DIR",
+            "A pipeline file, or a directory whose *.toml files form one pipeline (default: "
+            "weir.toml)"};
+}
+
+help_row plugin_path_variable() {
+    return {"WEIR_PLUGIN_PATH",
+            "Additional directories to search for connectors, separated by colons"};
+}
+
+help_page run_help() {
+    return {.usage = "weir run [FILE|DIR]",
+            .text =
+                "Runs a pipeline, with an embedded broker unless the pipeline has a [kafka] table. "
+                "SIGINT or SIGTERM stops it. `kill -HUP` reloads the files.",
+            .arguments = {pipeline_argument()},
+            .environment = {plugin_path_variable()}};
+}
+
+help_page check_help() {
+    return {
+        .usage = "weir check [OPTIONS] [FILE|DIR]",
+        .text =
+            "Lists every error in a pipeline with its position. Exits with 2 if there are errors.",
+        .arguments = {pipeline_argument()},
+        .options = {{"--connect",
+                     "Also check the files, servers and cluster that the pipeline uses"},
+                    {"--json", "Print the result as JSON"}},
+        .environment = {plugin_path_variable()}};
+}
+
+help_page plugins_help() {
+    return {.usage = "weir plugins [OPTIONS] [TYPE]",
+            .text = "Lists the installed connectors, or the options of one connector.",
+            .arguments = {{"TYPE", "The connector to describe (default: list all connectors)"}},
+            .options = {{"--json", "Print the result as JSON"}},
+            .environment = {plugin_path_variable()}};
+}
+
+help_page broker_help() {
+    return {
+        .usage = "weir broker [FILE]",
+        .text = "Runs a Kafka-compatible broker without a pipeline. SIGINT or SIGTERM stops it.",
+        .arguments = {{"FILE",
+                       "Kafka's server.properties, or a *.toml file (default: listen on "
+                       "127.0.0.1:9092 and store data in ./data)"}},
+        .environment = {{"KAFKA_*, KAFKA_CFG_*",
+                         "Broker options, which override the file. For example, KAFKA_LOG_DIRS "
+                         "sets log.dirs"}}};
+}
+
+help_page help_help() {
+    return {.usage = "weir help [VERB]",
+            .text = "Prints the arguments and options of a verb.",
+            .arguments = {{"VERB", "The verb to describe (default: list all verbs)"}}};
+}
+
+int run_help_verb(const arguments& given);
+
 struct verb {
     std::string_view name;
-    std::string_view text;
+    const char* text;
     int (*run)(const arguments&);
+    help_page (*help)() = nullptr;  // null if the verb's own parser handles --help
 };
 
 constexpr verb verbs[] = {
-    {"run", "run a pipeline: weir run [FILE.toml|DIR]", run_pipeline},
-    {"check", "check a pipeline: weir check [FILE.toml|DIR] [--connect] [--json]", check_pipeline},
-    {"test", "run the [[test]] cases of a pipeline: weir test [FILE.toml|DIR]", test_pipeline},
-    {"plugins", "list connectors: weir plugins [TYPE] [--json]", list_plugins},
-    {"broker", "run a broker: weir broker [server.properties|FILE.toml]", run_broker},
-    {"tap", "show the records of topics as they come: weir tap TOPIC...", run_tap},
-    {"sql", "ask the records of a topic: weir sql \"SELECT ... FROM ...\"", run_sql},
-    {"top", "show what a running pipeline does: weir top", run_top},
-    {"dlq", "list, show and replay dead letters: weir dlq list|show|replay", run_dlq},
-    {"tool", "run one of Kafka's command line tools: weir tool kafka-topics.sh ...", run_tool_verb},
+    {"run", "Run a pipeline", run_pipeline, run_help},
+    {"check", "Check a pipeline for errors", check_pipeline, check_help},
+    {"test", "Run the test cases of a pipeline", test_pipeline},
+    {"plugins", "List connectors and their options", list_plugins, plugins_help},
+    {"broker", "Run a broker without a pipeline", run_broker, broker_help},
+    {"tap", "Print the records of topics", run_tap},
+    {"sql", "Query a topic with SQL", run_sql},
+    {"top", "Show the state, rates and lag of a running pipeline", run_top},
+    {"dlq", "List, show and replay dead letters", run_dlq},
+    {"tool", "Run one of Kafka's command line tools", run_tool_verb},
+    {"help", "Print the arguments and options of a verb", run_help_verb, help_help},
 };
 
 int usage(std::FILE* to) {
-    fmt::print(to, "usage: weir VERB ...\n\n");
+    help_page page{.usage = "weir VERB [ARGUMENTS]",
+                   .text =
+                       "Weir is a Kafka-compatible broker that also runs data pipelines: "
+                       "PostgreSQL change capture, log shipping and SQL transforms.",
+                   .options = {{"--version", "Print the version"}}};
     for (const auto& each : verbs)
-        fmt::print(to, "  {:<10} {}\n", each.name, each.text);
+        page.verbs.push_back({std::string(each.name), each.text});
+    fmt::print(to, "{}", help_text(std::move(page)));
     return to == stdout ? exit_ok : exit_usage;
+}
+
+int unknown_verb(const std::string& name) {
+    std::vector<std::string_view> names;
+    for (const auto& each : verbs)
+        names.push_back(each.name);
+    const auto nearest = base::nearest_of(names, name);
+    fmt::print(stderr, "weir: unknown verb '{}'{}\n", name,
+               nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest));
+    return usage(stderr);
+}
+
+int run_verb(const arguments& given) {
+    const auto* found = std::ranges::find(verbs, given[0], &verb::name);
+    if (found == std::end(verbs)) return unknown_verb(given[0]);
+    if (found->help != nullptr && std::ranges::any_of(given, is_help_option)) {
+        fmt::print("{}", help_text(found->help()));
+        return exit_ok;
+    }
+    return found->run({given.begin() + 1, given.end()});
+}
+
+int run_help_verb(const arguments& given) {
+    if (given.empty()) return usage(stdout);
+    // Options are dropped: one that takes a value would consume the --help and run the verb.
+    const auto is_option = [](const std::string& word) { return word.starts_with('-'); };
+    arguments words(given.begin(), std::find_if(given.begin() + 1, given.end(), is_option));
+    words.emplace_back("--help");
+    return run_verb(words);
 }
 
 int run(const arguments& given) {
     if (given.empty()) return usage(stderr);
-    if (given[0] == "--help" || given[0] == "help") return usage(stdout);
-    // Not for people: how a shared object is tried before it is loaded.
+    if (is_help_option(given[0])) return usage(stdout);
+    if (given[0] == "--version") {
+        fmt::print("weir {}\n", WEIR_VERSION);
+        return exit_ok;
+    }
+    // Internal: tests a plugin in a child process before the parent loads it.
     if (given[0] == connect::plugin::probe_verb && given.size() == 2) {
         connect::plugin::run_probe(given[1]);
     }
-    for (const auto& each : verbs) {
-        if (each.name == given[0]) return each.run({given.begin() + 1, given.end()});
-    }
-    fmt::print(stderr, "weir: unknown verb '{}'\n", given[0]);
-    return usage(stderr);
+    return run_verb(given);
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
-// weir tool: Kafka's command line tools by name, for where there is no link of that name, and
-// `weir tool --install DIR`, which makes the links.
+// weir tool: runs one of Kafka's command line tools, or creates links with the tools' names.
 #include <fmt/format.h>
 
 #include <cstdio>
 #include <filesystem>
 
+#include "cli/help.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"
 
@@ -12,14 +12,24 @@ namespace weir::cli {
 namespace {
 
 int list(std::FILE* to) {
-    fmt::print(to, "usage: weir tool TOOL ...\n       weir tool --install DIR\n\n");
+    std::string names;
     for (const auto& each : tools::all_tools())
-        fmt::print(to, "  {}.sh\n", each.name);
+        names += fmt::format("{}{}.sh", names.empty() ? "" : ", ", each.name);
+    help_page page{
+        .usage = "weir tool TOOL [ARGUMENTS] | --install DIR",
+        .text =
+            "Runs one of Kafka's command line tools. `weir tool TOOL --help` lists the tool's "
+            "options.",
+        .arguments = {{"TOOL", "One of " + names}},
+        .options = {
+            {"--install DIR",
+             "Create a link in DIR for each tool, so that it can be called by its own name"}}};
+    fmt::print(to, "{}", help_text(std::move(page)));
     return to == stdout ? exit_ok : exit_usage;
 }
 
-// Links in `directory` to this program, relative when it lies in the same one. A file that is
-// there and no link stays, and is told.
+// Creates links to this program, relative ones if it is in `directory` itself. An existing file
+// that is not a link is kept and reported.
 int install(const std::filesystem::path& directory) {
     namespace fs = std::filesystem;
     std::error_code error;
@@ -27,7 +37,8 @@ int install(const std::filesystem::path& directory) {
     if (!error) fs::create_directories(directory, error);
     const auto home = fs::canonical(directory, error);
     if (error) {
-        fmt::print(stderr, "weir tool: {}: {}\n", directory.string(), error.message());
+        fmt::print(stderr, "weir tool: cannot create the directory {}: {}\n", directory.string(),
+                   error.message());
         return exit_failed;
     }
     const auto target = program.parent_path() == home ? program.filename() : program;
@@ -38,7 +49,8 @@ int install(const std::filesystem::path& directory) {
         error.clear();
         fs::create_symlink(target, link, error);
         if (!error) continue;
-        fmt::print(stderr, "weir tool: {}: {}\n", link.string(), error.message());
+        fmt::print(stderr, "weir tool: cannot create the link {}: {}\n", link.string(),
+                   error.message());
         code = exit_failed;
     }
     return code;
@@ -48,7 +60,7 @@ int install(const std::filesystem::path& directory) {
 
 int run_tool_verb(const arguments& given) {
     if (given.empty()) return list(stderr);
-    if (given[0] == "--help") return list(stdout);
+    if (is_help_option(given[0])) return list(stdout);
     if (given[0] == "--install") return given.size() == 2 ? install(given[1]) : list(stderr);
     const auto* found = tools::find_tool(given[0]);
     if (found == nullptr) {

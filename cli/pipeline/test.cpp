@@ -92,9 +92,12 @@ int test_pipeline(const arguments& given) {
     std::string path = "weir.toml";
     bool json = false;
     CLI::App command("Runs the [[test]] cases of a pipeline, without a broker.", "weir test");
-    command.add_option("file", path, "The pipeline file, or a directory of them")
+    command
+        .add_option("file", path,
+                    "A pipeline file, or a directory whose *.toml files form one pipeline")
+        ->type_name("FILE|DIR")
         ->capture_default_str();
-    command.add_flag("--json", json, "Prints one JSON object per case");
+    command.add_flag("--json", json, "Print one JSON object per case");
     if (const auto ended = pipeline_tools::parse(command, given)) return *ended;
     auto read = pipeline_loader(path).load(false);
     std::erase_if(read.errors, is_of_connection);

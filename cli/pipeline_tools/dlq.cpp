@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdio>
 
+#include "cli/help.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 
 namespace weir::cli {
@@ -29,15 +30,19 @@ struct part {
     int (*run)(const arguments&);
 };
 constexpr part parts[] = {
-    {"list", "the dead letter topics and why their records are there", pipeline_tools::dlq_list},
-    {"show", "each dead letter of a topic: why, from where, its bytes", pipeline_tools::dlq_show},
-    {"replay", "send dead letters back to the topics they came from", pipeline_tools::dlq_replay},
+    {"list", "Count dead letters by topic and cause", pipeline_tools::dlq_list},
+    {"show", "Print dead letters with their errors", pipeline_tools::dlq_show},
+    {"replay", "Send dead letters back to their original topics", pipeline_tools::dlq_replay},
 };
 
 int usage(std::FILE* to) {
-    fmt::print(to, "usage: weir dlq list|show|replay ... (each with --help)\n\n");
+    help_page page{.usage = "weir dlq VERB [ARGUMENTS]",
+                   .text =
+                       "Inspects and replays dead letters, the records that a pipeline could not "
+                       "process. `weir help dlq VERB` lists the options of a verb."};
     for (const auto& each : parts)
-        fmt::print(to, "  {:<8} {}\n", each.name, each.text);
+        page.verbs.push_back({std::string(each.name), std::string(each.text)});
+    fmt::print(to, "{}", help_text(std::move(page)));
     return to == stdout ? exit_ok : exit_usage;
 }
 
@@ -45,7 +50,7 @@ int usage(std::FILE* to) {
 
 int run_dlq(const arguments& given) {
     if (given.empty()) return usage(stderr);
-    if (given[0] == "--help" || given[0] == "-h") return usage(stdout);
+    if (is_help_option(given[0])) return usage(stdout);
     for (const auto& each : parts) {
         if (each.name != given[0]) continue;
         std::signal(SIGPIPE, SIG_IGN);

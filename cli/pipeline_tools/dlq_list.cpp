@@ -94,15 +94,16 @@ void print_json(const counts& all, const topic_reader::ranges& parts, tools::out
 }  // namespace
 
 int dlq_list(const arguments& given) {
-    CLI::App command("The dead letter topics, and their records by connector, stage, exception.",
+    CLI::App command("Counts the records of dead letter topics by connector, stage and exception.",
                      "weir dlq list");
     broker_choice broker;
     std::vector<std::string> topics;
     bool json = false;
     add_broker_options(command, broker);
-    command.add_option("--topic", topics,
-                       "These topics, * and ? as in file names (default: *.dlq)");
-    command.add_flag("--json", json, "One JSON object");
+    command.add_option("--topic", topics, "Topics to read, in which * and ? are wildcards")
+        ->type_name("TOPIC...")
+        ->default_str("*.dlq");
+    command.add_flag("--json", json, "Print the result as JSON");
     if (const auto ended = parse(command, given)) return *ended;
     auto cluster = cluster_of(broker);
     if (!cluster) return exit_usage;

@@ -344,20 +344,36 @@ void print_text(const replay& of, const replay_options& how, tools::output& to) 
 }
 
 std::optional<int> parse_replay(const arguments& given, replay_options& into) {
-    CLI::App command("Dead letters go back to the topics they came from, each once.",
+    CLI::App command("Sends dead letters back to their original topics, each exactly once.",
                      "weir dlq replay");
-    command.add_option("topic", into.topic, "The dead letter topic")->required();
+    command.add_option("topic", into.topic, "The dead letter topic")
+        ->type_name("TOPIC")
+        ->required();
     add_broker_options(command, into.broker);
-    command.add_option("--to", into.to, "To this topic, instead of where each came from");
-    command.add_option("--filter", into.filter_texts,
-                       "FIELD=VALUE of the error headers, * and ? allowed: connector.name=hook");
-    command.add_option("--partition", into.partition, "One partition")
+    command.add_option("--to", into.to, "Send the records to this topic")
+        ->type_name("TOPIC")
+        ->default_str("the original topic of each record");
+    command
+        .add_option("--filter", into.filter_texts,
+                    "Select records by an error header, as in connector.name=hook. * and ? are "
+                    "wildcards. If repeated, all filters must match")
+        ->type_name("FIELD=VALUE")
+        ->default_str("all records");
+    command.add_option("--partition", into.partition, "Read only this partition")
+        ->type_name("N")
+        ->default_str("all")
         ->check(CLI::NonNegativeNumber);
-    command.add_option("--from", into.from, "From this offset")->check(CLI::NonNegativeNumber);
-    command.add_option("--until", into.until, "Below this offset")->check(CLI::NonNegativeNumber);
-    command.add_flag("--dry-run", into.dry_run, "Counts only");
-    command.add_flag("--again", into.again, "Those too that were replayed before");
-    command.add_flag("--json", into.json, "One JSON object");
+    command.add_option("--from", into.from, "Start at this offset")
+        ->type_name("OFFSET")
+        ->default_str("the oldest")
+        ->check(CLI::NonNegativeNumber);
+    command.add_option("--until", into.until, "Stop before this offset")
+        ->type_name("OFFSET")
+        ->default_str("the end")
+        ->check(CLI::NonNegativeNumber);
+    command.add_flag("--dry-run", into.dry_run, "Count the records without sending them");
+    command.add_flag("--again", into.again, "Include records that were already replayed");
+    command.add_flag("--json", into.json, "Print the result as JSON");
     if (const auto ended = parse(command, given)) return ended;
     for (const auto& each : into.filter_texts) {
         const auto parsed = parse_filter(each);

@@ -82,18 +82,31 @@ void show_json(const message& record, const dead_letter& letter, tools::output& 
 }  // namespace
 
 int dlq_show(const arguments& given) {
-    CLI::App command("Each dead letter of a topic: why it is there, from where, its bytes.",
+    CLI::App command("Prints each dead letter of a topic with its origin, error, key and value.",
                      "weir dlq show");
     show_options how;
-    command.add_option("topic", how.topic, "The dead letter topic")->required();
+    command.add_option("topic", how.topic, "The dead letter topic")->type_name("TOPIC")->required();
     add_broker_options(command, how.broker);
-    command.add_option("--count", how.count, "Ends after N")->check(CLI::NonNegativeNumber);
-    command.add_option("--partition", how.partition, "One partition")
+    command.add_option("--count", how.count, "Exit after N records")
+        ->type_name("N")
+        ->default_str("no limit")
         ->check(CLI::NonNegativeNumber);
-    command.add_option("--from", how.from, "From this offset")->check(CLI::NonNegativeNumber);
-    command.add_option("--filter", how.filters, "FIELD=VALUE of the error headers, as for replay");
-    command.add_flag("--trace", how.trace, "The stack trace, too");
-    command.add_flag("--json", how.json, "A JSON object for each");
+    command.add_option("--partition", how.partition, "Read only this partition")
+        ->type_name("N")
+        ->default_str("all")
+        ->check(CLI::NonNegativeNumber);
+    command.add_option("--from", how.from, "Start at this offset")
+        ->type_name("OFFSET")
+        ->default_str("the oldest")
+        ->check(CLI::NonNegativeNumber);
+    command
+        .add_option("--filter", how.filters,
+                    "Select records by an error header, as in connector.name=hook. * and ? are "
+                    "wildcards. If repeated, all filters must match")
+        ->type_name("FIELD=VALUE")
+        ->default_str("all records");
+    command.add_flag("--trace", how.trace, "Also print the stack trace");
+    command.add_flag("--json", how.json, "Print one JSON object per record");
     if (const auto ended = parse(command, given)) return *ended;
     std::vector<letter_filter> filters;
     for (const auto& each : how.filters) {

@@ -40,20 +40,24 @@ struct sql_options {
 
 std::optional<int> parse_sql(const arguments& given, sql_options& into) {
     CLI::App command(
-        "Queries a topic in PostgreSQL's SQL:\n"
-        "weir sql \"SELECT status, count(*) FROM \\\"shop.orders\\\" GROUP BY status\"",
+        "Queries a topic in PostgreSQL's dialect of SQL. For example: weir sql 'SELECT status, "
+        "count(*) FROM \"shop.orders\" GROUP BY status'",
         "weir sql");
-    command.add_option("query", into.text, "The query; - reads it from standard input")->required();
+    command.add_option("query", into.text, "The query, or - to read it from standard input")
+        ->type_name("QUERY")
+        ->required();
     add_broker_options(command, into.broker);
-    command.add_option("--format", into.format, "table, csv or json (a line a row)")
+    command.add_option("--format", into.format, "Output format, where json is one object per line")
+        ->type_name("table|csv|json")
+        ->default_str("table")
         ->check(CLI::IsMember({"table", "csv", "json"}));
-    command.add_flag("--csv", into.csv, "As --format csv");
-    command.add_flag("--json", into.json, "As --format json");
-    command.add_flag(
-        "--follow,-f", into.follow,
-        "Waits for new records; starts at the end unless _timestamp has a lower bound");
-    command.add_flag("--skip-errors", into.skip_errors, "Skips records for which the query fails");
-    command.add_flag("--quiet,-q", into.quiet, "No progress on standard error");
+    command.add_flag("--csv", into.csv, "Same as --format csv");
+    command.add_flag("--json", into.json, "Same as --format json");
+    command.add_flag("--follow,-f", into.follow,
+                     "Wait for new records, starting at the end unless the query sets a lower "
+                     "bound on _timestamp");
+    command.add_flag("--skip-errors", into.skip_errors, "Skip records for which the query fails");
+    command.add_flag("--quiet,-q", into.quiet, "Do not print progress to standard error");
     return parse(command, given);
 }
 

@@ -43,34 +43,50 @@ struct tap_options {
 };
 
 std::optional<int> parse_tap(const arguments& given, tap_options& into) {
-    CLI::App command("The records of topics, as they come; Ctrl-C ends it.", "weir tap");
-    command.add_option("topics", into.topics, "Names of topics, * and ? as in file names")
-        ->required()
-        ->type_name("TOPIC...");
+    CLI::App command("Prints the records of topics as they arrive. Press Ctrl-C to stop.",
+                     "weir tap");
+    command.add_option("topics", into.topics, "Topic names, in which * and ? are wildcards")
+        ->type_name("TOPIC...")
+        ->required();
     add_broker_options(command, into.broker);
     auto* beginning =
-        command.add_flag("--from-beginning", into.from_beginning, "From the first record");
-    auto* from = command.add_option("--from", into.from, "From this offset of each partition")
+        command.add_flag("--from-beginning", into.from_beginning, "Start at the oldest record");
+    auto* from = command.add_option("--from", into.from, "Start at this offset in each partition")
+                     ->type_name("OFFSET")
+                     ->default_str("the end")
                      ->check(CLI::NonNegativeNumber);
-    auto* last = command.add_option("--last", into.last, "From N before each partition's end")
-                     ->check(CLI::NonNegativeNumber);
+    auto* last =
+        command.add_option("--last", into.last, "Start with the last N records of each partition")
+            ->type_name("N")
+            ->default_str("0")
+            ->check(CLI::NonNegativeNumber);
     beginning->excludes(from)->excludes(last);
     from->excludes(last);
-    command.add_option("--count", into.count, "Ends after N records")
+    command.add_option("--count", into.count, "Exit after N records")
+        ->type_name("N")
+        ->default_str("no limit")
         ->check(CLI::NonNegativeNumber);
-    command.add_flag("--to-end", into.to_end, "Ends where the topics end now");
-    command.add_option("--filter", into.filter,
-                       "Records whose key or value matches this expression (RE2)");
-    command.add_option("--partition", into.partition, "One partition")
+    command.add_flag("--to-end", into.to_end, "Exit at the current end of the topics");
+    command
+        .add_option("--filter", into.filter,
+                    "Print only records whose key or value matches this RE2 regular expression")
+        ->type_name("REGEX")
+        ->default_str("all records");
+    command.add_option("--partition", into.partition, "Read only this partition")
+        ->type_name("N")
+        ->default_str("all")
         ->check(CLI::NonNegativeNumber);
-    command.add_flag("--key", into.key_only, "The key alone, without the value");
-    command.add_flag("--headers", into.headers, "The headers, too");
-    command.add_option("--format", into.format, "line, json or pretty")
+    command.add_flag("--key", into.key_only, "Print the key without the value");
+    command.add_flag("--headers", into.headers, "Also print the headers");
+    command.add_option("--format", into.format, "Output format")
+        ->type_name("line|json|pretty")
+        ->default_str("line")
         ->check(CLI::IsMember({"line", "json", "pretty"}));
-    command.add_flag("--json", into.json, "As --format json");
-    command.add_flag("--rate", into.rate, "Records and bytes per second instead of the records");
+    command.add_flag("--json", into.json, "Same as --format json");
+    command.add_flag("--rate", into.rate,
+                     "Print records and bytes per second instead of the records");
     command.add_flag("--uncommitted", into.uncommitted,
-                     "Records of open and aborted transactions, too");
+                     "Include records of open and aborted transactions");
     return parse(command, given);
 }
 

@@ -29,13 +29,18 @@ struct top_options {
 };
 
 std::optional<int> parse_top(const arguments& given, top_options& into) {
-    CLI::App command("What a running pipeline does: states, rates, lag, errors.", "weir top");
+    CLI::App command(
+        "Shows the state, rates, lag and errors of a running pipeline. Press q to quit.",
+        "weir top");
     std::string interval = "1s";
-    command.add_option("--http", into.http, "HOST:PORT of the running `weir run`")
+    command.add_option("--http", into.http, "HOST:PORT of the pipeline's node.http")
+        ->type_name("ADDRESS")
         ->capture_default_str();
-    command.add_option("--interval", interval, "How often: 500ms, 1s, 2m")->capture_default_str();
-    command.add_flag("--once", into.once, "One table, after one interval");
-    command.add_flag("--json", into.json, "A JSON object each time");
+    command.add_option("--interval", interval, "Time between updates, such as 500ms or 2m")
+        ->type_name("DURATION")
+        ->capture_default_str();
+    command.add_flag("--once", into.once, "Print one update after the first interval and exit");
+    command.add_flag("--json", into.json, "Print one JSON object per update");
     if (const auto ended = parse(command, given)) return ended;
     std::int64_t number = 0;
     std::string unit;
