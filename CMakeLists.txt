@@ -6,29 +6,37 @@ project(weir VERSION 0.1.0 LANGUAGES C CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(WEIR_SANITIZE "" CACHE STRING "Sanitizers, comma separated, as clang names them")
 option(WEIR_FUZZ "Build the libFuzzer targets" OFF)
+option(WEIR_PROGRAM "As a subproject, also build the program and its connectors" OFF)
 
 include(cmake/toolchain.cmake)
 include(cmake/folder.cmake)
 
-enable_testing()
-foreach(folder base config broker/protocol broker/io broker/io/asio broker/log broker/raft
-               broker/controller broker/replication broker/coordinator broker/rpc broker/client
-               broker/network
-               broker/api broker/server connect/data connect/converters connect/plugin
-               connect/pipeline connect/kafka connect/errors connect/stores connect/worker
-               connect/http transforms/smt transforms/sql transforms/streams
-               connectors/file connectors/generator
-               connectors/http connectors/prometheus connectors/postgres cli examples/embedded
-               tests/support tests/conformance tests/unit tests/property tests/golden
-               tests/fuzz tests/integration tests/clients tests/differential tests/chaos
-               tests/bench tests/tidy)
+# As a subproject (FetchContent), Weir has no tests, examples or install rules.
+set(folders base config broker/protocol broker/io broker/io/asio broker/log broker/raft
+            broker/controller broker/replication broker/coordinator broker/network broker/api
+            broker/server connect/sdk)
+if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
+  list(APPEND folders broker/rpc broker/client connect/data connect/converters connect/plugin
+       connect/pipeline connect/kafka connect/errors connect/stores connect/worker connect/http
+       transforms/smt transforms/sql transforms/streams connectors/file connectors/generator
+       connectors/http connectors/prometheus connectors/postgres cli)
+endif()
+if(PROJECT_IS_TOP_LEVEL)
+  enable_testing()
+  list(APPEND folders examples/embedded tests/support tests/conformance tests/unit tests/property
+       tests/golden tests/fuzz tests/integration tests/clients tests/differential tests/chaos
+       tests/bench tests/tidy)
+endif()
+foreach(folder ${folders})
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()
 endforeach()
 include(cmake/unity.cmake)
 include(cmake/precompiled.cmake)
-include(cmake/install.cmake)
+if(PROJECT_IS_TOP_LEVEL)
+  include(cmake/install.cmake)
+endif()

@@ -49,7 +49,7 @@ function(weir_connector name)
   add_library(weir_plugin_${name} MODULE plugin.cpp)
   set_target_properties(weir_plugin_${name} PROPERTIES
     PREFIX "" OUTPUT_NAME ${name} CXX_VISIBILITY_PRESET hidden
-    LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin/connectors)
+    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/connectors)
   target_link_libraries(weir_plugin_${name} PRIVATE weir_connector_${name})
   set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS weir_plugin_${name})
 endfunction()

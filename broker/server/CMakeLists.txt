@@ -1,3 +1,7 @@
 weir_library(weir_server node.cpp checkpointer.cpp data_directory.cpp known_formats.cpp
   listener_set.cpp option_changes.cpp
   leftovers.cpp topic_policies.cpp service_options.cpp metrics.cpp health.cpp LINK weir_api)
+
+# The name under which other projects link the embedded broker.
+add_library(weir::broker ALIAS weir_server)
+target_compile_features(weir_server INTERFACE cxx_std_23)

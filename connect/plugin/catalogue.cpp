@@ -108,7 +108,11 @@ std::vector<std::string> search_path(const char* from_environment,
     std::vector<std::string> out;
     std::error_code error;
     const auto program = fs::read_symlink("/proc/self/exe", error);
-    if (!error) out.push_back((program.parent_path() / "connectors").string());
+    if (!error) {
+        const auto installed = program.parent_path().parent_path() / "lib/weir/connectors";
+        if (fs::is_directory(installed, error)) out.push_back(installed.string());
+        out.push_back((program.parent_path() / "connectors").string());
+    }
     std::string_view rest = from_environment == nullptr ? "" : from_environment;
     while (!rest.empty()) {
         const auto colon = rest.find(':');

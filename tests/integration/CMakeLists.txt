@@ -16,7 +16,7 @@ set(tests_with_tsan restart kcat metrics crash crash_transactions)
 foreach(name restart compat crash crash_changes crash_transactions compaction
         bad_frames bad_batches bad_load bad_size config broker_options
         disk_fault disk_full docs examples pipeline_check pipeline_run kcat metrics partitions
-        listeners quickstart pipeline_groups
+        listeners quickstart pipeline_groups help install package
         tools dump_log console_tools consumer_groups_tool transaction_tools features
         postgres_golden postgres_differential postgres_crash postgres_interrupted postgres_slot
         postgres_tables dashboards postgres_guide
@@ -39,6 +39,8 @@ if(NOT prefix)
   # Pipelines with the sample plugin, and lists of broken ones.
   add_custom_target(integration_plugins ALL)
   add_dependencies(integration_plugins weir_test_plugins)
+  add_custom_target(integration_installable ALL)
+  add_dependencies(integration_installable weir_installable)
   add_executable(sink_driver sink_driver.cpp)
   target_include_directories(sink_driver PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(sink_driver PRIVATE ${CMAKE_DL_LIBS})
@@ -51,4 +53,6 @@ if(NOT prefix)
     ENVIRONMENT "WEIR_SINK_DRIVER=$<TARGET_FILE:sink_driver>;PYTHONDONTWRITEBYTECODE=1;\
 WEIR_HTTP_PLUGIN=$<TARGET_FILE:weir_plugin_http>")
   set_tests_properties(quickstart_test PROPERTIES TIMEOUT 1800)  # it builds
+  # These run CMake in the build directory.
+  set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)
 endif()

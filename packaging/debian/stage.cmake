@@ -1,0 +1,22 @@
+# Run by cpack after it has installed Weir in a staging directory and before it packs the files.
+set(root ${CPACK_TEMPORARY_DIRECTORY})
+set(here ${CMAKE_CURRENT_LIST_DIR})
+
+# cmake --install skips these files if they were not built, but a package must be complete.
+foreach(file bin/connector_check lib/libweir_broker.a share/man/man1/weir.1)
+  if(NOT EXISTS ${root}/usr/${file})
+    message(FATAL_ERROR "${file} is missing; build the target weir_installable before cpack")
+  endif()
+endforeach()
+
+file(COPY ${here}/weir.service DESTINATION ${root}/lib/systemd/system)
+file(COPY ${here}/node.toml ${here}/environment DESTINATION ${root}/etc/weir)
+file(RENAME ${root}/usr/share/zsh/site-functions ${root}/usr/share/zsh/vendor-completions)
+file(RENAME ${root}/usr/share/doc/weir/LICENSE ${root}/usr/share/doc/weir/copyright)
+execute_process(COMMAND gzip -9n ${root}/usr/share/man/man1/weir.1 COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND ${CPACK_WEIR_STRIP} --strip-debug ${root}/usr/lib/libweir_broker.a
+                COMMAND_ERROR_IS_FATAL ANY)
+
+# Permissions must not depend on the builder's umask. Only systemd reads the passwords.
+execute_process(COMMAND chmod -R u=rwX,go=rX ${root} COMMAND_ERROR_IS_FATAL ANY)
+file(CHMOD ${root}/etc/weir/environment PERMISSIONS OWNER_READ OWNER_WRITE)
