@@ -18,9 +18,10 @@ foreach(target ${targets})
   string(APPEND lines "${target};${folder};${sources}\n")
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 endforeach()
-file(WRITE ${CMAKE_BINARY_DIR}/unity-targets.txt "${lines}")
+file(WRITE ${PROJECT_BINARY_DIR}/unity-targets.txt "${lines}")
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/unity.py ${CMAKE_BINARY_DIR}
-                INPUT_FILE ${CMAKE_BINARY_DIR}/unity-targets.txt
-                OUTPUT_FILE ${CMAKE_BINARY_DIR}/unity-groups.cmake COMMAND_ERROR_IS_FATAL ANY)
-include(${CMAKE_BINARY_DIR}/unity-groups.cmake)
+execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/unity.py
+                        ${PROJECT_BINARY_DIR}
+                INPUT_FILE ${PROJECT_BINARY_DIR}/unity-targets.txt
+                OUTPUT_FILE ${PROJECT_BINARY_DIR}/unity-groups.cmake COMMAND_ERROR_IS_FATAL ANY)
+include(${PROJECT_BINARY_DIR}/unity-groups.cmake)
