@@ -80,7 +80,7 @@ def completes(shell, setup):
             if select.select([terminal], [], [], 0)[0]:
                 screen.extend(os.read(terminal, 4096))
             return re.search(rb"<<([^$]*)>>.*ready>", bytes(screen), re.S)
-        wait_for(result, 60, f"{shell[0]} runs {line!r}")
+        wait_for(result, 60, (shell[0], line, screen))
         return result()[1].decode()
     try:
         enter(f'PS1="ready>"; {setup}; weir() {{ echo "<<$*>>"; }}; weir')
@@ -103,7 +103,7 @@ def main():
         Path("shop.toml").touch()
         Path("weir.zsh").rename("_weir")
         completes(["bash", "--norc"], ". ./weir.bash")
-        completes(["zsh", "-f"], "fpath=($PWD $fpath); autoload compinit; compinit -uD")
+        completes(["zsh", "-f"], "fpath=($PWD $fpath); autoload compinit; compinit -u -D")
     print(f"{len(helps)} help pages, the man page, bash and zsh")
 
 
