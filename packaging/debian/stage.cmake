@@ -17,6 +17,13 @@ execute_process(COMMAND gzip -9n ${root}/usr/share/man/man1/weir.1 COMMAND_ERROR
 execute_process(COMMAND ${CPACK_WEIR_STRIP} --strip-debug ${root}/usr/lib/libweir_broker.a
                 COMMAND_ERROR_IS_FATAL ANY)
 
+# cpack follows links when it computes Installed-Size. With relative links, it would count the
+# program once per tool.
+file(GLOB tools ${root}/usr/bin/kafka-*.sh)
+foreach(tool ${tools})
+  file(CREATE_LINK /usr/bin/weir ${tool} SYMBOLIC)
+endforeach()
+
 # Permissions must not depend on the builder's umask. Only systemd reads the passwords.
 execute_process(COMMAND chmod -R u=rwX,go=rX ${root} COMMAND_ERROR_IS_FATAL ANY)
 file(CHMOD ${root}/etc/weir/environment PERMISSIONS OWNER_READ OWNER_WRITE)

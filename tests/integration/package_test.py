@@ -38,7 +38,7 @@ def install_package(root, package):
     assert root.run("weir", "plugins", "--json") == run(
         BUILD / "bin/weir", "plugins", "--json").replace(f"{BUILD}/bin", "/usr/lib/weir")
     for tool in BUILD.glob("bin/kafka-*.sh"):
-        assert os.readlink(root.path("usr/bin/" + tool.name)) == "weir"
+        assert os.readlink(root.path("usr/bin/" + tool.name)) == "/usr/bin/weir"
     root.run("connector_check", "/usr/lib/weir/connectors/generator.so", "sink", "blackhole")
     assert root.run("stat", "-c", "%U %a", "/etc/weir/environment", "/var/lib/weir") == \
         "root 600\nweir 750\n"
