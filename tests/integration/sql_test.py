@@ -60,7 +60,8 @@ def mistakes(node):
     out = sql(node, "SELECT levle FROM nothing", code=1)
     assert "topic 'nothing' does not exist" in out, out
     out = sql(node, "SELECT n,\n  uper(level) FROM logs.raw", code=2)
-    assert out == ("weir sql: function does not exist: uper(value of a JSON record)\n"
+    assert out == ("weir sql: function does not exist: uper(value of a JSON record); "
+                   "did you mean upper?\n"
                    "LINE 2:   uper(level) FROM logs.raw\n          ^\n"), out
     status = "SELECT split_part(message, ' ', 3)::int AS status FROM lines"
     out = sql(node, status, code=1)
