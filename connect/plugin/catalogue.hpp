@@ -53,8 +53,8 @@ class catalogue {
     std::set<std::string> seen_;  // files
 };
 
-// Where connectors are looked for: `connectors` beside the program, WEIR_PLUGIN_PATH (directories
-// with colons between; null: not set), then those of the pipeline file.
+// The directories to search for connectors: ../lib/weir/connectors and ./connectors relative to the
+// program, WEIR_PLUGIN_PATH (separated by colons; null if unset), then those of the pipeline file.
 std::vector<std::string> search_path(const char* from_environment,
                                      const std::vector<std::string>& from_file);
 
