@@ -493,7 +493,7 @@ std::vector<base::metric_family> worker::metrics() const {
             each.tasks.push_back({.task = task->setup.task,
                                   .status = core::state_name(task->supervision.state()),
                                   .metrics = task->setup.metrics,
-                                  .has_problem = !task->status().reason.empty()});
+                                  .has_problem = !task->reason().empty()});
         }
         each.type = entry.component->type;
         if (entry.connector) each.version = data::view(entry.connector->version);

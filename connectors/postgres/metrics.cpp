@@ -181,8 +181,8 @@ void metrics::publish_snapshot(const snapshot_progress& now) {
     to.gauge("debezium_metrics_SnapshotDurationInSeconds", snapshot,
              "Duration of the snapshot in seconds.", number(now.duration_ms) / 1000);
     to.publish_rows(now);
-    to.counter("debezium_metrics_TotalNumberOfEventsSeen", snapshot, "Events since the start.",
-               number(now.rows()));
+    to.counter("debezium_metrics_TotalNumberOfEventsSeen", snapshot,
+               "Events produced since the task started.", number(now.rows()));
     // A snapshot selects only the rows that it captures.
     to.counter("debezium_metrics_NumberOfEventsSkipped", snapshot, skipped_help, 0);
 }

@@ -79,7 +79,7 @@ def check_topic_traffic(node):
     assert second.produce("counted", 0, data) == (0, 3)
     assert second.produce("counted", 0, data[:-1] + b"x")[0] != 0
     first.fetch_many("counted", {0: 3, 1: 0})
-    assert second.fetch("counted", 0, 6, wait_ms=20) == (0, 6, [])  # the broker reads repeatedly
+    assert second.fetch("counted", 0, 6, wait_ms=20) == (0, 6, b"")  # the broker reads repeatedly
     assert second.fetch("counted", 0, 99)[0] != 0
     assert second.fetch("missing", 0, 0)[0] != 0
     expected = {"messagesin": 9, "bytesin": 3 * len(data), "bytesout": 2 * len(data),
