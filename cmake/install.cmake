@@ -18,6 +18,7 @@ list(TRANSFORM tools REPLACE "^X\\(\"([^\"]+)\".*" "$<TARGET_FILE_DIR:weir>/\\1.
 install(FILES ${tools} DESTINATION bin COMPONENT program)
 install(FILES LICENSE DESTINATION share/doc/weir COMPONENT program)
 install(DIRECTORY docs/ DESTINATION share/doc/weir COMPONENT program)
+install(DIRECTORY dashboards DESTINATION share/weir COMPONENT program)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_custom_command(OUTPUT ${generated}/weir.1 ${generated}/weir.bash ${generated}/weir.zsh

@@ -217,12 +217,12 @@ io::task<network::response> dispatch(services& node, network::connection_info& c
         node.requests.record(static_cast<std::size_t>(key), node.shard.now() - begun);
     };
     switch (header.key) {
-#define X(name, key, advertised_min, min, max)                                        \
-    case protocol::api_key::name: {                                                   \
-        auto handling = run(node, connection, frame, std::move(header), body, &name); \
-        auto response = co_await std::move(handling);                                 \
-        meter();                                                                      \
-        co_return response;                                                           \
+#define X(name, key, advertised_min, min, max)                                          \
+    case protocol::api_key::name: {                                                     \
+        auto handling = run(node, connection, frame, std::move(header), body, &(name)); \
+        auto response = co_await std::move(handling);                                   \
+        meter();                                                                        \
+        co_return response;                                                             \
     }
 #include "broker/api/api_table.tbl"
 #undef X

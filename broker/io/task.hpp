@@ -1,7 +1,7 @@
 // task<T>: the coroutine type of the broker. Lazy: it runs when awaited or spawned (task_group).
 // It runs on the shard that awaits it; nothing here is thread safe or needs to be.
 //
-// Rules (see STYLE in docs/ARCHITECTURE.md): no capturing lambda and no aggregate is created inside
+// Rules (docs/CONTRIBUTING.md): no capturing lambda and no aggregate is created inside
 // a co_await expression; name it on the line before and move it in.
 #pragma once
 

@@ -101,7 +101,7 @@ class partition_log {
     // `memory` is shared by the logs of a shard.
     static io::disk_result<std::unique_ptr<partition_log>> open(io::disk& disk,
                                                                 batch_memory& memory,
-                                                                open_options options);
+                                                                const open_options& options);
     // A log that could not be opened: offline from the start, it keeps its place and what the
     // checkpoints say of it.
     static std::unique_ptr<partition_log> offline(io::disk& disk, batch_memory& memory,

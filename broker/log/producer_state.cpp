@@ -138,6 +138,7 @@ known_producer producer_state::find(broker::producer_id producer) const {
 
 std::vector<known_producer> producer_state::producers() const {
     std::vector<known_producer> all;
+    all.reserve(producers_.size());
     for (const auto& [id, known] : producers_)
         all.push_back(known.told(id));
     std::ranges::sort(all, {}, &known_producer::id);
@@ -178,7 +179,7 @@ base::bytes producer_state::snapshot() const {
         }
         each.timestamp = known.last_timestamp;
         each.current_txn_first_offset = known.open_since;
-        out.producer_entries.push_back(std::move(each));
+        out.producer_entries.push_back(each);
     }
     std::ranges::sort(out.producer_entries, {}, [](const auto& each) { return each.producer_id; });
     protocol::writer body;

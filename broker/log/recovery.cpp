@@ -41,7 +41,7 @@ io::disk_result<std::optional<control_marker>> read_marker(const io::file& from,
 
 io::disk_result<std::unique_ptr<partition_log>> partition_log::open(io::disk& disk,
                                                                     batch_memory& memory,
-                                                                    open_options options) {
+                                                                    const open_options& options) {
     if (auto made = disk.make_directory(options.directory); !made) {
         return std::unexpected(made.error());
     }

@@ -137,7 +137,7 @@ io::disk_result<void> segment::append(const protocol::batch_view& batch, std::in
 }
 
 template <class Begin, class Hit>
-io::disk_result<std::uint64_t> segment::search(Begin begin, Hit hit) {
+io::disk_result<std::uint64_t> segment::search(const Begin& begin, Hit hit) {
     for (bool again = false;; again = true) {
         const search_start from = begin(index());
         const auto opened = file();

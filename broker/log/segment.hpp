@@ -103,7 +103,7 @@ class segment {
     // The position of the first batch for which hit(batch) holds, walking from where
     // begin(index) says; size() when there is none.
     template <class Begin, class Hit>
-    io::disk_result<std::uint64_t> search(Begin begin, Hit hit);
+    io::disk_result<std::uint64_t> search(const Begin& begin, Hit hit);
 
     io::disk& disk_;
     std::string stem_;

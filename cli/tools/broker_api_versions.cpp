@@ -67,6 +67,7 @@ void print_node(const cluster_node& node, const api_versions_response& served) {
 
 std::string unreachable(const admin_options& options) {
     std::vector<std::string> nodes;
+    nodes.reserve(options.bootstrap.size());
     for (const auto& each : options.bootstrap) {
         nodes.push_back(fmt::format("{}:{} (id: -{} rack: null isFenced: false)", each.name,
                                     each.port, nodes.size() + 1));

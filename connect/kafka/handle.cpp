@@ -165,6 +165,7 @@ client_result<std::vector<topic_info>> handle::all_topics(milliseconds timeout) 
     const auto answer = ask(client_, nullptr, timeout);
     if (!answer) return std::unexpected(answer.error());
     std::vector<topic_info> out;
+    out.reserve((*answer)->topic_cnt);
     for (int index = 0; index < (*answer)->topic_cnt; ++index)
         out.push_back(info_of((*answer)->topics[index]));
     return out;

@@ -162,6 +162,7 @@ client_result<void> rdkafka_producer::send(const record& what, std::uint64_t tag
     add(RD_KAFKA_VTYPE_RKT).u.rkt = topic;
     add(RD_KAFKA_VTYPE_PARTITION).u.i32 = what.partition.value_or(RD_KAFKA_PARTITION_UA);
     add(RD_KAFKA_VTYPE_MSGFLAGS).u.i = RD_KAFKA_MSG_F_COPY;
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): librdkafka only hands it back
     add(RD_KAFKA_VTYPE_OPAQUE).u.ptr = reinterpret_cast<void*>(tag);
     if (what.timestamp_ms) add(RD_KAFKA_VTYPE_TIMESTAMP).u.i64 = *what.timestamp_ms;
     parts[count++] = part(RD_KAFKA_VTYPE_KEY, what.key);
@@ -199,6 +200,7 @@ rd_kafka_message_t message_of(const record& from, std::uint64_t tag) {
     out.len = from.value ? from.value->size() : 0;
     out.key = const_cast<std::byte*>(data_of(from.key));
     out.key_len = from.key ? from.key->size() : 0;
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): librdkafka only hands it back
     out._private = reinterpret_cast<void*>(tag);
     return out;
 }

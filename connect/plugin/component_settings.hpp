@@ -48,6 +48,7 @@ class component_settings {
         std::vector<std::vector<weir_text>> texts;
         std::vector<weir_text> own_files;
         auto view = abi_view(items, texts);
+        own_files.reserve(own_files_.size());
         for (const auto& each : own_files_)
             own_files.push_back({each.data(), each.size()});
         view.own_files = own_files.data();

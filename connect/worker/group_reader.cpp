@@ -15,6 +15,7 @@ constexpr std::int16_t offset_out_of_range = 1;  // Kafka's number
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
     std::vector<kafka::assignment> out;
+    out.reserve(from.size());
     for (const auto& [topic, partition] : from)
         out.push_back({.topic = topic, .partition = partition, .offset = -1});
     return out;

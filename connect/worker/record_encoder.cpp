@@ -15,7 +15,7 @@ bool is_text(const weir_value& of) {
 }
 
 base::bytes_view text_bytes(const weir_value& of) {
-    return base::as_bytes(of.count == 0 ? std::string_view("", 0) : data::text(of));
+    return base::as_bytes(of.count == 0 ? std::string_view("") : data::text(of));
 }
 
 std::unexpected<errors::failure> failed(errors::stage at, std::string class_name,

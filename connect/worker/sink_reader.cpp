@@ -29,6 +29,7 @@ sink_reader::sink_reader(const task_setup& setup, sink_plugin& plugin, dead_lett
 void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
     if (!setup_.options->topic_ids) return;
     std::vector<std::string> topics;
+    topics.reserve(of.size());
     for (const auto& each : of)
         topics.emplace_back(data::view(each.topic));
     std::ranges::sort(topics);
@@ -72,6 +73,7 @@ read_result sink_reader::commit_offsets() {
     const auto next = progress().committable();
     if (next.empty()) return {};
     std::vector<weir_partition> asked;
+    asked.reserve(next.size());
     for (const auto& each : next) {
         asked.push_back(
             {data::text_of(each.partition.first), each.partition.second, 0, each.offset});

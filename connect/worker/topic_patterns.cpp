@@ -45,7 +45,7 @@ subscription subscription_of(const std::vector<std::string>& from, std::string_v
         out.topics.push_back(is_pattern(each) ? regex_of(each) : each);
     }
     if (!patterns) return out;
-    const auto hide = [&](std::string_view name, std::string regex) {
+    const auto hide = [&](std::string_view name, const std::string& regex) {
         if (name.empty() || std::ranges::find(from, name) != from.end()) return;
         if (!out.hidden.empty()) out.hidden += ',';
         out.hidden += regex;

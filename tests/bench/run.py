@@ -73,9 +73,10 @@ def run_floor(out, repetition, directory, sizes):
               if run["result"].get("batch")}
     for size in (scenarios.SMALL, scenarios.LARGE):
         shape = shapes.get(size) or {"bytes": 1_000_000, "records": 1_000_000 // (size + 10)}
-        out.measure(report.FLOOR, repetition, f"floor {size} B", lambda _: recorder.run_json([
-            FLOOR, os.path.join(directory, "floor"), "--batch-bytes", str(shape["bytes"]),
-            "--batch-records", str(shape["records"]), "--records", str(sizes.count(size))]))
+        command = [FLOOR, os.path.join(directory, "floor"), "--batch-bytes", str(shape["bytes"]),
+                   "--batch-records", str(shape["records"]), "--records", str(sizes.count(size))]
+        out.measure(report.FLOOR, repetition, f"floor {size} B",
+                    lambda _, command=command: recorder.run_json(command))
     out.measure(report.FLOOR, repetition, "floor sync", lambda _: recorder.run_json([
         FLOOR, os.path.join(directory, "floor"), "--sync-seconds", str(sizes.sync_s),
         "--sync-files", str(sizes.sync_files)]))

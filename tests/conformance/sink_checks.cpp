@@ -53,6 +53,7 @@ class sink_task {
     // again, as the host does.
     ended put(std::int64_t from, std::size_t count) {
         std::vector<std::string> texts;
+        texts.reserve(count);
         for (std::size_t index = 0; index < count; ++index)
             texts.push_back("{\"n\":" + std::to_string(from + static_cast<std::int64_t>(index)) +
                             ",\"text\":\"a, \\\"b\\\"\"}");

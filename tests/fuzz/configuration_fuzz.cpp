@@ -85,6 +85,7 @@ void read_variables(const std::string& text, config::settings& into) {
         }
     }
     std::vector<const char*> pointers;
+    pointers.reserve(entries.size());
     for (const auto& each : entries)
         pointers.push_back(each.c_str());
     pointers.push_back(nullptr);

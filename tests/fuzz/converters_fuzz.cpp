@@ -70,8 +70,11 @@ std::vector<base::bytes> seeds() {
          R"("payload":{"id":5,"d":"BNI=","m":[[1,2.5]]}})",
          R"({"schema":{"type":"array","items":{"type":"string","optional":true}},"payload":["a"]})",
          R"({"schema":null,"payload":[1,2.5,"x"]})"}) {
-        for (std::uint8_t which = 0; which < names.size(); ++which)
-            made.push_back(output().put(which).put_bytes(base::as_bytes(text)).take());
+        for (std::size_t which = 0; which < names.size(); ++which)
+            made.push_back(output()
+                               .put(static_cast<std::uint8_t>(which))
+                               .put_bytes(base::as_bytes(text))
+                               .take());
     }
     return made;
 }
@@ -95,7 +98,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto written = (*by)->to_bytes(*made, memory);
     if (name != "json_schema") require(written.has_value());
     if (!written || !*written) return 0;
-    const auto again = (*by)->to_value(**written, memory, schemas);
+    const auto again = (*by)->to_value(*written, memory, schemas);
     require(again.has_value());
     if (!fuzz::has_infinity(*made)) require(fuzz::same(*made, *again));
     return 0;

@@ -150,7 +150,7 @@ def tap_counts_records(tools):
 
 def broken_pipe(tools):
     tools.topic("many")
-    for number in range(20000):
+    for _ in range(20000):
         tools.producer.produce("many", b"x" * 100)
         tools.producer.poll(0)
     tools.producer.flush()
@@ -251,7 +251,7 @@ def replay_that_dies(tools):
     for _ in range(3):
         before = looking.get_watermark_offsets(place)[1]
         process = subprocess.Popen(command, stdout=subprocess.DEVNULL)
-        wait_for(lambda: process.poll() is not None or
+        wait_for(lambda process=process, before=before: process.poll() is not None or
                  looking.get_watermark_offsets(place)[1] > before, 60, "some are replayed")
         killed += process.poll() is None
         process.kill()

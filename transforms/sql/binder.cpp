@@ -47,7 +47,10 @@ tree_size size_of(const node& of) {
     tree_size out{.written = own, .expanded = own};
     const bool is_between = of.kind == node_kind::between;
     double copies = is_between || of.kind == node_kind::null_if ? 2 : 1;
-    if (of.has_value) copies = static_cast<double>((of.arguments.size() - 1) / 2);
+    if (of.has_value) {
+        const auto branches = (of.arguments.size() - 1) / 2;
+        copies = static_cast<double>(branches);
+    }
     for (const auto& each : of.arguments) {
         const auto inner = size_of(each);
         out.written += inner.written;

@@ -277,7 +277,7 @@ bool decimal_power(call_context& in, const datum& base, const datum& exponent, d
         return give_decimal(in, sign == 0 ? power_of_ten(scale) : whole(0), scale, result);
     }
     constexpr int exact_bits_max = 3'400'000;
-    const auto bits = std::max<std::size_t>(msb(abs(whole_of(base))) + 1, base.scale * 3U);
+    const auto bits = std::max<std::size_t>(msb(abs(whole_of(base))) + 1, base.scale * 3UZ);
     if (is_whole && abs(count) * bits <= exact_bits_max)
         return whole_power(in, base, static_cast<int>(count), result);
     if (sign_of_decimal(base) < 0 && !is_whole)

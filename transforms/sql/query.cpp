@@ -277,7 +277,7 @@ std::expected<bool, std::string> query::state::put(std::span<const datum> from,
             append_identity(*value, outputs[index].is, memory, identity);
     }
     if (is_distinct && !seen.insert(identity).second) return true;
-    if (is_distinct) bytes += identity.size() + sizeof identity * 2;
+    if (is_distinct) bytes += identity.size() + sizeof(std::string) * 2;
     if (order.empty()) return pass(std::span(cells).first(columns.size()), give);
     keep(cells);
     waiting.push_back({std::move(cells)});

@@ -107,7 +107,7 @@ controller_core::producer_id_block controller_core::allocate_producer_ids(node_i
     const auto found = image_.brokers().find(broker);
     record.broker_epoch = found == image_.brokers().end() ? -1 : found->second.epoch;
     record.next_producer_id = block.first + block_size;
-    block.records.emplace_back(std::move(record));
+    block.records.emplace_back(record);
     apply(block.records);
     return block;
 }

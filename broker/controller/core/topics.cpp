@@ -117,6 +117,7 @@ std::expected<controller_core::placement, failure> controller_core::spread(
     placement placed;
     for (std::int32_t index = from; index < to; ++index) {
         std::vector<node_id> replicas;
+        replicas.reserve(factor);
         for (std::int16_t copy = 0; copy < factor; ++copy) {
             replicas.push_back(live[static_cast<std::size_t>(index + copy) % live.size()]);
         }

@@ -79,7 +79,7 @@ early_exit check_actions(const command_line& line) {
 }
 
 bool has_quotas(const entities::entities& named) {
-    const auto type = named.type();
+    const auto& type = named.type();
     return type == "users" || type == "clients" || type == "ips";
 }
 

@@ -39,7 +39,8 @@ result<> output_file::write() {
 result<> output_file::finish(bool sync) {
     if (const auto done = write(); !done) return done;
     const bool empty = kind_ != compression::none && !compressor_;
-    if (empty && !(compressor_ = make_compressor(kind_))) return no_memory();
+    if (empty) compressor_ = make_compressor(kind_);
+    if (empty && !compressor_) return no_memory();
     if (compressor_ && !packed_all_) {
         if (!compressor_->finish(packed_)) return no_memory();
         packed_all_ = true;

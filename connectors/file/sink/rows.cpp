@@ -58,7 +58,7 @@ bool row_writer::read_fields(const weir_value& value) {
         return true;
     }
     if (value.kind == WEIR_MAP) {
-        for (std::uint32_t index = 0; index < value.count; ++index) {
+        for (std::size_t index = 0; index < value.count; ++index) {
             const auto& key = value.of.items[2 * index];
             if (key.kind != WEIR_STRING) return false;
             fields_.push_back({{key.of.data, key.count}, &value.of.items[2 * index + 1], {}});

@@ -88,7 +88,7 @@ void catalog::classify(const std::string& path, catalog_entry& entry) {
     if (is_own(path, entry.facts.link)) return;
     entry.globbed = globbed;
     entry.guesses = std::move(found.guesses);
-    entry.log = found.log.empty() && globbed ? path : std::move(found.log);
+    entry.log = found.log.empty() && globbed ? path : found.log;
     entry.wanted = is_wanted(entry);
 }
 

@@ -53,7 +53,7 @@ class prober {
   private:
     bool more() {
         if (window_.size() > 4 * chunk_bytes) {
-            const auto drop = window_.size() - 2 * head_bytes;
+            const auto drop = window_.size() - 2 * std::size_t{head_bytes};
             window_.erase(0, drop);
             window_begin_ += drop;
         }

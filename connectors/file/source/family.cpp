@@ -131,7 +131,7 @@ std::vector<std::string> log_index::with_name(std::string_view name) const {
 rotation_rules::rotation_rules(const std::vector<std::string>& patterns) {
     for (auto pattern : patterns) {
         replace(pattern, "{path}", "{dir}/{name}");
-        if (pattern.find('/') == pattern.npos) pattern = "{dir}/" + pattern;
+        if (pattern.find('/') == pattern.npos) pattern.insert(0, "{dir}/");
         rules_.push_back({tidy_path(directory_of(pattern)), std::string(name_of(pattern))});
     }
 }

@@ -173,7 +173,7 @@ void check_settings(const sdk::settings& from, sdk::problems& into) {
     for (const auto& each : paths) {
         if (each.empty()) into.add("paths", "has an empty path");
         const auto doubt = doubt_of(each);
-        if (!doubt.empty()) into.warn("paths", "\"" + each + "\": " + doubt);
+        if (!doubt.empty()) into.warn("paths", ("\"" + each).append("\": ").append(doubt));
     }
     for (const auto& each : from.list("fields")) {
         if (std::ranges::find(field_names, each) == field_names.end())
@@ -181,7 +181,7 @@ void check_settings(const sdk::settings& from, sdk::problems& into) {
     }
     for (const auto& each : from.list("rotated")) {
         const auto problem = rotation_rules::problem_of(each);
-        if (!problem.empty()) into.add("rotated", "\"" + each + "\" " + problem);
+        if (!problem.empty()) into.add("rotated", ("\"" + each).append("\" ").append(problem));
     }
     const auto encoding = text_encoding(from.text("encoding")).problem();
     if (!encoding.empty()) into.add("encoding", encoding);

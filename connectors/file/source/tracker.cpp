@@ -215,6 +215,7 @@ void tracker::decide(steady_time now) {
     for (const auto& each : decided.kept)
         keep(*all[each.known], files[each.file], entries[each.file], now);
     std::vector<seen_file> begun;
+    begun.reserve(decided.begun.size());
     for (const auto each : decided.begun)
         begun.push_back(files[each]);
     for (const auto each : decided.gone)

@@ -223,6 +223,7 @@ std::uint64_t fault_disk::size_of(const std::string& path) const {
 std::vector<std::string> fault_disk::paths() const {
     const std::lock_guard held(mutex_);
     std::vector<std::string> all;
+    all.reserve(files_.size());
     for (const auto& [path, each] : files_)
         all.push_back(path);
     return all;
@@ -261,6 +262,7 @@ disk_result<std::vector<directory_entry>> fault_disk::list(const std::string& di
     for (const auto& path : directories_)
         add(path, true);
     std::vector<directory_entry> entries;
+    entries.reserve(found.size());
     for (const auto& [name, is_directory] : found) {
         entries.push_back({.name = name, .is_directory = is_directory});
     }

@@ -38,6 +38,7 @@ class metadata_logs : public testing::Test {
     using outcome = std::expected<committed, std::string>;
     io::task<outcome> append(const std::vector<std::string>& values) {
         std::vector<base::bytes> copies;
+        copies.reserve(values.size());
         for (const auto& each : values)
             copies.push_back(base::to_bytes(std::string_view(each)));
         return log_->append(std::move(copies));

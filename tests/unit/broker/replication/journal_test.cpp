@@ -82,6 +82,7 @@ class history {
             append(random_.below(partition_count), 20, false);
         if (random_.below(2) == 0) rows_ = manager_->checkpoint_rows();
         std::vector<std::int64_t> committed;
+        committed.reserve(partition_count);
         for (std::size_t index = 0; index < partition_count; ++index)
             committed.push_back(part(index)->high_watermark().value());
         manager_.reset();

@@ -10,7 +10,6 @@ namespace weir::connect::pipeline {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
 using testing::IsEmpty;
 
 difference between(const std::string& before, const std::string& now) {
@@ -23,6 +22,7 @@ difference between(const std::string& before, const std::string& now) {
 
 std::vector<std::string> lines_of(const difference& of) {
     std::vector<std::string> out;
+    out.reserve(of.components.size());
     for (const auto& each : of.components)
         out.push_back(each.text());
     return out;

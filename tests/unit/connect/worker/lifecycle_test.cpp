@@ -3,6 +3,7 @@
 // the same data directory.
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <future>
 
 #include "connect/stores/component_store.hpp"
@@ -90,13 +91,26 @@ TEST_F(components, whose_stop_blocks_are_given_up_too) {
     const auto stage = counting_stage_of("deaf");
     std::promise<void> release;
     const auto released = release.get_future().share();
-    stage->on_stop = [released] { released.wait(); };
+    // The poll waits for request_stop(); otherwise the run could end before it is called.
+    const auto polling = std::make_shared<std::atomic<bool>>();
+    const auto stopping = std::make_shared<std::atomic<bool>>();
+    stage->interfere = [polling, stopping](std::uint64_t) {
+        *polling = true;
+        stopping->wait(false);
+        return sdk::ok();
+    };
+    stage->on_stop = [released, stopping] {
+        *stopping = true;
+        stopping->notify_all();
+        released.wait();
+    };
     auto short_time = options();
     short_time.stop_timeout = 200ms;
     {
         const auto running = make_worker(short_time);
         ASSERT_TRUE(running->start(source("deaf"), counting_connector()).has_value());
-        ASSERT_TRUE(eventually([&] { return is_in(*running, "deaf", task_state::running); }));
+        ASSERT_TRUE(
+            eventually([&] { return *polling && is_in(*running, "deaf", task_state::running); }));
         running->stop_all();
         EXPECT_TRUE(is_in(*running, "deaf", task_state::failed));
     }

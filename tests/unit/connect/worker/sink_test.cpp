@@ -24,6 +24,7 @@ class sinks : public worker_test {
     static std::vector<std::string> values(recording_stage& of) {
         const std::lock_guard lock(of.mutex);
         std::vector<std::string> out;
+        out.reserve(of.taken.size());
         for (const auto& each : of.taken)
             out.push_back(each.value);
         return out;

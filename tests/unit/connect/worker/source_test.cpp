@@ -38,7 +38,7 @@ TEST_F(sources, go_on_where_they_were_after_a_restart) {
     for (int life = 1; life <= 3; ++life) {
         const auto running = make_worker();
         ASSERT_TRUE(running->start(source("again"), counting_connector()).has_value());
-        expect_count("again", static_cast<std::uint64_t>(100 * life));
+        expect_count("again", 100 * static_cast<std::uint64_t>(life));
         running->stop_all();
         EXPECT_TRUE(is_in(*running, "again", task_state::stopped));
         stage->limit += 100;

@@ -11,6 +11,7 @@
 #include "connect/sdk/values.hpp"
 
 // Runs that are given up leave everything to the end of the process, on purpose.
+// NOLINTNEXTLINE(bugprone-reserved-identifier): the sanitizer looks for this name
 extern "C" const char* __lsan_default_suppressions() {
     return "leak:run_source\nleak:run_sink\nleak:librdkafka\n";
 }

@@ -62,7 +62,7 @@ TEST(file_inflater, reads_xz_and_bzip2_as_their_programs_make_them) {
     for (const auto& [as, bytes] : {std::pair(encoding::xz, test::xz_made("some text\n")),
                                     std::pair(encoding::bzip2, test::bzip2_made("some text\n"))}) {
         EXPECT_EQ(format_of(bytes, {}).as, as);
-        const auto two = decode(as, bytes + std::string(8, '\0') + bytes, random);
+        const auto two = decode(as, std::string(bytes).append(8, '\0').append(bytes), random);
         EXPECT_EQ(two.text, "some text\nsome text\n");
         EXPECT_TRUE(two.between);
         EXPECT_FALSE(decode(as, bytes.substr(0, 30), random).between);

@@ -243,7 +243,7 @@ std::int64_t read_at(const descriptor& from, std::uint64_t offset, char* into, s
     const auto& bytes = here().open.at(from.number())->bytes;
     if (offset >= bytes.size()) return 0;
     const auto count = std::min<std::size_t>(size, bytes.size() - offset);
-    std::memcpy(into, bytes.data() + offset, count);
+    bytes.copy(into, count, offset);
     return static_cast<std::int64_t>(count);
 }
 

@@ -54,7 +54,7 @@ void source_rig::set(const std::string& option, std::vector<std::string> list) {
     settings_.push_back({.name = option, .type = WEIR_OPTION_LIST, .items = std::move(list)});
 }
 
-void source_rig::set_own_files(std::vector<fs::path> patterns) {
+void source_rig::set_own_files(const std::vector<fs::path>& patterns) {
     for (const auto& each : patterns)
         own_files_.push_back(each.string());
 }
@@ -62,6 +62,7 @@ void source_rig::set_own_files(std::vector<fs::path> patterns) {
 bool source_rig::start() {
     crash();
     std::vector<weir_position> known;
+    known.reserve(positions_.size());
     for (const auto& [partition, offset] : positions_)
         known.push_back({sdk::text(partition), sdk::text(offset)});
     connect::plugin::component_settings all("test", (root_ / ".data").string(), settings_);
@@ -157,6 +158,7 @@ void source_rig::request_stop() {
 
 std::vector<std::string> source_rig::texts() const {
     std::vector<std::string> out;
+    out.reserve(durable_.size());
     for (const auto& each : durable_)
         out.push_back(each.text);
     return out;

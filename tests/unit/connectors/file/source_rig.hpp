@@ -34,7 +34,7 @@ class source_rig {
     void set(const std::string& option, std::vector<std::string> list);
 
     // Patterns of what Weir writes itself.
-    void set_own_files(std::vector<std::filesystem::path> patterns);
+    void set_own_files(const std::vector<std::filesystem::path>& patterns);
 
     // Begins from the positions that were committed. False: create() refused; see error().
     bool start();

@@ -95,6 +95,7 @@ TEST_F(file_source, a_long_line_can_be_a_bad_record_with_path_and_offset) {
 TEST_F(file_source, a_long_line_can_be_skipped_and_is_counted) {
     rig.set("max_line_bytes", 16);
     rig.set("long_lines", "skip");
+    // NOLINTNEXTLINE(bugprone-string-constructor): the line is meant to be this long
     write_file(log, "a\n" + std::string(9'000'000, 'x') + "\nb\n");
     run();
     EXPECT_EQ(rig.texts(), (lines{"a", "b"}));
@@ -476,10 +477,10 @@ TEST_F(file_source, thousands_of_files_with_few_descriptors) {
         write_file(rig.path(std::to_string(each) + ".log"),
                    "same head\n" + std::to_string(each) + "\n");
     ASSERT_TRUE(rig.start());
-    ASSERT_TRUE(rig.wait_for(2 * count));
+    ASSERT_TRUE(rig.wait_for(2UZ * count));
     for (int each = 0; each < count; ++each)
         append(rig.path(std::to_string(each) + ".log"), std::to_string(count + each) + "\n");
-    ASSERT_TRUE(rig.wait_for(3 * count));
+    ASSERT_TRUE(rig.wait_for(3UZ * count));
     rig.drain(std::chrono::milliseconds(1100));
     EXPECT_LE(rig.metric("weir_file_source_open_files"), 16);
     auto got = rig.texts();

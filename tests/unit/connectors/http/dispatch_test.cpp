@@ -19,9 +19,10 @@ struct course {
             if (const auto* settle = std::get_if<settle_request>(&each)) settled.push_back(*settle);
         }
     }
-    void begin(std::vector<std::uint32_t> lanes, std::uint32_t count, std::int64_t now_ms,
+    void begin(const std::vector<std::uint32_t>& lanes, std::uint32_t count, std::int64_t now_ms,
                std::span<const request_past> pasts = {}) {
         std::vector<planned_request> requests;
+        requests.reserve(lanes.size());
         for (const auto lane : lanes)
             requests.push_back({lane, 0, 1, 1});
         settled.clear();

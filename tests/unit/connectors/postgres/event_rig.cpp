@@ -100,12 +100,14 @@ void event_rig::replace_null_with_default() {
     with_schema_ = converter_of("json_schema", true);
 }
 
-std::string_view event_rig::write(operation op, std::vector<std::string> after,
-                                  std::vector<std::string> before, before_image image) {
+std::string_view event_rig::write(operation op, const std::vector<std::string>& after,
+                                  const std::vector<std::string>& before, before_image image) {
     std::vector<cell> cells_after;
     std::vector<cell> cells_before;
+    cells_after.reserve(after.size());
     for (const auto& each : after)
         cells_after.push_back(cell_of(each));
+    cells_before.reserve(before.size());
     for (const auto& each : before)
         cells_before.push_back(cell_of(each));
     const row_change change{.op = op,

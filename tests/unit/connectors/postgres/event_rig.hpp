@@ -34,8 +34,8 @@ class event_rig {
     relation table;  // shop.public.orders(id int4 key, name text, price numeric(10,2))
 
     // Texts as cell_of() takes them; `before` empty: none.
-    std::string_view write(operation op, std::vector<std::string> after,
-                           std::vector<std::string> before = {},
+    std::string_view write(operation op, const std::vector<std::string>& after,
+                           const std::vector<std::string>& before = {},
                            before_image image = before_image::whole);
     event_writer& writer() { return *writer_; }
     // As Connect's converters do without options.

@@ -76,6 +76,7 @@ table_facts make_table(oid id, std::string name, char kind = 'r') {
 
 std::vector<std::string> statements(const snapshot_plan& plan) {
     std::vector<std::string> out;
+    out.reserve(plan.ranges.size());
     for (const auto& each : plan.ranges)
         out.push_back(each.statement);
     return out;
@@ -165,6 +166,7 @@ TEST(snapshot_plan, reads_each_row_of_a_partitioned_table_once) {
     const std::vector<table_facts> all = {root, first, second};
     auto names = [](const snapshot_plan& plan) {
         std::vector<std::string> out;
+        out.reserve(plan.ranges.size());
         for (const auto& each : plan.ranges)
             out.push_back(plan.tables[each.table].of.table);
         return out;

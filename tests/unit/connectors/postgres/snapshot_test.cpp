@@ -129,6 +129,7 @@ TEST_F(snapshot_of_server, goes_on_where_it_was_when_sessions_are_lost) {
 
 std::vector<std::string> names_of(const std::vector<left_out_table>& tables) {
     std::vector<std::string> out;
+    out.reserve(tables.size());
     for (const auto& each : tables)
         out.push_back(each.of.table);
     return out;
@@ -137,9 +138,10 @@ std::vector<std::string> names_of(const std::vector<left_out_table>& tables) {
 // `tables` (id, v) with a row each.
 std::string made(const std::vector<std::string>& tables) {
     std::string out;
-    for (const auto& each : tables)
-        out += "CREATE TABLE " + each + " (id int PRIMARY KEY, v varchar(9)); INSERT INTO " + each +
-               " VALUES (1, 'one'); ";
+    for (const auto& each : tables) {
+        out += "CREATE TABLE " + each + " (id int PRIMARY KEY, v varchar(9)); ";
+        out += "INSERT INTO " + each + " VALUES (1, 'one'); ";
+    }
     return out;
 }
 

@@ -129,6 +129,7 @@ double source_rig::metric(const std::string& name) const {
 bool source_rig::start() {
     crash();
     std::vector<weir_position> known;
+    known.reserve(positions_.size());
     for (const auto& [partition, offset] : positions_)
         known.push_back({sdk::text(partition), sdk::text(offset)});
     const connect::plugin::component_settings all("test", directory_, settings_);

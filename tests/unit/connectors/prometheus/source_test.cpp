@@ -104,7 +104,7 @@ class source_task {
             const auto* fields = record.value.of.items;
             scraped one;
             one.name = text_of(fields[0]);
-            for (std::uint32_t pair = 0; pair < fields[1].count; ++pair)
+            for (std::size_t pair = 0; pair < fields[1].count; ++pair)
                 one.labels[text_of(fields[1].of.items[2 * pair])] =
                     text_of(fields[1].of.items[2 * pair + 1]);
             one.value = fields[2].of.real;

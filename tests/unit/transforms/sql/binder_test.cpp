@@ -79,7 +79,7 @@ TEST(mistakes, have_their_place) {
     EXPECT_EQ(evaluated(std::string(3000, '(') + "1" + std::string(3000, ')')), "= 1");
     std::string deep = "x";
     for (int index = 0; index < 600; ++index)
-        deep = "-(" + deep + ")";
+        deep.insert(0, "-(").append(")");
     EXPECT_EQ(evaluated(deep), "0! the expression is nested too deep");
 }
 

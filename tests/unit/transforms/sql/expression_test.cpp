@@ -329,7 +329,7 @@ TEST(binding, rejects_expressions_that_grow_exponentially) {
           std::pair("CASE ", " WHEN n THEN n WHEN ok THEN n END")}) {
         std::string text = "n";
         for (int depth = 0; depth < 60; ++depth)
-            text = before + text + after;
+            text.insert(0, before).append(after);
         EXPECT_TRUE(json_columns().evaluate(text).contains("too complex")) << before;
     }
 }

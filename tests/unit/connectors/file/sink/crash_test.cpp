@@ -162,6 +162,7 @@ class history {
     void commit() {
         std::vector<weir_partition> at;
         const std::string topic = "t";
+        at.reserve(partition_count);
         for (int number = 0; number < partition_count; ++number) {
             at.push_back(
                 {sdk::text(topic), number, 0, taken(sources_[static_cast<std::size_t>(number)])});

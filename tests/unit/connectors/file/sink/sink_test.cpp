@@ -29,6 +29,7 @@ class file_sink_task : public testing::Test {
         for (auto offset = from; offset < until; ++offset)
             samples.push_back(at(offset));
         std::vector<weir_record> records;
+        records.reserve(samples.size());
         for (const auto& each : samples)
             records.push_back(each.record());
         return put(*task_, records);
@@ -108,6 +109,7 @@ TEST_F(file_sink_task, borders_of_record_time_are_borders_of_files) {
         {.offset = 2, .timestamp_ms = 900, .json = "2"},  // late
         {.offset = 3, .timestamp_ms = -1, .json = "3"}};  // without a time
     std::vector<weir_record> records;
+    records.reserve(samples.size());
     for (const auto& each : samples)
         records.push_back(each.record());
     EXPECT_TRUE(put(*task_, records).outcome.is_ok());
@@ -151,6 +153,7 @@ TEST_F(file_sink_task, a_full_disk_asks_for_the_same_call_again) {
         samples.back().json = '"' + std::string(40'000, 'x') + '"';
     }
     std::vector<weir_record> records;
+    records.reserve(samples.size());
     for (const auto& each : samples)
         records.push_back(each.record());
     for (int tries = 0; tries < 3; ++tries) {
@@ -172,6 +175,7 @@ TEST_F(file_sink_task, a_bad_record_is_told_of_also_when_the_call_is_made_again)
     samples[1].json = "5";
     samples[2].json = "{\"n\":\"" + std::string(300'000, 'y') + "\"}";
     std::vector<weir_record> records;
+    records.reserve(samples.size());
     for (const auto& each : samples)
         records.push_back(each.record());
     const auto more = at(3);
