@@ -118,7 +118,7 @@ void sql_run::take(const message& record) {
     } else if (options_.skip_errors) {
         ++skipped_;
     } else {
-        failure_ = fmt::format("{}-{}@{}: {} (--skip-errors leaves such records out)", record.topic,
+        failure_ = fmt::format("{}-{}@{}: {} (--skip-errors skips such records)", record.topic,
                                record.partition, record.offset, taken.error());
     }
 }
@@ -148,7 +148,7 @@ int sql_run::finish() {
         for (const auto& each : query_.row().missing())
             fmt::print(stderr, "weir sql: {}\n", each.text);
     }
-    if (skipped_ > 0) fmt::print(stderr, "weir sql: {} records were left out\n", skipped_);
+    if (skipped_ > 0) fmt::print(stderr, "weir sql: {} records were skipped\n", skipped_);
     return failure_ ? fail("sql", *failure_) : exit_ok;
 }
 

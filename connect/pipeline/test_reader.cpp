@@ -108,7 +108,7 @@ class test_reader {
             if (each.key == "error") out.error = content_of(each.value);
             if (each.key == "tombstone") {
                 out.is_tombstone = each.value.text == "true";
-                if (!out.is_tombstone) error(each.place, each.key, "must be true, or be left out");
+                if (!out.is_tombstone) error(each.place, each.key, "must be true or omitted");
             }
             if (each.key != "headers") continue;
             if (each.value.kind != value_kind::table)

@@ -120,4 +120,4 @@ class tally final : public sink {
 }  // namespace
 
 WEIR_PLUGIN("ticks", source_of<ticks>("ticks", "1.0", "Counts.", tick_options),
-            sink_of<tally>("tally", "1.0", "Counts what comes.", tally_options))
+            sink_of<tally>("tally", "1.0", "Counts records.", tally_options))

@@ -70,7 +70,7 @@ result<type> type_of(const written_type& written) {
     const auto name = written.names.empty() ? std::string() : written.names.back();
     const auto found = type_named(name);
     if (found) return type{*found, written.is_array};
-    auto text = fmt::format("type \"{}\" does not exist here", name);
+    auto text = fmt::format("type \"{}\" does not exist", name);
     const auto nearest = name == "bpchar" ? "text" : base::nearest_of(type_names(), name);
     if (!nearest.empty()) text += fmt::format("; did you mean {}?", nearest);
     return refuse(written.at, std::move(text));
@@ -219,8 +219,9 @@ result<expression> binder::bind_subscript(const node& of) {
     const auto value = arguments->front().type;
     const bool is_jsonb = value == type{type_id::jsonb} && !is_slice;
     if (!value.is_array && !value.is_dynamic() && !is_jsonb)
-        return refuse_types({of.at, fmt::format("a value of type {} has no parts", name_of(value))},
-                            arguments->front().has_open_type());
+        return refuse_types(
+            {of.at, fmt::format("a value of type {} cannot be subscripted", name_of(value))},
+            arguments->front().has_open_type());
     for (auto& each : std::span(*arguments).subspan(1)) {
         const bool is_number = category_of(each.type) == type_category::number;
         if (!is_number && !is_slice && !value.is_array) continue;
@@ -356,7 +357,7 @@ result<expression> binder::bind_any_of(const node& of) {
     const type both[] = {value.type, array.type.element()};
     auto found = resolve_call(of.text == "!=" ? "<>" : of.text, both, true);
     if (!found) return refuse_types({of.at, found.error()}, is_open);
-    if (found->arguments[1].is_array) return refuse(of.at, "arrays have one dimension");
+    if (found->arguments[1].is_array) return refuse(of.at, "nested arrays are not supported");
     if (found->result != boolean_type)
         return refuse(of.at, "op ANY/ALL needs an operator that gives a boolean");
     auto left = coerce(std::move(value), found->arguments[0], cast_context::implicit);
@@ -443,7 +444,7 @@ result<expression> binder::bind_same_type(const node& of) {
                                 of.at, std::move(*arguments), is_array ? "ARRAY" : "COALESCE");
     if (!out) return out;
     if (is_array) {
-        if (out->type.is_array) return refuse(of.at, "arrays have one dimension");
+        if (out->type.is_array) return refuse(of.at, "nested arrays are not supported");
         out->type = out->type.array();
     }
     return folded(std::move(*out));

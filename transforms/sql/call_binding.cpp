@@ -78,7 +78,7 @@ std::vector<type> binder::open_types_of(std::span<const expression> of) {
 
 result<expression> binder::bind_call(std::string_view name, const syntax_node& of) {
     if (is_aggregate(name))
-        return refuse(of.at, fmt::format("{} is an aggregate, which is not possible here", name));
+        return refuse(of.at, fmt::format("{} is an aggregate, which is not allowed here", name));
     if (of.is_star || of.is_distinct)
         return refuse(of.at,
                       fmt::format("{} is not an aggregate function{}", name, suggestion_for(name)));

@@ -33,9 +33,9 @@ int byte_of(const std::string& text, int character) {
 }  // namespace
 
 result<std::vector<select_statement>> parse(const std::string& text) {
-    if (text.size() > text_size_max) return refuse(-1, "a statement has at most 1 MiB");
+    if (text.size() > text_size_max) return refuse(-1, "the statement exceeds 1 MiB");
     if (const auto zero = text.find('\0'); zero != std::string::npos)
-        return refuse(static_cast<int>(zero), "a statement has no character U+0000");
+        return refuse(static_cast<int>(zero), "the statement contains U+0000");
     const parsed_tree parsed(text);
     if (parsed.of.error != nullptr)
         return refuse(byte_of(text, parsed.of.error->cursorpos), parsed.of.error->message);

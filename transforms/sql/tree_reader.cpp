@@ -274,7 +274,7 @@ class tree_reader {
         out.at = place_of(of);
         out.names = names(member(of, "names"));
         const auto& bounds = member(of, "arrayBounds");
-        if (bounds.size() > 1) refused(out.at, "arrays have one dimension");
+        if (bounds.size() > 1) refused(out.at, "nested arrays are not supported");
         out.is_array = !bounds.empty();
         for (const auto& each : member(of, "typmods")) {
             const auto& number = member(each, "A_Const");

@@ -75,7 +75,7 @@ TEST(mistakes, have_their_place) {
     EXPECT_EQ(evaluated("true AND 1"), "9! argument of AND must be type boolean, not type integer");
     EXPECT_EQ(evaluated("(SELECT 1)"), "0! a subquery is not supported");
     EXPECT_EQ(evaluated("row_number() OVER ()"), "0! OVER (...) is not supported");
-    EXPECT_EQ(evaluated("x::money"), "3! type \"money\" does not exist here");
+    EXPECT_EQ(evaluated("x::money"), "3! type \"money\" does not exist");
     EXPECT_EQ(evaluated(std::string(3000, '(') + "1" + std::string(3000, ')')), "= 1");
     std::string deep = "x";
     for (int index = 0; index < 600; ++index)

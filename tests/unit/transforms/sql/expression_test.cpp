@@ -295,8 +295,8 @@ TEST(binding, reports_mistakes_at_their_position) {
     expect_all(R"~(
         uper(1) => 0! function does not exist: uper(integer); did you mean upper?
         nvl(1) => 0! function does not exist: nvl(integer); did you mean coalesce?
-        n::intger => 3! type "intger" does not exist here; did you mean integer?
-        1 + sum(n) => 4! sum is an aggregate, which is not possible here
+        n::intger => 3! type "intger" does not exist; did you mean integer?
+        1 + sum(n) => 4! sum is an aggregate, which is not allowed here
         cont(*) => 0! cont is not an aggregate function; did you mean count?
         level ~ '(a' => 8! invalid regular expression: missing ): (a
         regexp_replace(level, '(', key) => 22! invalid regular expression: missing ): (
