@@ -29,9 +29,8 @@ using data::value;
 
 constexpr std::size_t padding = simdjson::SIMDJSON_PADDING;
 
-// simdjson reads up to `padding` bytes beyond a document. Where they are on the same page of memory
-// they can be read. Of a document that lacks its end it also uses the first one: that may not look
-// like the end, or like more of it.
+// simdjson reads up to `padding` bytes past a document, which is safe within the same memory page.
+// If the document is truncated, it also parses the first of these bytes, so that must be blank.
 bool can_read_beyond(std::string_view text) {
     constexpr std::uintptr_t page = 4096;
     const auto last = reinterpret_cast<std::uintptr_t>(text.data() + text.size() - 1) % page;
@@ -184,6 +183,7 @@ struct json_reader::state {
         if (!can_read_beyond(text)) {
             padded.resize(text.size() + padding);
             std::memcpy(padded.data(), text.data(), text.size());
+            padded[text.size()] = ' ';  // not what a longer document left there
             begin = padded.data();
         }
         const auto error = parser.iterate(begin, text.size(), text.size() + padding).get(out);

@@ -55,6 +55,18 @@ TEST_F(json, a_document_without_its_end_is_refused_whatever_stands_behind_it) {
     }
 }
 
+TEST_F(json, a_truncated_document_is_refused_after_the_whole_one_was_read) {
+    const std::string_view whole = R"({"schema":{"a":[{}]},"payload":[{"c":[{},1]},[{}],{}]})";
+    for (std::size_t size = 1; size < whole.size(); ++size) {
+        const auto longer = std::string(whole) + "x";  // makes the reader copy the document
+        ASSERT_TRUE(reader_.is_document(std::string_view(longer).substr(0, whole.size())));
+        const auto text = whole.substr(0, size);
+        EXPECT_FALSE(reader_.read(text, memory_)) << text;
+        EXPECT_FALSE(reader_.read_envelope(text, memory_)) << text;
+        EXPECT_FALSE(reader_.is_document(text)) << text;
+    }
+}
+
 // Eight bytes are looked at at once: each length, with a byte that needs an escape anywhere.
 TEST_F(json, strings_of_each_length_are_written) {
     for (std::size_t size = 0; size < 40; ++size) {
