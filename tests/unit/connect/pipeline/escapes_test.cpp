@@ -33,7 +33,7 @@ TEST(escapes, a_tab_is_no_part_of_a_name_but_one_of_a_text) {
 
 TEST(escapes, an_unknown_one_is_reported_with_the_fix) {
     EXPECT_THAT(texts_of(read_source(R"(word = "^\d+")").errors),
-                ElementsAre(HasSubstr("use single quotes")));
+                ElementsAre(HasSubstr("in single quotes")));
 }
 
 }  // namespace

@@ -48,7 +48,8 @@ TEST(catalogue, each_way_of_being_broken_is_told_apart) {
     EXPECT_EQ(verdict_on("speechless"), "not a plugin: the symbol weir_plugin_entry is missing");
     EXPECT_TRUE(verdict_on("garbage").starts_with("the plugin crashes while loading: "))
         << verdict_on("garbage");
-    EXPECT_EQ(verdict_on("countless"), "it has 1073741824 connectors");
+    EXPECT_EQ(verdict_on("countless"),
+              "the plugin has an invalid number of connectors: 1073741824");
     EXPECT_EQ(verdict_on("throwing_entry"), "the plugin throws an exception while loading");
     EXPECT_TRUE(verdict_on("no_such_file").starts_with("cannot load the plugin: "));
 }

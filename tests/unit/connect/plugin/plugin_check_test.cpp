@@ -63,7 +63,7 @@ TEST(plugin_check, sizes_counts_and_pointers_are_looked_at_first) {
     EXPECT_EQ(of.verdict(), "a connector is null");
     tables other;
     other.connector.option_count = 1U << 31;
-    EXPECT_EQ(other.verdict(), "connector ticks has 2147483648 options");
+    EXPECT_EQ(other.verdict(), "connector ticks has too many options: 2147483648");
     tables without;
     without.connector.options = nullptr;
     EXPECT_EQ(without.verdict(), "connector ticks: the option list is null");
@@ -79,7 +79,7 @@ TEST(plugin_check, options_are_whole_and_there_once) {
     EXPECT_EQ(null.verdict(), "connector ticks: option 2 is null");
     tables type;
     type.option.type = 77;
-    EXPECT_EQ(type.verdict(), "connector ticks: option 1 rate has type 77");
+    EXPECT_EQ(type.verdict(), "connector ticks: option 1 rate has unknown type 77");
     tables initial;
     initial.option.initial = text("many");
     EXPECT_TRUE(initial.verdict().contains("rate has an invalid default"));
