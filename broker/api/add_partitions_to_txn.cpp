@@ -22,13 +22,13 @@ constexpr std::int16_t first_version_with_fenced = 2;
 constexpr std::int16_t first_version_for_brokers = 4;
 
 // The result of every partition of one transaction.
-struct outcome {
+struct add_outcome {
     error_code all = error_code::none;
     std::set<topic_partition> unknown;
     std::set<topic_partition> refused;
 };
 
-error_code of_partition(const outcome& found, const topic_partition& where) {
+error_code of_partition(const add_outcome& found, const topic_partition& where) {
     if (!found.unknown.empty()) {
         return found.unknown.contains(where) ? error_code::unknown_topic_or_partition
                                              : error_code::operation_not_attempted;
@@ -37,9 +37,9 @@ error_code of_partition(const outcome& found, const topic_partition& where) {
     return found.refused.contains(where) ? error_code::transaction_abortable : error_code::none;
 }
 
-io::task<outcome> add(request_context& context, const transaction_wish& wanted) {
+io::task<add_outcome> add(request_context& context, const transaction_wish& wanted) {
     auto& node = context.node;
-    outcome found;
+    add_outcome found;
     if (wanted.transactional_id.empty()) {
         found.all = error_code::invalid_request;
         co_return found;
@@ -70,7 +70,7 @@ io::task<outcome> add(request_context& context, const transaction_wish& wanted) 
 }
 
 void tell(std::vector<topic_result>& results, const transaction_wish& wanted,
-          const outcome& found) {
+          const add_outcome& found) {
     for (const auto& topic : wanted.topics) {
         auto& result = results.emplace_back();
         result.name = topic.name;

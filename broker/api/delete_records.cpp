@@ -9,13 +9,13 @@
 namespace weir::broker::api {
 namespace {
 
-using answer_partition = protocol::delete_records_response::delete_records_partition_result;
-using asked_partition = protocol::delete_records_request::delete_records_partition;
+using deletion_result = protocol::delete_records_response::delete_records_partition_result;
+using asked_deletion = protocol::delete_records_request::delete_records_partition;
 
 // Runs on the partition's shard.
-answer_partition delete_one(const replication::partition_ref& partition,
-                            const asked_partition& asked) {
-    answer_partition answer;
+deletion_result delete_one(const replication::partition_ref& partition,
+                           const asked_deletion& asked) {
+    deletion_result answer;
     answer.partition_index = asked.partition_index;
     if (!partition) {
         answer.error_code = error_code::kafka_storage_error;
@@ -62,7 +62,7 @@ io::task<protocol::delete_records_response> delete_records(
         for (const auto& asked : topic.partitions) {
             const auto* known = node.image().topic(topic.name);
             if (!known || !node.image().partition(known->id, asked.partition_index)) {
-                answer_partition unknown;
+                deletion_result unknown;
                 unknown.partition_index = asked.partition_index;
                 unknown.low_watermark = no_offset;
                 unknown.error_code = error_code::unknown_topic_or_partition;

@@ -9,11 +9,11 @@
 namespace weir::broker::api {
 namespace {
 
-using answer_partition = protocol::describe_producers_response::partition_response;
+using partition_producers = protocol::describe_producers_response::partition_response;
 
 // Runs on the partition's shard.
-answer_partition describe(const replication::partition_ref& partition, partition_index index) {
-    answer_partition answer;
+partition_producers describe(const replication::partition_ref& partition, partition_index index) {
+    partition_producers answer;
     answer.partition_index = index;
     answer.error_code =
         partition ? partition->check_leader(no_leader_epoch) : error_code::kafka_storage_error;

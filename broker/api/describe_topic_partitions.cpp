@@ -1,5 +1,5 @@
 // DescribeTopicPartitions (key 75, KIP-966): topics with their partitions, sorted, in pages of at
-// most response_partition_limit partitions (and never more than 2000), with a cursor to go on.
+// most response_partition_limit partitions (and never more than 2000), with a cursor to the next.
 #include <algorithm>
 
 #include "broker/api/authorized_operations.hpp"
@@ -11,15 +11,15 @@
 namespace weir::broker::api {
 namespace {
 
-using response_type = protocol::describe_topic_partitions_response;
-using answer_topic = response_type::describe_topic_partitions_response_topic;
-using answer_partition = response_type::describe_topic_partitions_response_partition;
+using page_response = protocol::describe_topic_partitions_response;
+using paged_topic = page_response::describe_topic_partitions_response_topic;
+using paged_partition = page_response::describe_topic_partitions_response_partition;
 
 constexpr std::int32_t page_max = 2000;  // max.request.partition.size.limit
 
-answer_partition describe_partition(const controller::partition_image& partition,
-                                    std::int32_t index) {
-    answer_partition answer;
+paged_partition describe_partition(const controller::partition_image& partition,
+                                   std::int32_t index) {
+    paged_partition answer;
     answer.partition_index = partition_index(index);
     answer.leader_id = partition.leader;
     answer.leader_epoch = partition.leader_epoch;
@@ -32,8 +32,8 @@ answer_partition describe_partition(const controller::partition_image& partition
 }
 
 // The names asked for (all topics when none are), from the cursor's topic on, sorted.
-std::vector<std::string> names_of(const request_context& context,
-                                  const protocol::describe_topic_partitions_request& request) {
+std::vector<std::string> topics_to_describe(
+    const request_context& context, const protocol::describe_topic_partitions_request& request) {
     std::vector<std::string> names;
     for (const auto& topic : request.topics)
         names.push_back(topic.name);
@@ -50,8 +50,8 @@ std::vector<std::string> names_of(const request_context& context,
     return names;
 }
 
-answer_topic answer_for(const request_context& context, const std::string& name) {
-    answer_topic answer;
+paged_topic answer_for(const request_context& context, const std::string& name) {
+    paged_topic answer;
     answer.name = name;
     answer.topic_authorized_operations = topic_operations;
     const auto* topic = context.node.image().topic(name);
@@ -77,8 +77,8 @@ bool is_valid_cursor(const protocol::describe_topic_partitions_request& request)
 }
 
 // A cursor that cannot be: every topic is answered with INVALID_REQUEST, as Kafka does.
-response_type refuse_all(const protocol::describe_topic_partitions_request& request) {
-    response_type response;
+page_response refuse_all(const protocol::describe_topic_partitions_request& request) {
+    page_response response;
     for (const auto& topic : request.topics) {
         auto& answer = response.topics.emplace_back();
         answer.name = topic.name;
@@ -89,18 +89,18 @@ response_type refuse_all(const protocol::describe_topic_partitions_request& requ
 
 }  // namespace
 
-io::task<response_type> describe_topic_partitions(
+io::task<page_response> describe_topic_partitions(
     request_context& context, protocol::describe_topic_partitions_request request) {
-    response_type response;
+    page_response response;
     if (!is_valid_cursor(request)) co_return refuse_all(request);
     auto room = std::clamp(request.response_partition_limit, 1, page_max);
     const auto stop_at = [&response](const std::string& name, std::int32_t index) {
-        response_type::cursor next;
+        page_response::cursor next;
         next.topic_name = name;
         next.partition_index = partition_index(index);
         response.next_cursor = std::move(next);
     };
-    for (const auto& name : names_of(context, request)) {
+    for (const auto& name : topics_to_describe(context, request)) {
         if (room == 0) {
             stop_at(name, 0);
             break;

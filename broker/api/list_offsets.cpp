@@ -13,8 +13,8 @@
 namespace weir::broker::api {
 namespace {
 
-using answer_partition = protocol::list_offsets_response::list_offsets_partition_response;
-using asked_partition = protocol::list_offsets_request::list_offsets_partition;
+using listed_offset = protocol::list_offsets_response::list_offsets_partition_response;
+using offset_query = protocol::list_offsets_request::list_offsets_partition;
 
 enum class special : std::int64_t {
     latest = -1,
@@ -41,7 +41,7 @@ bool knows(std::int16_t version, std::int64_t timestamp) {
     }
 }
 
-void take(answer_partition& answer, const std::expected<log::time_answer, error_code>& found) {
+void take(listed_offset& answer, const std::expected<log::time_answer, error_code>& found) {
     if (!found) {
         answer.error_code = found.error();
         return;
@@ -52,10 +52,9 @@ void take(answer_partition& answer, const std::expected<log::time_answer, error_
 }
 
 // Runs on the partition's shard.
-answer_partition answer_one(const replication::partition_ref& partition,
-                            const asked_partition& asked, std::int16_t version,
-                            bool committed_only) {
-    answer_partition answer;
+listed_offset look_up_offset(const replication::partition_ref& partition, const offset_query& asked,
+                             std::int16_t version, bool committed_only) {
+    listed_offset answer;
     answer.partition_index = asked.partition_index;
     if (!partition) {
         answer.error_code = error_code::kafka_storage_error;
@@ -124,7 +123,7 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
                 found != repeated.end()) {
                 if (found->second == 0) continue;
                 found->second = 0;  // told once
-                answer_partition refused;
+                listed_offset refused;
                 refused.partition_index = asked.partition_index;
                 refused.error_code = error_code::invalid_request;
                 answers.partitions.push_back(std::move(refused));
@@ -132,7 +131,7 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
             }
             const auto* known = node.image().topic(topic.name);
             if (!known || !node.image().partition(known->id, asked.partition_index)) {
-                answer_partition unknown;
+                listed_offset unknown;
                 unknown.partition_index = asked.partition_index;
                 unknown.error_code = error_code::unknown_topic_or_partition;
                 answers.partitions.push_back(std::move(unknown));
@@ -140,7 +139,7 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
             }
             auto look = [&asked, version = context.version,
                          committed_only](const replication::partition_ref& partition) {
-                return answer_one(partition, asked, version, committed_only);
+                return look_up_offset(partition, asked, version, committed_only);
             };
             answers.partitions.push_back(
                 co_await on_partition(node, known->id, asked.partition_index, std::move(look)));

@@ -15,8 +15,8 @@
 namespace weir::broker::api {
 namespace {
 
-using answer_topic = protocol::metadata_response::metadata_response_topic;
-using answer_partition = protocol::metadata_response::metadata_response_partition;
+using reported_topic = protocol::metadata_response::metadata_response_topic;
+using reported_partition = protocol::metadata_response::metadata_response_partition;
 
 void describe_brokers(const request_context& context, protocol::metadata_response& response) {
     for (const auto& [id, broker] : context.node.image().brokers()) {
@@ -33,8 +33,8 @@ void describe_brokers(const request_context& context, protocol::metadata_respons
     }
 }
 
-answer_topic describe_topic(const controller::topic_image& topic, bool operations) {
-    answer_topic answer;
+reported_topic describe_topic(const controller::topic_image& topic, bool operations) {
+    reported_topic answer;
     answer.name = topic.name;
     answer.topic_id = topic.id;
     answer.is_internal = is_internal_topic(topic.name);
@@ -42,7 +42,7 @@ answer_topic describe_topic(const controller::topic_image& topic, bool operation
     answer.partitions.reserve(topic.partitions.size());
     for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
         const auto& partition = topic.partitions[index];
-        answer_partition each;
+        reported_partition each;
         each.partition_index = partition_index(static_cast<std::int32_t>(index));
         each.leader_id = partition.leader;
         each.leader_epoch = partition.leader_epoch;
@@ -54,9 +54,9 @@ answer_topic describe_topic(const controller::topic_image& topic, bool operation
     return answer;
 }
 
-answer_topic unknown_topic(const protocol::metadata_request::metadata_request_topic& asked,
-                           error_code error) {
-    answer_topic answer;
+reported_topic unknown_topic(const protocol::metadata_request::metadata_request_topic& asked,
+                             error_code error) {
+    reported_topic answer;
     answer.error_code = error;
     answer.name = asked.name;
     answer.topic_id = asked.topic_id;

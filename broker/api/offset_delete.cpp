@@ -7,15 +7,15 @@
 namespace weir::broker::api {
 namespace {
 
-using answer_topic = protocol::offset_delete_response::offset_delete_response_topic;
+using deleted_topic = protocol::offset_delete_response::offset_delete_response_topic;
 
 // Takes what does not exist out of the request, and gives the answers for it.
-std::vector<answer_topic> take_absent(const controller::metadata_image& image,
-                                      protocol::offset_delete_request& request) {
-    std::vector<answer_topic> absent;
+std::vector<deleted_topic> take_absent(const controller::metadata_image& image,
+                                       protocol::offset_delete_request& request) {
+    std::vector<deleted_topic> absent;
     for (auto& topic : request.topics) {
         const auto* known = image.topic(topic.name);
-        answer_topic refused;
+        deleted_topic refused;
         refused.name = topic.name;
         std::erase_if(topic.partitions, [&](const auto& each) {
             if (known && image.partition(known->id, each.partition_index)) return false;

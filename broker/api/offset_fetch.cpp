@@ -1,4 +1,4 @@
-// OffsetFetch (key 9): where groups stand.
+// OffsetFetch (key 9): returns the committed offsets of groups.
 //   v2+   null topics: all that the group has;  v8+ several groups (KIP-709)
 //   v9+   a member of the consumer protocol, with its epoch;  v10 topics by id
 //   v7+   RequireStable: an offset that waits for a transaction is UNSTABLE_OFFSET_COMMIT (KIP-447)
@@ -15,10 +15,10 @@ using coordinator::group::committed_offset;
 using coordinator::group::group_core;
 using asked_group = protocol::offset_fetch_request::offset_fetch_request_group;
 using answer_group = protocol::offset_fetch_response::offset_fetch_response_group;
-using answer_partition = protocol::offset_fetch_response::offset_fetch_response_partitions;
+using fetched_offset = protocol::offset_fetch_response::offset_fetch_response_partitions;
 
-answer_partition answer_one(partition_index index, const committed_offset* stored) {
-    answer_partition answer;
+fetched_offset fetched_offset_of(partition_index index, const committed_offset* stored) {
+    fetched_offset answer;
     answer.partition_index = index;
     answer.committed_offset = stored ? stored->at : no_offset;
     answer.committed_leader_epoch = stored ? stored->epoch : no_leader_epoch;
@@ -26,8 +26,8 @@ answer_partition answer_one(partition_index index, const committed_offset* store
     return answer;
 }
 
-answer_partition unstable(partition_index index) {
-    auto answer = answer_one(index, nullptr);
+fetched_offset unstable(partition_index index) {
+    auto answer = fetched_offset_of(index, nullptr);
     answer.error_code = error_code::unstable_offset_commit;
     return answer;
 }
@@ -41,8 +41,8 @@ void answer_all(const group_core& core, const std::string& group, bool require_s
             answer.topics.emplace_back().name = where.topic;
         }
         const bool waits = require_stable && core.is_pending(group, where);
-        answer.topics.back().partitions.push_back(waits ? unstable(where.partition)
-                                                        : answer_one(where.partition, &stored));
+        answer.topics.back().partitions.push_back(
+            waits ? unstable(where.partition) : fetched_offset_of(where.partition, &stored));
     }
 }
 
@@ -59,7 +59,8 @@ void answer_asked(const group_core& core, const asked_group& asked, bool require
                                                             .partition = index};
             const bool waits = require_stable && core.is_pending(asked.group_id, where);
             answers.partitions.push_back(
-                waits ? unstable(index) : answer_one(index, core.offset_of(asked.group_id, where)));
+                waits ? unstable(index)
+                      : fetched_offset_of(index, core.offset_of(asked.group_id, where)));
         }
     }
 }

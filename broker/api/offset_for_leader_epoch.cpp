@@ -7,13 +7,13 @@
 namespace weir::broker::api {
 namespace {
 
-using answer_partition = protocol::offset_for_leader_epoch_response::epoch_end_offset;
-using asked_partition = protocol::offset_for_leader_epoch_request::offset_for_leader_partition;
+using epoch_end_offset = protocol::offset_for_leader_epoch_response::epoch_end_offset;
+using epoch_query = protocol::offset_for_leader_epoch_request::offset_for_leader_partition;
 
 // Runs on the partition's shard.
-answer_partition answer_one(const replication::partition_ref& partition,
-                            const asked_partition& asked) {
-    answer_partition answer;
+epoch_end_offset look_up_epoch(const replication::partition_ref& partition,
+                               const epoch_query& asked) {
+    epoch_end_offset answer;
     answer.partition = asked.partition;
     if (!partition) {
         answer.error_code = error_code::kafka_storage_error;
@@ -43,14 +43,14 @@ io::task<protocol::offset_for_leader_epoch_response> offset_for_leader_epoch(
         for (const auto& asked : topic.partitions) {
             const auto* known = node.image().topic(topic.topic);
             if (!known || !node.image().partition(known->id, asked.partition)) {
-                answer_partition unknown;
+                epoch_end_offset unknown;
                 unknown.partition = asked.partition;
                 unknown.error_code = error_code::unknown_topic_or_partition;
                 answers.partitions.push_back(std::move(unknown));
                 continue;
             }
             auto look = [&asked](const replication::partition_ref& partition) {
-                return answer_one(partition, asked);
+                return look_up_epoch(partition, asked);
             };
             answers.partitions.push_back(
                 co_await on_partition(node, known->id, asked.partition, std::move(look)));

@@ -8,9 +8,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "cast types";
+constexpr std::string_view cast_purpose = "cast types";
 
-constexpr std::array options = {
+constexpr std::array cast_options = {
     option{.name = "spec", .type = option_type::raw_list, .required = true, .filled = true},
     replace_null_option};
 
@@ -61,7 +61,7 @@ class cast final : public sided_step {
     }
 
     outcome change_map(data::value& of, data::arena& memory) const {
-        if (of.kind != WEIR_MAP) return no_map(of, purpose);
+        if (of.kind != WEIR_MAP) return no_map(of, cast_purpose);
         map_change map(of, casts_.size(), memory);
         for (const auto& each : casts_) {
             auto* const found = map.find(each.name);
@@ -80,7 +80,7 @@ class cast final : public sided_step {
     outcome change_struct(data::value& of, data::arena& memory) {
         const auto found = plans_.get(of.schema, [&](const auto& with) { return plan_of(with); });
         if (!found) return refusal(found.error());
-        if (!is_struct(of)) return no_struct(of, purpose);
+        if (!is_struct(of)) return no_struct(of, cast_purpose);
         const auto& plan = **found;
         const auto to = memory.take_array<data::value>(of.count);
         for (std::size_t index = 0; index < to.size(); ++index) {
@@ -185,7 +185,7 @@ std::optional<weir_kind> target_of(std::string_view written, const making& from)
 }  // namespace
 
 made_step make_cast(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, cast_options, from.problems);
     std::vector<field_cast> casts;
     std::optional<weir_kind> whole;
     const auto spec = given.list("spec");

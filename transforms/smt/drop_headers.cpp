@@ -7,7 +7,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {
+constexpr std::array drop_headers_options = {
     option{.name = "headers", .type = option_type::list, .required = true, .filled = true}};
 
 class drop_headers final : public step {
@@ -34,7 +34,7 @@ class drop_headers final : public step {
 }  // namespace
 
 made_step make_drop_headers(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, drop_headers_options, from.problems);
     return std::make_unique<drop_headers>(given.names("headers"));
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view nested = "nested field access";
 
-constexpr std::array options = {
+constexpr std::array extract_field_options = {
     option{.name = "field", .required = true}, replace_null_option,
     option{.name = "field.syntax.version", .initial = "V1", .valid = "V1|V2", .any_case = true}};
 
@@ -81,7 +81,7 @@ class extract_field final : public sided_step {
 }  // namespace
 
 made_step make_extract_field(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, extract_field_options, from.problems);
     const auto field = given.text_or_empty("field");
     const bool is_path = given.text_or_empty("field.syntax.version").ends_with('2');
     auto path = is_path ? parse_field_path(field) : std::vector{field};

@@ -7,9 +7,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "flattening";
+constexpr std::string_view flatten_purpose = "flattening";
 
-constexpr std::array options = {option{.name = "delimiter", .initial = "."}};
+constexpr std::array flatten_options = {option{.name = "delimiter", .initial = "."}};
 
 // A field of a struct: where its value goes, or, of an inner struct, its own fields.
 struct place {
@@ -32,7 +32,7 @@ class flatten final : public sided_step {
         auto& of = operand(change);
         if (data::is_null(of)) return true;
         if (of.schema != nullptr) return change_struct(of, memory);
-        if (of.kind != WEIR_MAP) return no_map(of, purpose);
+        if (of.kind != WEIR_MAP) return no_map(of, flatten_purpose);
         map_change flat(leaves_of(of), memory);
         if (auto done = flatten_map(of, {}, flat, memory); !done) return done;
         of = flat.done();
@@ -84,7 +84,7 @@ class flatten final : public sided_step {
     }
 
     outcome change_struct(data::value& of, data::arena& memory) {
-        if (!is_struct(of)) return no_struct(of, purpose);
+        if (!is_struct(of)) return no_struct(of, flatten_purpose);
         const auto found = plans_.get(of.schema, [&](const auto& with) { return plan_of(with); });
         if (!found) return refusal(found.error());
         const auto& plan = **found;
@@ -103,7 +103,7 @@ class flatten final : public sided_step {
             const auto& from = of.of.items[index];
             if (each.inner) {
                 if (data::is_null(from)) continue;
-                if (!is_struct(from)) return no_struct(from, purpose);
+                if (!is_struct(from)) return no_struct(from, flatten_purpose);
                 if (auto done = fill(from, each.fields, plan, to); !done) return done;
                 continue;
             }
@@ -191,7 +191,7 @@ class flatten final : public sided_step {
 }  // namespace
 
 made_step make_flatten(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, flatten_options, from.problems);
     return std::make_unique<flatten>(from, given.text_or_empty("delimiter"));
 }
 

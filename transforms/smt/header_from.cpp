@@ -7,7 +7,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {
+constexpr std::array header_from_options = {
     option{.name = "fields", .type = option_type::raw_list, .required = true, .filled = true},
     option{.name = "headers", .type = option_type::raw_list, .required = true, .filled = true},
     option{.name = "operation", .required = true, .valid = "move|copy"}, replace_null_option};
@@ -121,7 +121,7 @@ class header_from final : public sided_step {
 }  // namespace
 
 made_step make_header_from(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, header_from_options, from.problems);
     if (given.list("fields").size() != given.list("headers").size())
         from.refuse("headers",
                     "'fields' config must have the same number of elements as 'headers' config.");

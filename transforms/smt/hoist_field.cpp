@@ -7,7 +7,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {option{.name = "field", .required = true}};
+constexpr std::array hoist_field_options = {option{.name = "field", .required = true}};
 
 class hoist_field final : public sided_step {
   public:
@@ -44,7 +44,7 @@ class hoist_field final : public sided_step {
 }  // namespace
 
 made_step make_hoist_field(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, hoist_field_options, from.problems);
     return std::make_unique<hoist_field>(from, given.text_or_empty("field"));
 }
 

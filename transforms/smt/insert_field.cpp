@@ -7,7 +7,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "field insertion";
+constexpr std::string_view insert_field_purpose = "field insertion";
 
 enum class what : std::uint8_t { topic, partition, offset, timestamp, fixed };
 
@@ -22,10 +22,10 @@ constexpr std::array sources = {source{"topic.field", what::topic, WEIR_STRING},
                                 source{"timestamp.field", what::timestamp, WEIR_TIMESTAMP},
                                 source{"static.field", what::fixed, WEIR_STRING}};
 
-constexpr std::array options = {option{"topic.field"},  option{"partition.field"},
-                                option{"offset.field"}, option{"timestamp.field"},
-                                option{"static.field"}, option{"static.value"},
-                                replace_null_option};
+constexpr std::array insert_field_options = {option{"topic.field"},  option{"partition.field"},
+                                             option{"offset.field"}, option{"timestamp.field"},
+                                             option{"static.field"}, option{"static.value"},
+                                             replace_null_option};
 
 struct insertion {
     source from;
@@ -51,7 +51,7 @@ class insert_field final : public sided_step {
 
   private:
     outcome change_map(data::value& of, const data::record& record, data::arena& memory) {
-        if (of.kind != WEIR_MAP) return no_map(of, purpose);
+        if (of.kind != WEIR_MAP) return no_map(of, insert_field_purpose);
         map_change map(of, insertions_.size(), memory);
         for (const auto& each : insertions_) {
             if (each.from.of == what::offset && record.offset < 0) return no_offset();
@@ -63,7 +63,7 @@ class insert_field final : public sided_step {
     }
 
     outcome change_struct(data::value& of, const data::record& record, data::arena& memory) {
-        if (!is_struct(of)) return no_struct(of, purpose);
+        if (!is_struct(of)) return no_struct(of, insert_field_purpose);
         const auto plan = plans_.get(of.schema, [&](const auto& with) { return updated(with); });
         if (!plan) return refusal(plan.error());
         const auto* const schema = **plan;
@@ -134,7 +134,7 @@ class insert_field final : public sided_step {
 }  // namespace
 
 made_step make_insert_field(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, insert_field_options, from.problems);
     std::vector<insertion> insertions;
     for (const auto& each : sources) {
         auto name = given.text(each.option);

@@ -8,8 +8,8 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {option{.name = "header", .required = true},
-                                option{.name = "value.literal", .required = true}};
+constexpr std::array insert_header_options = {option{.name = "header", .required = true},
+                                              option{.name = "value.literal", .required = true}};
 
 class insert_header final : public step {
   public:
@@ -35,7 +35,7 @@ class insert_header final : public step {
 }  // namespace
 
 made_step make_insert_header(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, insert_header_options, from.problems);
     return std::make_unique<insert_header>(from, given);
 }
 

@@ -9,9 +9,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "mask fields";
+constexpr std::string_view mask_field_purpose = "mask fields";
 
-constexpr std::array options = {
+constexpr std::array mask_field_options = {
     option{.name = "fields", .type = option_type::list, .required = true, .filled = true},
     option{.name = "replacement", .filled = true}, replace_null_option};
 
@@ -100,7 +100,7 @@ class mask_field final : public sided_step {
     }
 
     outcome change_map(data::value& of, data::arena& memory) const {
-        if (of.kind != WEIR_MAP) return no_map(of, purpose);
+        if (of.kind != WEIR_MAP) return no_map(of, mask_field_purpose);
         map_change map(of, fields_.names().size(), memory);
         for (const auto& name : fields_.names()) {
             auto* const found = map.find(name);
@@ -117,7 +117,7 @@ class mask_field final : public sided_step {
     }
 
     outcome change_struct(data::value& of, data::arena& memory) {
-        if (!is_struct(of)) return no_struct(of, purpose);
+        if (!is_struct(of)) return no_struct(of, mask_field_purpose);
         const auto plan = plans_.get(of.schema, [&](const auto& with) { return masked_in(with); });
         if (!plan) return refusal(plan.error());
         const auto to = memory.take_array<data::value>(of.count);
@@ -154,7 +154,7 @@ class mask_field final : public sided_step {
 }  // namespace
 
 made_step make_mask_field(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, mask_field_options, from.problems);
     return std::make_unique<mask_field>(from, given);
 }
 

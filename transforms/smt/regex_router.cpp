@@ -7,8 +7,8 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {option{.name = "regex", .required = true},
-                                option{.name = "replacement", .required = true}};
+constexpr std::array regex_router_options = {option{.name = "regex", .required = true},
+                                             option{.name = "replacement", .required = true}};
 
 class regex_router final : public step {
   public:
@@ -33,7 +33,7 @@ class regex_router final : public step {
 }  // namespace
 
 made_step make_regex_router(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, regex_router_options, from.problems);
     auto pattern = regex::of_pattern(given.text_or_empty("regex"));
     if (!pattern) {
         from.refuse("regex", pattern.error());

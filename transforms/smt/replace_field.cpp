@@ -8,9 +8,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "field replacement";
+constexpr std::string_view replace_field_purpose = "field replacement";
 
-constexpr std::array options = {
+constexpr std::array replace_field_options = {
     option{.name = "exclude", .type = option_type::list, .initial = ""},
     option{.name = "include", .type = option_type::list, .initial = ""},
     option{.name = "renames", .type = option_type::raw_list, .initial = ""}, replace_null_option};
@@ -54,7 +54,7 @@ class replace_field final : public sided_step {
     }
 
     outcome change_map(data::value& of, data::arena& memory) const {
-        if (of.kind != WEIR_MAP) return no_map(of, purpose);
+        if (of.kind != WEIR_MAP) return no_map(of, replace_field_purpose);
         map_change map(of.count, memory);
         const auto pairs = data::items(of);
         for (std::size_t at = 0; at < pairs.size(); at += 2) {
@@ -71,7 +71,7 @@ class replace_field final : public sided_step {
     }
 
     outcome change_struct(data::value& of, data::arena& memory) {
-        if (!is_struct(of)) return no_struct(of, purpose);
+        if (!is_struct(of)) return no_struct(of, replace_field_purpose);
         const auto found = plans_.get(of.schema, [&](const auto& with) { return plan_of(with); });
         if (!found) return refusal(found.error());
         const auto& plan = **found;
@@ -119,7 +119,7 @@ class replace_field final : public sided_step {
 }  // namespace
 
 made_step make_replace_field(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, replace_field_options, from.problems);
     renames names;
     for (const auto& each : given.list("renames")) {
         const auto colon = each.find(':');

@@ -7,9 +7,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {option{.name = "schema.name"},
-                                option{.name = "schema.version", .type = option_type::integer},
-                                replace_null_option};
+constexpr std::array set_schema_metadata_options = {
+    option{.name = "schema.name"}, option{.name = "schema.version", .type = option_type::integer},
+    replace_null_option};
 
 class set_schema_metadata final : public sided_step {
   public:
@@ -61,7 +61,7 @@ class set_schema_metadata final : public sided_step {
 }  // namespace
 
 made_step make_set_schema_metadata(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, set_schema_metadata_options, from.problems);
     if (!given.text("schema.name") && !given.text("schema.version"))
         from.refuse("", "Neither schema name nor version configured");
     return std::make_unique<set_schema_metadata>(from, given);

@@ -10,9 +10,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "converting timestamp formats";
+constexpr std::string_view timestamp_converter_purpose = "converting timestamp formats";
 
-constexpr std::array options = {
+constexpr std::array timestamp_converter_options = {
     option{.name = "field", .initial = ""},
     option{.name = "target.type", .required = true, .valid = "string|unix|Date|Time|Timestamp"},
     option{.name = "format", .initial = ""},
@@ -106,7 +106,7 @@ class timestamp_converter final : public sided_step {
             of = *made;
             return true;
         }
-        if (of.kind != WEIR_MAP) return no_map(of, purpose);
+        if (of.kind != WEIR_MAP) return no_map(of, timestamp_converter_purpose);
         map_change map(of, 1, memory);
         auto* const found = map.find(field_);
         if (found == nullptr) {
@@ -121,7 +121,7 @@ class timestamp_converter final : public sided_step {
     }
 
     outcome change_struct(data::value& of, data::arena& memory) {
-        if (!data::is_null(of) && !is_struct(of)) return no_struct(of, purpose);
+        if (!data::is_null(of) && !is_struct(of)) return no_struct(of, timestamp_converter_purpose);
         const auto plan = plans_.get(of.schema, [&](const auto& with) { return updated(with); });
         if (!plan) return refusal(plan.error());
         auto made = change_fields(of, *of.schema, ***plan, memory);
@@ -262,7 +262,7 @@ class timestamp_converter final : public sided_step {
 }  // namespace
 
 made_step make_timestamp_converter(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, timestamp_converter_options, from.problems);
     const auto pattern = given.text_or_empty("format");
     std::optional<date_format> format;
     if (!pattern.empty()) {

@@ -7,8 +7,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::array options = {option{.name = "topic.format", .initial = "${topic}-${timestamp}"},
-                                option{.name = "timestamp.format", .initial = "yyyyMMdd"}};
+constexpr std::array timestamp_router_options = {
+    option{.name = "topic.format", .initial = "${topic}-${timestamp}"},
+    option{.name = "timestamp.format", .initial = "yyyyMMdd"}};
 
 void replace_all(std::string& in, std::string_view what, std::string_view by) {
     for (auto at = in.find(what); at != std::string::npos; at = in.find(what, at + by.size()))
@@ -41,7 +42,7 @@ class timestamp_router final : public step {
 }  // namespace
 
 made_step make_timestamp_router(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, timestamp_router_options, from.problems);
     auto time = date_format::of_pattern(given.text_or_empty("timestamp.format"));
     if (!time) {
         from.refuse("timestamp.format", time.error());

@@ -7,9 +7,9 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view purpose = "copying fields from value to key";
+constexpr std::string_view value_to_key_purpose = "copying fields from value to key";
 
-constexpr std::array options = {
+constexpr std::array value_to_key_options = {
     option{.name = "fields", .type = option_type::list, .required = true, .filled = true},
     replace_null_option};
 
@@ -22,7 +22,7 @@ class value_to_key final : public step {
 
     outcome apply(data::record& change, data::arena& memory) override {
         if (change.value.schema != nullptr) return of_struct(change, memory);
-        if (change.value.kind != WEIR_MAP) return no_map(change.value, purpose);
+        if (change.value.kind != WEIR_MAP) return no_map(change.value, value_to_key_purpose);
         map_change key(fields_.size(), memory);
         for (const auto& name : fields_) {
             const auto* const found = data::find_field(change.value, name);
@@ -40,7 +40,7 @@ class value_to_key final : public step {
 
     outcome of_struct(data::record& change, data::arena& memory) {
         const auto& of = change.value;
-        if (!is_struct(of)) return no_struct(of, purpose);
+        if (!is_struct(of)) return no_struct(of, value_to_key_purpose);
         const auto found = plans_.get(of.schema, [&](const auto& with) { return plan_of(with); });
         if (!found) return refusal(found.error());
         const auto& plan = **found;
@@ -76,7 +76,7 @@ class value_to_key final : public step {
 }  // namespace
 
 made_step make_value_to_key(const making& from) {
-    const settings given(from.options, options, from.problems);
+    const settings given(from.options, value_to_key_options, from.problems);
     return std::make_unique<value_to_key>(from, given);
 }
 
