@@ -1,5 +1,5 @@
-// What /metrics shows, gathered from the shards when it is asked for. Names, labels and meanings
-// are in metrics.tbl.
+// Collects the content of /metrics from the shards on each request. metrics.tbl defines the names,
+// labels and help texts.
 #pragma once
 
 #include <memory>

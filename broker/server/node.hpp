@@ -1,4 +1,4 @@
-// node: a broker in a process: the only place that wires the broker together. Embeddable:
+// node: wires the parts of a broker together and runs them. To embed a broker:
 //
 //   weir::config::settings written;                       // nothing set: the defaults
 //   written.values["listeners"] = {"PLAINTEXT://127.0.0.1:0", "example"};
@@ -23,16 +23,16 @@ namespace weir::broker {
 struct node_options {
     // Called once when clients can connect, from a thread of the node.
     std::function<void(std::uint16_t port)> on_ready;
-    // What runs the node ("weir run shop.toml"), and the option that has its data directory: for
-    // whoever tries to use the same one.
+    // The command that runs the node ("weir run shop.toml") and the option that sets its data
+    // directory. Both appear in the error of a second process that opens the directory.
     std::string program = "another broker";
     std::string directory_option = "log.dirs";
 };
 
 class node {
   public:
-    // Formats an empty data directory, recovers what is there, listens. Blocks until clients can
-    // connect. The error is a sentence that says what to do.
+    // Formats or recovers the data directory, and blocks until clients can connect. The error
+    // message says what to do.
     static std::expected<std::unique_ptr<node>, std::string> start(config::broker_config config,
                                                                    node_options options = {});
     // Stops.
@@ -45,12 +45,13 @@ class node {
     const std::string& cluster_id() const;
     // The port of /metrics; 0 when there is none.
     std::uint16_t metrics_port() const;
-    // What /metrics shows, for a page of the embedding program's. Asks all shards and waits for
-    // them: not for threads of the node, and not while stop() runs.
+    // The content of /metrics. Blocks until all shards have answered, so do not call it from the
+    // node's threads or during stop().
     std::vector<base::metric_family> metrics() const;
-    // Which logs cannot be written, and why, in lines; empty when all can. Asked as metrics() is.
+    // Lists the logs that cannot be written and why; empty if there are none. Blocks like
+    // metrics().
     std::string trouble() const;
-    // Ends what is under way, syncs, marks a clean stop. May be called more than once.
+    // Finishes running requests, syncs and marks a clean shutdown. May be called more than once.
     void stop();
 
   private:

@@ -1,5 +1,5 @@
-// command: a verb's command line. Gateway to CLI11: what is wrong is told on standard error and
-// ends with exit code 2; --help with 0.
+// command: parses a verb's command line; the gateway to CLI11. A usage error is printed to standard
+// error and exits with 2; --help exits with 0.
 #pragma once
 
 #include <CLI/CLI.hpp>

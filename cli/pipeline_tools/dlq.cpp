@@ -1,4 +1,4 @@
-// weir dlq: dead letters: listed, shown, replayed.
+// weir dlq: lists, shows and replays dead letters.
 #include "cli/pipeline_tools/dlq.hpp"
 
 #include <fmt/format.h>

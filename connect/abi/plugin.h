@@ -4,17 +4,17 @@
  * each connector is a table of options and a table of functions. Each side frees the memory that it
  * allocated.
  *
- * - Versions. Structures that begin with `size` may grow at their end: `size` is sizeof() as the
- *   maker was compiled, and a reader takes what is beyond it for zero. The others (text, value,
- *   schema's parts, header, record, position, result, partition) never change within an ABI
- *   version. Offsets are frozen by tests/unit/connect/abi.
- * - Lifetimes. What is passed to a function lives for that call. What poll() gives lives until the
- *   next call of the same task; schemas live as long as their task. Settings live for the call.
- * - Threads. One call at a time per task, not always from the same thread; only request_stop may
- *   come at any time from any thread, and it must return at once.
+ * - Versions. A structure that begins with `size` may grow at its end. Its creator sets `size` to
+ *   sizeof(); a reader treats fields beyond `size` as zero. The other structures never change
+ *   within an ABI version. tests/unit/connect/abi checks the field offsets.
+ * - Lifetimes. Arguments, including settings, are valid for the duration of the call. Data returned
+ *   by poll() must stay valid until the next call on the same task, and schemas until the task is
+ *   destroyed.
+ * - Threads. The host makes one call at a time per task, not always from the same thread. The
+ *   exception is request_stop, which any thread may call at any time; it must return at once.
  * - No exception may leave a function.
  *
- * The words are Kafka Connect's: source, sink, task, put, offsets (here: positions).
+ * The terms are Kafka Connect's: source, sink, task, put. Source offsets are called positions.
  */
 #ifndef WEIR_CONNECT_ABI_PLUGIN_H
 #define WEIR_CONNECT_ABI_PLUGIN_H
@@ -27,24 +27,23 @@ extern "C" {
 
 #define WEIR_ABI_VERSION 1
 
-/* Bytes with a length; UTF-8 where text is meant. Not terminated. data may be null when size is 0.
- */
+/* Bytes or UTF-8 text, not zero-terminated. data may be null when size is 0. */
 typedef struct weir_text {
     const char* data;
     uint64_t size;
 } weir_text;
 
-/* How a call ended. */
+/* The result of a call. */
 typedef enum weir_status {
     WEIR_OK = 0,
-    WEIR_RETRY = 1,      /* may heal: the same call is made again after a backoff */
-    WEIR_BAD_RECORD = 2, /* of a record: it will never be taken; dead letters or stop, by policy */
-    WEIR_FATAL = 3,      /* cannot heal: the task is FAILED until somebody changes something */
-    WEIR_RESTART = 4 /* of poll(): may heal, but not by this task. What is not committed is undone,
-                        and another task goes on from the positions that are */
+    WEIR_RETRY = 1,      /* temporary error: the host repeats the call after a backoff */
+    WEIR_BAD_RECORD = 2, /* one record is rejected for good; the error policy applies */
+    WEIR_FATAL = 3,      /* permanent error: the task becomes FAILED */
+    WEIR_RESTART = 4 /* poll() only: the host aborts uncommitted records and creates a new task at
+                        the committed positions */
 } weir_status;
 
-/* Why, filled by the callee; the buffer is the caller's. text_size is cut to the buffer. */
+/* An error message. The caller owns the buffer; the callee fills it, truncating if necessary. */
 typedef struct weir_error {
     uint32_t size;
     uint32_t text_size;
@@ -73,32 +72,32 @@ typedef enum weir_kind {
     WEIR_DATE = 14,      /* [int32] days since 1970-01-01 */
     WEIR_TIME = 15,      /* [int32] milliseconds since midnight */
     WEIR_TIMESTAMP = 16, /* [int64] milliseconds since 1970-01-01T00:00Z */
-    /* The text of one JSON document, valid, without line breaks; not taken apart. */
+    /* One valid JSON document as unparsed text, without line breaks. */
     WEIR_JSON = 17
 } weir_kind;
 
 typedef struct weir_schema weir_schema;
 typedef struct weir_value weir_value;
 
-/* Of a text or JSON in the value of a source's record (itself, or a field of its struct): what is
-   done when the record is too large for its topic. */
+/* What the host does when a source record is too large for its topic. Set on a string or JSON value
+ * that is the record's value or a field of it. */
 typedef enum weir_too_large {
-    WEIR_TOO_LARGE_BAD = 0, /* the record goes the way of bad records */
-    WEIR_TOO_LARGE_CUT = 1, /* its beginning is kept, so much that the record fits */
-    WEIR_TOO_LARGE_SKIP = 2 /* the record is left out and counted */
+    WEIR_TOO_LARGE_BAD = 0, /* treat it as a bad record */
+    WEIR_TOO_LARGE_CUT = 1, /* truncate this value until the record fits */
+    WEIR_TOO_LARGE_SKIP = 2 /* skip and count the record */
 } weir_too_large;
 
 struct weir_value {
     uint8_t kind;      /* weir_kind */
     uint8_t too_large; /* weir_too_large; else 0 */
     int16_t scale;     /* decimal */
-    uint32_t
-        count; /* string, bytes, decimal, json: bytes; array: items; map: pairs; struct: fields */
+    /* string, bytes, decimal, json: bytes; array: items; map: pairs; struct: fields */
+    uint32_t count;
     union {
         int64_t integer;         /* boolean (0, 1), int8 to int64, date, time, timestamp */
         double real;             /* float32, float64 */
         const char* data;        /* string, bytes, decimal, json */
-        const weir_value* items; /* array; map: keys and values in turn; struct: by field */
+        const weir_value* items; /* array; map: key, value, key, ...; struct: by field */
     } of;
     const weir_schema* schema; /* null: without a schema; a struct always has one */
 };
@@ -138,20 +137,20 @@ typedef struct weir_header {
 } weir_header;
 
 typedef struct weir_record {
-    weir_text topic;   /* of a source: empty means the one of the pipeline file */
-    int32_t partition; /* of a source: -1 leaves it to the key */
+    weir_text topic;   /* source: empty selects the topic in the pipeline file */
+    int32_t partition; /* source: -1 partitions by key */
     uint32_t header_count;
-    int64_t offset;       /* of a sink: in the topic; of a source: -1 */
+    int64_t offset;       /* sink: offset in the topic; source: -1 */
     int64_t timestamp_ms; /* -1: none */
     weir_value key;
     weir_value value;
     const weir_header* headers;
-    weir_text error; /* of a source: not empty: what could not be made a record (then value has its
-                        bytes); it goes the way of bad records */
+    weir_text error; /* source: if not empty, why the input is a bad record; value then holds the
+                        raw input */
 } weir_record;
 
-/* Where a source has got to in one of its partitions (a file, a slot). Both are JSON objects, as
-   Connect stores them; only the source knows what is in them. offset may be empty: forget it. */
+/* The progress of a source in one of its partitions, such as a file or a slot. Both fields are JSON
+ * objects, as in Kafka Connect, and opaque to the host. An empty offset deletes the position. */
 typedef struct weir_position {
     weir_text partition;
     weir_text offset;
@@ -168,16 +167,16 @@ typedef enum weir_option_type {
     WEIR_OPTION_BYTES = 5,    /* "64MiB", "1kB", 4096; integer: bytes */
     WEIR_OPTION_LIST = 6,     /* of texts */
     WEIR_OPTION_SECRET = 7,   /* a string that is never shown */
-    WEIR_OPTION_MAP = 8 /* a table of texts, with keys of the user's; items: key, value in turn */
+    WEIR_OPTION_MAP = 8       /* a table of strings with arbitrary keys */
 } weir_option_type;
 
 typedef enum weir_option_flag {
     WEIR_OPTION_REQUIRED = 1,
-    WEIR_OPTION_ACCEPTED = 2, /* known, without effect here; `text` says what to use instead */
-    /* The component reads these files: its settings list those that Weir writes (own_files). */
+    WEIR_OPTION_ACCEPTED = 2, /* accepted but ignored; `text` says what to use instead */
+    /* The option names input files. The host then fills weir_settings.own_files. */
     WEIR_OPTION_READS_FILES = 4,
-    /* A path of files that the component writes. It may have placeholders in braces: {topic},
-       {key}, others become numbers or dates. */
+    /* The option is a path of output files. It may contain {topic}, {key} and other placeholders,
+       which expand to numbers or dates. */
     WEIR_OPTION_WRITES_FILES = 8
 } weir_option_flag;
 
@@ -195,12 +194,11 @@ typedef struct weir_option {
     weir_text text; /* one sentence of documentation */
 } weir_option;
 
-/* A value as the option's type says; options without value or default are not among the settings.
- */
+/* The value of an option. Options that are unset and have no default are omitted. */
 typedef struct weir_setting {
     weir_text name;
     uint32_t type;
-    uint32_t count; /* list: texts; map: texts, two a pair */
+    uint32_t count; /* number of items; a map has two per entry */
     int64_t integer;
     double real;
     weir_text text;
@@ -212,22 +210,20 @@ typedef struct weir_settings {
     uint32_t count;
     const weir_setting* items; /* by name, ascending */
     weir_text component;       /* the name in the file: "applog" of [source.applog] */
-    weir_text data_dir;        /* a directory of this component's own; made by who first needs it */
+    weir_text data_dir;        /* private directory; the component creates it if needed */
     uint32_t tolerates;        /* 1: a bad record is skipped or written to the dead letter topic;
                                   0: it stops the task */
     uint32_t reserved;
-    /* Patterns of the files that this process writes: its data directory, its log, the files of its
-       sinks. * is anything but a slash, ** anything. Only for a component with an option
-       WEIR_OPTION_READS_FILES. */
+    /* Patterns of the files that this process writes: data directory, log and sink output. *
+     * matches anything but a slash, ** matches anything. Set only for connectors with a
+     * WEIR_OPTION_READS_FILES option. */
     const weir_text* own_files;
     uint64_t own_file_count;
-    /* Of create() of a source: bytes of key and value that a record may have in the topic; 0: not
-       known. */
+    /* In create() of a source: maximum bytes of key plus value in the topic; 0 if unknown. */
     uint64_t record_bytes_max;
 } weir_settings;
 
-/* ---- what the host offers ----------------------------------------------------------------------
- */
+/* ---- host services --------------------------------------------------------------------------- */
 
 typedef enum weir_log_level {
     WEIR_LOG_DEBUG = 0,
@@ -236,12 +232,12 @@ typedef enum weir_log_level {
     WEIR_LOG_ERROR = 3
 } weir_log_level;
 
-/* A sample of /metrics: a counter's or gauge's value now, replacing the one before with the same
-   name and labels. The labels connector and task are added. */
+/* The current value of a counter or gauge in /metrics. It replaces the sample with the same name
+ * and labels. The host adds the labels connector and task. */
 typedef struct weir_metric {
     uint32_t size;
     uint8_t counter; /* 1: counter, 0: gauge */
-    uint8_t gone;    /* 1: the sample is there no more */
+    uint8_t gone;    /* 1: remove the sample */
     uint8_t reserved[2];
     weir_text name;
     weir_text help;
@@ -264,22 +260,21 @@ typedef struct weir_host {
     void (*retrying)(void* context, weir_text reason);
 } weir_host;
 
-/* One finding of check(): the option it is about (empty: none), and the reason. One that begins
-   with "warning: " stops nothing. */
+/* Reports a problem found by check(). `option` is empty if the problem concerns the whole
+ * component. A reason that starts with "warning: " is not an error. */
 typedef void (*weir_problem_function)(void* context, weir_text option, weir_text reason);
 
-/* ---- sources -----------------------------------------------------------------------------------
- */
+/* ---- sources --------------------------------------------------------------------------------- */
 
 typedef enum weir_batch_flag {
-    /* The unit of the source (a database transaction) goes on in the next batch: it is not
-       committed before. */
+    /* Do not commit yet: the source transaction continues in the next batch. */
     WEIR_BATCH_OPEN = 1,
-    /* The source has no more at the moment: commit now rather than wait for more. */
+    /* No more input is available right now: commit without waiting. */
     WEIR_BATCH_DRAINED = 2
 } weir_batch_flag;
 
-/* What poll() gives. Positions hold once all records up to this batch are durable. */
+/* The result of poll(). Its positions are committed when all records up to and including this batch
+ * are durable. */
 typedef struct weir_batch {
     uint32_t size;
     uint32_t flags;
@@ -292,53 +287,51 @@ typedef struct weir_batch {
 typedef struct weir_source {
     uint32_t size;
     uint32_t reserved;
-    /* What an option table cannot say; with `reach` also whether files, servers and rights are
-       there. Optional. */
+    /* Validates what the option table cannot express. With `reach`, also checks files, servers and
+     * permissions. Optional. */
     void (*check)(const weir_settings* settings, uint8_t reach, weir_problem_function problem,
                   void* context);
-    /* A task that goes on from these positions: all that were committed for this component. */
+    /* Creates a task that resumes from the component's committed positions. */
     weir_status (*create)(const weir_host* host, const weir_settings* settings,
                           const weir_position* positions, uint64_t position_count, void** task,
                           weir_error* error);
-    /* Waits at most timeout_ms for records; no records with WEIR_OK is fine. The batch is the
-       caller's structure with `size` set. */
+    /* Waits up to timeout_ms for records; an empty batch is allowed. The caller owns `batch` and
+     * sets its `size`. */
     weir_status (*poll)(void* task, uint32_t timeout_ms, weir_batch* batch, weir_error* error);
-    /* The first `batches` batches that poll() gave (counted from 1 for this task) are durable with
-       their positions. Optional. */
+    /* Reports that the first `batches` batches of this task and their positions are durable.
+     * Optional. */
     weir_status (*committed)(void* task, uint64_t batches, weir_error* error);
     void (*request_stop)(void* task);
     void (*destroy)(void* task);
-    /* The component came into the file, changed in it, left it. Optional. */
+    /* Called when the component is added to, changed in or removed from the pipeline. Optional. */
     weir_status (*created)(const weir_host* host, const weir_settings* now, weir_error* error);
     weir_status (*updated)(const weir_host* host, const weir_settings* before,
                            const weir_settings* now, weir_error* error);
     weir_status (*deleted)(const weir_host* host, const weir_settings* before, weir_error* error);
 } weir_source;
 
-/* ---- sinks -------------------------------------------------------------------------------------
- */
+/* ---- sinks ----------------------------------------------------------------------------------- */
 
-/* In which form a sink wants keys and values. */
+/* The form in which a sink receives keys and values. */
 typedef enum weir_form {
-    WEIR_FORM_TYPED = 0, /* as the converter and the transforms made them */
-    WEIR_FORM_BYTES =
-        1,             /* bytes as they stand in the topic (or would, after transforms), or null */
-    WEIR_FORM_JSON = 2 /* kind WEIR_JSON, or null */
+    WEIR_FORM_TYPED = 0, /* decoded and transformed values */
+    WEIR_FORM_BYTES = 1, /* serialized bytes after transforms, or null */
+    WEIR_FORM_JSON = 2   /* kind WEIR_JSON, or null */
 } weir_form;
 
 typedef struct weir_sink_wish {
     uint32_t size;
     uint32_t key_form;   /* weir_form */
     uint32_t value_form; /* weir_form */
-    /* put() gets at most so many records, and waits for that many for so long after the first one.
-       0: the host's choice. */
+    /* Maximum number of records per put(), and how long the host waits for more after the first
+     * one. 0 selects the host's default. */
     uint32_t records_max;
     uint32_t wait_ms;
-    /* So many are enough to end the wait; 0: records_max. */
+    /* Number of records that ends the wait early; 0 means records_max. */
     uint32_t records_enough;
 } weir_sink_wish;
 
-/* What became of one record of put(). The text lives until the next call of the task. */
+/* The result for one record of put(). `reason` must stay valid until the task's next call. */
 typedef struct weir_result {
     uint32_t status;
     uint32_t reserved;
@@ -348,9 +341,9 @@ typedef struct weir_result {
 typedef struct weir_partition {
     weir_text topic;
     int32_t partition;
-    uint32_t topic_id; /* open: tells the topic from others that had its name; 0 unknown */
-    int64_t offset;    /* open: where reading begins; close: what was committed; -1 unknown.
-                          committable: see there */
+    uint32_t topic_id; /* open: differs for a recreated topic; 0 if unknown */
+    int64_t offset; /* open: first offset to read; close: committed offset; -1 if unknown. See also
+                       committable(). */
 } weir_partition;
 
 typedef struct weir_sink {
@@ -360,25 +353,25 @@ typedef struct weir_sink {
                   void* context);
     weir_status (*create)(const weir_host* host, const weir_settings* settings, void** task,
                           weir_sink_wish* wish, weir_error* error);
-    /* Partitions that this task reads from now on, or no more. Before close() the host asks
-       committable() once more. Optional. */
+    /* Called when partitions are assigned and revoked. The host calls committable() before close().
+     * Optional. */
     weir_status (*open)(void* task, const weir_partition* partitions, uint64_t count,
                         weir_error* error);
     weir_status (*close)(void* task, const weir_partition* partitions, uint64_t count,
                          weir_error* error);
-    /* Takes records, in offset order within a partition. WEIR_OK: see `results`, one for each
-       record, set to WEIR_OK by the host beforehand; those with WEIR_RETRY are given again, after a
-       backoff, before any later record (a sink that must keep order within a key says WEIR_RETRY
-       for the later records of that key, too). Another status is about the call as a whole: nothing
-       was taken. Called with no records about once a second when nothing comes. */
+    /* Writes records, which are in offset order within each partition. If put() returns WEIR_OK,
+     * the host reads `results`: one per record, preset to WEIR_OK. Records marked WEIR_RETRY are
+     * passed again after a backoff, before any new record. To keep the order of a key, also mark
+     * the later records of that key. Any other return value means that no record was accepted. An
+     * idle task is called without records about once a second. */
     weir_status (*put)(void* task, const weir_record* records, uint64_t count, weir_result* results,
                        weir_error* error);
-    /* For each partition `offset` is the next one after what put() has taken; the sink lowers it to
-       where reading would have to begin again after a crash. Optional: all that was taken is done.
+    /* On entry, `offset` follows the last record that put() accepted. The sink lowers it to the
+     * first record that is not yet durable. Optional: by default, accepted records are committed.
      */
     weir_status (*committable)(void* task, weir_partition* partitions, uint64_t count,
                                weir_error* error);
-    /* Makes everything durable that can be; before a stop. Optional. */
+    /* Makes buffered records durable before the task stops. Optional. */
     weir_status (*flush)(void* task, weir_error* error);
     void (*request_stop)(void* task);
     void (*destroy)(void* task);
@@ -388,17 +381,16 @@ typedef struct weir_sink {
     weir_status (*deleted)(const weir_host* host, const weir_settings* before, weir_error* error);
 } weir_sink;
 
-/* ---- the plugin --------------------------------------------------------------------------------
- */
+/* ---- the plugin ------------------------------------------------------------------------------ */
 
 typedef struct weir_connector {
     uint32_t size;
     uint32_t option_count;
-    weir_text type; /* of `type = "file"` in the pipeline file */
+    weir_text type; /* the value of `type` in the pipeline file */
     weir_text version;
     weir_text text;
     const weir_option* const* options;
-    const weir_source* source; /* one of the two */
+    const weir_source* source; /* set either source or sink */
     const weir_sink* sink;
 } weir_connector;
 

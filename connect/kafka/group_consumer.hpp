@@ -1,5 +1,4 @@
-// group_consumer: records in, as a member of a group that commits by hand: what was acknowledged
-// and nothing else.
+// group_consumer: reads records as a group member and commits only acknowledged offsets.
 //
 // Partitions come and go within poll() and close(): the functions of `events` are called from
 // there, on the thread that calls them, and may call commit(), pause() and resume().

@@ -1,4 +1,4 @@
-// handle: a librdkafka client for those who wrap it here; nobody else includes this.
+// handle: owns a librdkafka client. Only files in this folder include it.
 #pragma once
 
 #include <functional>

@@ -1,7 +1,6 @@
-// producer: records out. A record is copied into the client's queue and sent in the background; its
-// delivery report comes from a later call of poll() or flush(). What the worker needs of a client
-// is an interface: create() makes the general one, over librdkafka; a producer_factory may give
-// another one for the clusters that it serves.
+// producer: the interface through which the worker writes records. A record is copied into a queue
+// and sent in the background; a later poll() or flush() reports its delivery. create() returns the
+// librdkafka implementation; a producer_factory may supply another one.
 //
 // Partitions are those of Kafka's Java producer: murmur2 of the key; records without a key go to
 // one partition for a while, then to another one.

@@ -1,4 +1,4 @@
-// Which files Weir writes, as patterns: a source that read them would read what it has written.
+// Lists patterns of the files that Weir writes, so that sources do not read its own output.
 #include <algorithm>
 
 #include "connect/pipeline/reader.hpp"

@@ -22,8 +22,8 @@ class host {
     void warn(std::string_view line) const { log(WEIR_LOG_WARN, line); }
     void error(std::string_view line) const { log(WEIR_LOG_ERROR, line); }
 
-    // A counter's total or a gauge's value now. No file name and no key of a record as a label:
-    // each value is a time series for ever.
+    // Sets a counter's total or a gauge's value. Do not use file names or record keys as labels:
+    // each label value creates a time series.
     void counter(std::string_view name, std::string_view help, double total, labels of = {}) const {
         sample(name, help, total, of, true);
     }

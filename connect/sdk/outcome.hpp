@@ -1,4 +1,4 @@
-// outcome: how a call of a connector ended, with the reason when it did not end well.
+// outcome: the result of a connector call, with a reason if it failed.
 #pragma once
 
 #include <algorithm>
@@ -28,16 +28,16 @@ struct [[nodiscard]] outcome {
 inline outcome ok() {
     return {};
 }
-// May heal: the host makes the same call again after a backoff.
+// A temporary error: the host repeats the call after a backoff.
 inline outcome retry(std::string reason) {
     return {WEIR_RETRY, std::move(reason)};
 }
-// Of poll(): this task ends, what it gave and is not committed is undone (exactly once), and
-// another one goes on from the committed positions after a backoff.
+// For poll(): the host ends this task, aborts its uncommitted records (with exactly-once delivery),
+// and after a backoff creates a new task at the committed positions.
 inline outcome restart(std::string reason) {
     return {WEIR_RESTART, std::move(reason)};
 }
-// Cannot heal: the task is FAILED, with this reason.
+// A permanent error: the task becomes FAILED with this reason.
 inline outcome fatal(std::string reason) {
     return {WEIR_FATAL, std::move(reason)};
 }
@@ -53,7 +53,7 @@ inline weir_status give(const outcome& from, weir_error* error) {
     return from.status;
 }
 
-// Runs `call`, which returns an outcome; what it throws is the end of the task.
+// Runs `call`, which returns an outcome. An exception fails the task.
 template <class Call>
 weir_status guarded(weir_error* error, const Call& call) noexcept {
     try {

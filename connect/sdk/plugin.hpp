@@ -23,10 +23,10 @@ namespace weir::sdk {
 struct option {
     std::string_view name;
     weir_option_type type = WEIR_OPTION_STRING;
-    std::string_view initial = {};  // without data: no default
+    std::string_view initial = {};  // unset: no default
     std::string_view valid = {};
     bool required = false;
-    bool accepted = false;  // known, without effect
+    bool accepted = false;  // accepted but ignored
     std::string_view text = {};
     bool reads_files = false;   // WEIR_OPTION_READS_FILES
     bool writes_files = false;  // WEIR_OPTION_WRITES_FILES
@@ -65,7 +65,7 @@ class connector {
                (of.writes_files ? WEIR_OPTION_WRITES_FILES : 0U);
     }
 
-    std::deque<weir_option> options_;  // whose elements stay where they are
+    std::deque<weir_option> options_;  // a deque keeps their addresses stable
     std::vector<const weir_option*> flat_;
     weir_connector table_ = {};
 };

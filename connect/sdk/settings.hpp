@@ -21,7 +21,7 @@ class settings {
     std::string component() const { return std::string(view(from_->component)); }
     std::string data_dir() const { return std::string(view(from_->data_dir)); }
 
-    // Whether the task goes on after a bad record (`tolerance`, `dlq`).
+    // Whether the task continues after a bad record (`tolerance`, `dlq`).
     bool tolerates_bad_records() const {
         constexpr auto end = offsetof(weir_settings, tolerates) + sizeof(from_->tolerates);
         return from_->size >= end && from_->tolerates != 0;
@@ -35,14 +35,14 @@ class settings {
             out.emplace_back(view(from_->own_files[index]));
         return out;
     }
-    // Bytes of key and value that a record of this source may have; 0: not known.
+    // Maximum bytes of key plus value in a record of this source; 0 if unknown.
     std::uint64_t record_bytes_max() const {
         constexpr auto end = offsetof(weir_settings, record_bytes_max) + sizeof(uint64_t);
         return from_->size >= end ? from_->record_bytes_max : 0;
     }
 
     bool has(std::string_view name) const { return find(name) != nullptr; }
-    // What is neither written nor has a default is empty, 0 or false.
+    // An unset option without a default reads as empty, 0 or false.
     std::string text(std::string_view name) const {
         const auto* found = find(name);
         return found == nullptr ? std::string() : std::string(view(found->text));
@@ -85,15 +85,15 @@ class settings {
     const weir_settings* from_;
 };
 
-// What check() finds.
+// Collects the errors and warnings of check().
 class problems {
   public:
     problems(weir_problem_function report, void* context) : report_(report), context_(context) {}
-    // `option` empty: about the component as a whole. `reason` says what to do.
+    // An empty `option` refers to the whole component. `reason` should say what to do.
     void add(std::string_view option, std::string_view reason) {
         report_(context_, sdk::text(option), sdk::text(reason));
     }
-    // What will work, but perhaps not as wished.
+    // Reports a setting that works but is probably not intended.
     void warn(std::string_view option, std::string_view reason) {
         add(option, "warning: " + std::string(reason));
     }

@@ -21,19 +21,19 @@ class sink {
         (void)partitions;
         return ok();
     }
-    // Takes records; `results` (all WEIR_OK at first) says what became of each. An outcome other
-    // than ok is about the call as a whole: nothing was taken. Called without records about once a
-    // second when nothing comes.
+    // Writes records and reports on each in `results`, which is preset to WEIR_OK. An outcome other
+    // than ok means that no record was accepted. An idle task is called without records about once
+    // a second.
     virtual outcome put(std::span<const weir_record> records, std::span<weir_result> results) = 0;
-    // Lowers offsets to where reading would begin again after a crash. Left alone: all that put()
-    // has taken is done.
+    // Lowers each offset to the first record that is not yet durable. By default, all records that
+    // put() accepted are committed.
     virtual outcome committable(std::span<weir_partition> partitions) {
         (void)partitions;
         return ok();
     }
-    // Makes everything durable that can be.
+    // Makes buffered records durable.
     virtual outcome flush() { return ok(); }
-    // From any thread, at any time: a call under way should return soon.
+    // Asks a running call to return soon. Any thread may call this at any time.
     virtual void request_stop() {}
 };
 
@@ -41,7 +41,7 @@ namespace detail {
 
 // Sink has static functions:
 //   outcome create(host, settings, weir_sink_wish&, std::unique_ptr<sink>& task)
-//   void check(settings, bool reach, problems&)                                     if it has any
+//   void check(settings, bool reach, problems&)                                     optional
 template <class Sink>
 struct sink_functions {
     static void check(const weir_settings* given, uint8_t reach, weir_problem_function report,

@@ -12,30 +12,30 @@
 
 namespace weir::sdk {
 
-// What poll() gives. Everything in it must live until the next call of this task.
+// The result of poll(). Its data must stay valid until the task's next call.
 struct source_batch {
     std::span<const weir_record> records;
-    // Hold once all records up to this batch are durable.
+    // Committed when all records up to and including this batch are durable.
     std::span<const weir_position> positions;
-    bool open = false;     // the unit goes on in the next batch: not to be committed before
+    bool open = false;     // do not commit: the source transaction continues in the next batch
     bool drained = false;  // nothing more at the moment: commit now
 };
 
 class source {
   public:
     virtual ~source() = default;
-    // Waits at most `timeout` for records, and for none longer than the first ones need.
+    // Returns as soon as records are available, or after `timeout`.
     virtual outcome poll(std::chrono::milliseconds timeout, source_batch& into) = 0;
     // The first `batches` batches are durable, with their positions.
     virtual outcome committed(std::uint64_t batches) {
         (void)batches;
         return ok();
     }
-    // From any thread, at any time: a poll() under way should return soon.
+    // Asks a running poll() to return soon. Any thread may call this at any time.
     virtual void request_stop() {}
 };
 
-// A record with nothing but what most sources set.
+// A record without key or headers, for the topic in the pipeline file.
 inline weir_record make_record(weir_value value, std::int64_t timestamp_ms = -1) {
     weir_record out = {};
     out.partition = -1;
@@ -49,7 +49,7 @@ namespace detail {
 
 // Source has static functions:
 //   outcome create(host, settings, std::span<const weir_position>, std::unique_ptr<source>& task)
-//   void check(settings, bool reach, problems&)                                     if it has any
+//   void check(settings, bool reach, problems&)                                     optional
 template <class Source>
 struct source_functions {
     static void check(const weir_settings* given, uint8_t reach, weir_problem_function report,

@@ -1,4 +1,4 @@
-// values: makes values and schemas of Connect's data model. A value views what it was made of.
+// values: builds values and schemas of Connect's data model. Values do not own their data.
 #pragma once
 
 #include <cstddef>
@@ -49,7 +49,7 @@ inline weir_value array_value(std::span<const weir_value> items,
     out.of.items = items.data();
     return out;
 }
-// Keys and values in turn.
+// `pairs` alternates keys and values.
 inline weir_value map_value(std::span<const weir_value> pairs,
                             const weir_schema* schema = nullptr) {
     weir_value out = {WEIR_MAP, 0, 0, static_cast<uint32_t>(pairs.size() / 2), {0}, schema};

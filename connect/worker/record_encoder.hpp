@@ -1,6 +1,5 @@
-// record_encoder: from the records of a source to those of a topic: transforms, converters,
-// headers. Belongs to the thread of its run. What it makes lives until clear(), as do the records
-// given.
+// record_encoder: applies transforms and converters to source records and their headers. Owned by
+// the task's thread. Its input and output must stay valid until clear().
 #pragma once
 
 #include <deque>

@@ -103,11 +103,11 @@ class tally final : public sink {
                                   ? std::string_view()
                                   : std::string_view(value.of.data, value.count);
             if (!refused_.empty() && json.find(refused_) != json.npos)
-                results[index] = {WEIR_BAD_RECORD, 0, text("has the text that is refused")};
+                results[index] = {WEIR_BAD_RECORD, 0, text("contains the refused text")};
             else
                 ++count_;
         }
-        host_.counter("tally_records_total", "Records that came.", static_cast<double>(count_));
+        host_.counter("tally_records_total", "Records received.", static_cast<double>(count_));
         return ok();
     }
 

@@ -1,4 +1,4 @@
-// aggregate: count, sum and the others that make one value of many. Pure.
+// aggregate: count, sum and the other aggregate functions. Pure.
 #pragma once
 
 #include <expected>

@@ -1,5 +1,5 @@
-// binder: looks up the names of an expression, gives it types by Postgres's rules, and works out
-// what does not depend on the row. Pure.
+// binder: resolves the names in an expression, infers types by Postgres's rules, and folds
+// constants. Pure.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// The casts of the binder: literals become what is needed, values go through the tables of casts.
+// The binder's casts: literals take the required type; other values use the cast tables.
 #include <fmt/format.h>
 
 #include <algorithm>

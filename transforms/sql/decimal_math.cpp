@@ -1,4 +1,4 @@
-// Roots, powers and logarithms of decimals, by whole numbers that have more digits than the result.
+// Roots, powers and logarithms of decimals, computed on integers with guard digits.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,6 +1,5 @@
-// program: an expression as a list of steps over slots: per record nothing is parsed, looked up or
-// allocated, but what results need in the batch's memory. One thread at a time; another program of
-// the same expression for another thread. Pure.
+// program: an expression compiled to a list of steps over slots. Running it parses and looks up
+// nothing; results are allocated in the batch's arena. Each thread needs its own program. Pure.
 #pragma once
 
 #include <cstdint>

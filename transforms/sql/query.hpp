@@ -1,5 +1,5 @@
-// query: a SELECT over the records of a topic that ends: rows that come one by one, or groups,
-// which are complete at the end. Pure; one thread at a time.
+// query: a SELECT over a bounded range of a topic. Plain rows are returned one by one, groups at
+// the end. Pure; one thread at a time.
 #pragma once
 
 #include <cstdint>

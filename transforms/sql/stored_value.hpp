@@ -1,5 +1,4 @@
-// stored_value: values that outlive the batch they came with; how values of any type are ordered,
-// and told apart. Pure.
+// stored_value: values that outlive their batch, with ordering and equality for every type. Pure.
 #pragma once
 
 #include <memory>

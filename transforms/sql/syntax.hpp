@@ -1,5 +1,4 @@
-// syntax: a statement as it is written: what parser.hpp makes of Postgres's parse tree, and no more
-// than is served. Names are not looked up yet. Pure.
+// syntax: the supported subset of Postgres's parse tree, before names are resolved. Pure.
 #pragma once
 
 #include <cstdint>

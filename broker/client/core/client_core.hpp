@@ -1,6 +1,6 @@
-// client_core: a Kafka producer as a state machine (../README.md has it in words): records and
-// wishes of its owner, answers of brokers and the time come in; frames to send, links to open and
-// reports of deliveries go out. Pure.
+// client_core: a Kafka producer as a pure state machine, described in ../README.md. Its inputs are
+// records, calls, broker responses and the time; its outputs are frames to send, connections to
+// open and delivery reports.
 #pragma once
 
 #include "broker/client/core/cluster_core.hpp"

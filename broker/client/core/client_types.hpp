@@ -1,4 +1,4 @@
-// What goes into and comes out of the client's core. Plain values. Pure.
+// The inputs and outputs of client_core, as plain values.
 #pragma once
 
 #include <cstdint>

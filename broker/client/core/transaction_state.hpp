@@ -1,5 +1,5 @@
-// transaction_state: where a producer stands: its id and epoch, its transaction, what its owner
-// waits for, and what a broker's error means for it. Pure.
+// transaction_state: a producer's id, epoch, transaction and pending call, and its reaction to each
+// broker error. Pure.
 #pragma once
 
 #include <set>

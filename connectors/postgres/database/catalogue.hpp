@@ -1,5 +1,5 @@
-// catalogue: what a server says of itself, of its slots, publications, types and tables, and of
-// what the user may do. Blocking queries on the session given; nothing is kept.
+// catalogue: queries a server's settings, slots, publications, types, tables and privileges. The
+// queries block, and nothing is cached.
 #pragma once
 
 #include <cstdint>

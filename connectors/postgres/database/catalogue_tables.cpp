@@ -1,4 +1,4 @@
-// Tables as the catalogue has them.
+// Reads table definitions from the system catalogues.
 #include <algorithm>
 #include <ranges>
 #include <unordered_map>

@@ -1,5 +1,5 @@
-// Comparisons, and casts of boolean. What is ordered in another way than by its number or bytes is
-// compared where its other functions are.
+// Comparisons and boolean casts. Types that are not ordered by number or bytes define their
+// comparisons in their own files.
 #include <algorithm>
 #include <cmath>
 

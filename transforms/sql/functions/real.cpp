@@ -1,5 +1,5 @@
-// Floating point, as Postgres has it: a result that is endless while its arguments are not is an
-// error, texts are the shortest that mean the same number.
+// Floating point as in Postgres: overflow from finite arguments is an error, and output is the
+// shortest text that round-trips.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
