@@ -59,13 +59,17 @@ def the_query_finds_the_tables_that_publishing_would_break(server):
     listed = {row[0] for row in server.sql(preparation()[0])}
     server.sql("CREATE PUBLICATION everything FOR ALL TABLES")
     refused = tables_that_refuse_updates(server)
-    server.sql("DROP PUBLICATION everything")
     assert "t_keyless" in listed and listed == refused, (listed, refused)
     with tempfile.NamedTemporaryFile("w", suffix=".toml") as file:
         print(f'[broker]\n[source.s]\ntype = "postgres"\ndsn = "{server.dsn()}"\n'
               'tables = ["public.t_*"]', file=file, flush=True)
         said = weir("check", "--connect", file.name).stdout
+    # `check` advises SET LOGGED, so it must also warn about the table that results.
+    server.sql("ALTER TABLE t_unlogged SET LOGGED")
+    refused = tables_that_refuse_updates(server)
+    server.sql("DROP PUBLICATION everything")
     assert set(re.findall(r"(\w+) has no replica identity", said)) == refused, said
+    assert re.search(r"t_nothing has no .* use REPLICA IDENTITY DEFAULT", said), said
 
 
 def preparing_breaks_no_table(server, script):

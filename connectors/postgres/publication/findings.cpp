@@ -70,7 +70,7 @@ class judgement {
                             user_ + ", or exclude them with columns.exclude");
     }
 
-    // Once it is published, the server refuses what it could not describe.
+    // The server rejects updates of a published table whose rows it cannot identify.
     void judge_identity(const table_facts& table) {
         const auto identity = table.of.identity;
         const bool has_key = !table.primary_key.empty() && !table.is_key_deferrable;
@@ -78,10 +78,13 @@ class judgement {
                               (identity == replica_identity::by_default && !has_key) ||
                               (identity == replica_identity::index && table.identity_key.empty());
         if (has_none) {
+            const auto* remedy = identity == replica_identity::by_default
+                                     ? "add a primary key"
+                                     : "use REPLICA IDENTITY DEFAULT with a primary key";
             warn("tables", table.name() +
                                " has no replica identity: once it is published, Postgres refuses "
-                               "UPDATE and DELETE on it; add a primary key" +
-                               (table.is_key_deferrable ? " that is not deferrable" : "") +
+                               "UPDATE and DELETE on it; " +
+                               remedy + (table.is_key_deferrable ? " that is not deferrable" : "") +
                                ", or ALTER TABLE " + name_of(table.of) + " REPLICA IDENTITY FULL");
         }
     }
