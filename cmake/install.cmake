@@ -18,6 +18,8 @@ list(TRANSFORM tools REPLACE "^X\\(\"([^\"]+)\".*" "$<TARGET_FILE_DIR:weir>/\\1.
 install(FILES ${tools} DESTINATION bin COMPONENT program)
 install(FILES LICENSE DESTINATION share/doc/weir COMPONENT program)
 install(DIRECTORY docs/ DESTINATION share/doc/weir COMPONENT program)
+install(DIRECTORY examples/plugin examples/embedded DESTINATION share/weir/examples
+        COMPONENT program PATTERN build EXCLUDE PATTERN data EXCLUDE)
 install(DIRECTORY dashboards DESTINATION share/weir COMPONENT program)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -52,12 +52,14 @@ std::optional<statement> statement_of(std::string_view line) {
     return statement{.key = line.substr(begin, at - begin), .rest = rest};
 }
 
-// What somebody may have meant whose line is not TOML; empty when that is not known.
+// Suggests a fix for a line that is not valid TOML; empty if none is known.
 std::string_view hint_of(std::string_view line, std::string_view reason) {
     for (const std::string_view quote : {"\u201c", "\u201d", "\u201e", "\u2018", "\u2019"}) {
         if (line.contains(quote)) return "replace the typographic quotes with \" or '";
     }
     if (line.contains("\u00a0")) return "replace the no-break space with an ordinary space";
+    if (line.starts_with("```")) return "remove the Markdown code fence";
+    if (reason.contains("after '\\r'")) return "save the file with LF or CRLF line endings";
     if (reason.contains("utf-8")) return "save the file as UTF-8";
     if (reason.contains("unescaped control")) return "the closing quote is missing";
     if (reason.contains("escape"))

@@ -131,7 +131,9 @@ class component_reader {
         std::string list;
         for (const auto each : types)
             list += fmt::format("{}{}", list.empty() ? "" : ", ", each);
-        return fmt::format("{}; available types: {}", out, list);
+        return fmt::format(
+            "{}; available types: {}; to load a plugin, add its directory to node.plugin_path", out,
+            list);
     }
 
     const option_row* row_of(std::string_view name) const {

@@ -12,6 +12,7 @@ namespace {
 // How long a crash may leave behind a member that is not on disk yet.
 constexpr milliseconds unnamed_poll{5};
 constexpr std::int16_t offset_out_of_range = 1;  // Kafka's number
+constexpr std::int16_t unknown_topic_or_partition = 3;
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
     std::vector<kafka::assignment> out;
@@ -148,9 +149,11 @@ void group_reader::on_problem(const kafka::consumer::problem& what) {
             if (what.error.code == offset_out_of_range) {
                 progress_.assign({what.topic, what.partition});
             }
-            // It goes on trying, and says so once.
+            // The client retries; log each problem once.
             if (what.error.text == std::exchange(last_problem_, what.error.text)) return;
-            base::log_info("{}: {}: {}", task_name(setup_), what.topic, what.error.text);
+            const bool is_missing = what.error.code == unknown_topic_or_partition;
+            base::log_info("{}: {}: {}", task_name(setup_), what.topic,
+                           is_missing ? "waiting for the topic to be created" : what.error.text);
     }
 }
 

@@ -208,22 +208,22 @@ server_survey survey(connection& on, const source_settings& settings,
     return out;
 }
 
-void reach_out(const source_settings& settings, const std::vector<string>& globs,
-               sdk::problems& into) {
+void reach_out(const source_settings& settings, const sdk::settings& given, sdk::problems& into) {
+    const string address = given.has("dsn") ? "dsn" : "database.hostname";
     auto options = server_of(settings, {});
     const auto session = connection::open(options);
-    if (!session) return into.add("dsn", explain(session.error()));
+    if (!session) return into.add(address, explain(session.error()));
     if ((*session)->server_version() < oldest_version) {
-        return into.add("dsn", "the server is too old; Postgres 13 or newer is needed");
+        return into.add(address, "the server is too old; Postgres 13 or newer is needed");
     }
     string trouble;
-    const auto found = survey(**session, settings, globs, trouble);
+    const auto found = survey(**session, settings, given.list("tables"), trouble);
     if (!trouble.empty()) return into.add("", trouble);
     for (const auto& each : judge(settings, found)) {
         if (each.is_warning)
             into.warn(each.option, each.reason);
         else
-            into.add(each.option, each.reason);
+            into.add(each.option == "dsn" ? address : each.option, each.reason);
     }
     if (!found.rights.replication) return;
     // pg_hba.conf may treat it in another way.
@@ -231,7 +231,7 @@ void reach_out(const source_settings& settings, const std::vector<string>& globs
     options.at = (*session)->place();
     const auto replication = connection::open(options);
     if (!replication)
-        into.add("dsn", "cannot open a replication connection: " + explain(replication.error()));
+        into.add(address, "cannot open a replication connection: " + explain(replication.error()));
 }
 
 bool has(const string& text, std::string_view part) {
@@ -240,38 +240,39 @@ bool has(const string& text, std::string_view part) {
 
 string advice_of_network(const string& text) {
     if (has(text, "could not translate host name") || has(text, "Name or service not known"))
-        return "no such host: check host in dsn";
+        return "no such host: check the host name";
     if (has(text, "does not support SSL"))
         return "the server does not support TLS: enable ssl on the server, or set sslmode=prefer "
-               "or disable in dsn";
+               "or disable";
     if (has(text, "certificate"))
-        return "a TLS certificate was rejected: check sslmode, sslrootcert and sslcert in dsn";
-    if (has(text, "no password supplied")) return "a password is needed: add password=... to dsn";
+        return "a TLS certificate was rejected: check sslmode, sslrootcert and sslcert";
+    if (has(text, "no password supplied"))
+        return "a password is needed: set it in dsn or database.password";
     if (has(text, "Connection refused"))
-        return "no server is listening at this address: check host and port in dsn, and "
+        return "no server is listening at this address: check the host and port, and "
                "listen_addresses on the server";
     if (has(text, "No such file or directory"))
-        return "the server's socket does not exist: check host and port in dsn";
+        return "the server's socket does not exist: check the host and port";
     if (has(text, "read-only") || has(text, "hot standby") || has(text, "read-write"))
         return "no server in dsn matches target_session_attrs";
     if (has(text, "no connection within") || has(text, "timed out") || has(text, "timeout"))
-        return "the server did not respond: check host and port in dsn, and any firewalls";
+        return "the server did not respond: check the host and port, and any firewalls";
     return {};
 }
 
 string advice_of(const database_error& error) {
     const auto& state = error.sqlstate;
     if (state.empty()) return advice_of_network(error.text);
-    if (state == "28P01") return "the password is wrong or the user does not exist: check dsn";
+    if (state == "28P01") return "the password is wrong or the user does not exist";
     if (state == "28000") {
         if (has(error.text, "no encryption") || has(error.text, "SSL off"))
             return "the server requires TLS or rejects connections from this host: set "
-                   "sslmode=require in dsn, or add an entry to pg_hba.conf";
+                   "sslmode=require, or add an entry to pg_hba.conf";
         if (has(error.text, "pg_hba.conf"))
             return "the server's pg_hba.conf has no entry for this user, database and address";
-        return "the server rejected this user: check user in dsn";
+        return "the server rejected this user: check the user name";
     }
-    if (state == "3D000") return "there is no such database: check dbname in dsn";
+    if (state == "3D000") return "there is no such database: check dbname";
     if (state == "53300") return "the server has no free connection: raise max_connections";
     if (state == "57P03") return "the server is starting up or shutting down: try again later";
     if (state == "57014")
@@ -280,7 +281,8 @@ string advice_of(const database_error& error) {
         return "the server is read-only, for example a standby that has not been promoted; to "
                "capture from a standby, create the publication on its primary";
     if (state == "08P01" && has(error.text, "startup parameter"))
-        return "dsn points to a connection pooler, such as PgBouncer, that does not support "
+        return "the address is that of a connection pooler, such as PgBouncer, that does not "
+               "support "
                "replication: use the server's own host and port";
     if (state == "42501") return "the user lacks a required privilege";
     return {};
@@ -304,7 +306,7 @@ void check_source(const sdk::settings& given, bool reach, sdk::problems& into) {
         into.add(option, reason);
     });
     if (!is_right) return;
-    if (reach) return reach_out(settings, given.list("tables"), into);
+    if (reach) return reach_out(settings, given, into);
     // Alone it fails when it starts; the file's other components need not wait for that.
     if (const auto problem = dsn_problem(settings.dsn)) into.warn("dsn", *problem);
 }

@@ -38,7 +38,8 @@ def installs(home):
     assert "weir " + run("pkg-config", "--modversion", "weir-sdk") == run("weir", "--version")
 
 
-def builds_the_examples(_home):
+def builds_the_examples(home):
+    shutil.copytree(home / "weir/share/weir/examples", home, dirs_exist_ok=True)
     for heading in ("With find_package", "With pkg-config"):
         output = shell(steps(heading))
         assert "[  PASSED  ]" in output and output.endswith("stopped\n"), output
@@ -95,9 +96,6 @@ def main():
         os.chdir(home)
         os.environ.setdefault("CXX", "clang++-19")
         os.environ.update(TMPDIR=directory, CMAKE_GENERATOR="Ninja")
-        for name in ("plugin", "embedded"):
-            shutil.copytree(SOURCE / "examples" / name, name,
-                            ignore=shutil.ignore_patterns("build"))
         for each in (installs, builds_the_examples, finds_plugins_beside_the_program,
                      reports_a_missing_broker_library, fetches_the_sdk, fetches_the_broker):
             each(home)

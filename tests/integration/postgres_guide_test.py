@@ -72,6 +72,14 @@ def the_query_finds_the_tables_that_publishing_would_break(server):
     assert re.search(r"t_nothing has no .* use REPLICA IDENTITY DEFAULT", said), said
 
 
+def check_names_the_option_that_the_user_wrote(server):
+    with tempfile.NamedTemporaryFile("w", suffix=".toml") as file:
+        pipeline = section("Migrate from Debezium").split("```")[1].removeprefix("pipeline")
+        print(pipeline.replace("5432", str(server.port)), file=file, flush=True)
+        said = weir("check", "--connect", file.name).stdout
+    assert "source.shop.database.hostname: " in said and "dsn" not in said, said
+
+
 def preparing_breaks_no_table(server, script):
     output = server.psql(script, "postgres", "-v", "password=change-me")
     assert "ERROR" not in output, output
@@ -106,6 +114,7 @@ def main():
         the_query_finds_the_tables_that_publishing_would_break(server)
         preparing_breaks_no_table(server, "".join(preparation()))
         preparing_breaks_no_table(server, read("examples/postgres/prepare.sql"))
+        check_names_the_option_that_the_user_wrote(server)
         decimals_look_as_documented(server)
 
 

@@ -26,6 +26,11 @@ TEST(toml_repair, all_errors_of_the_syntax_are_listed_with_what_to_write) {
                      "f:9:9 the closing quote is missing", "f:10:5 put the string in quotes"}));
 }
 
+TEST(toml_repair, code_fences_and_carriage_returns_are_named) {
+    EXPECT_EQ(errors_of("```toml\n[a]\n```\n").at(0), "f:1:1 remove the Markdown code fence");
+    EXPECT_EQ(errors_of("[a]\rx = 1\r").at(0), "f:1:5 save the file with LF or CRLF line endings");
+}
+
 TEST(toml_repair, what_has_no_end_is_told_where_it_begins) {
     const texts wanted = {"f:2:1 unterminated value: a closing quote or bracket is missing"};
     EXPECT_EQ(errors_of("[a]\nx = [\"a\",\n\"b\"\n\ny = 1\n[b]\nz = 2\n"), wanted);
