@@ -54,9 +54,12 @@ function(weir_connector name)
   set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS weir_plugin_${name})
 endfunction()
 
-# weir_optimized(TARGETS...): optimized in the debug build, too. For what seeded histories call
-# millions of times.
+# weir_optimized(TARGETS...): optimizes code that property tests call millions of times, also in
+# the debug build. The ThreadSanitizer build does not run those tests.
 function(weir_optimized)
+  if(WEIR_SANITIZE STREQUAL "thread")
+    return()
+  endif()
   foreach(target ${ARGN})
     target_compile_options(${target} PRIVATE $<$<CONFIG:Debug>:-O1>)
   endforeach()
