@@ -66,7 +66,7 @@ io::task<protocol::delete_records_response> delete_records(
                 unknown.partition_index = asked.partition_index;
                 unknown.low_watermark = no_offset;
                 unknown.error_code = error_code::unknown_topic_or_partition;
-                answers.partitions.push_back(std::move(unknown));
+                answers.partitions.push_back(unknown);
                 continue;
             }
             auto remove = [&asked](const replication::partition_ref& partition) {

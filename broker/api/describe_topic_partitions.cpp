@@ -35,6 +35,7 @@ paged_partition describe_partition(const controller::partition_image& partition,
 std::vector<std::string> topics_to_describe(
     const request_context& context, const protocol::describe_topic_partitions_request& request) {
     std::vector<std::string> names;
+    names.reserve(request.topics.size());
     for (const auto& topic : request.topics)
         names.push_back(topic.name);
     if (request.topics.empty()) {

@@ -126,7 +126,7 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
                 listed_offset refused;
                 refused.partition_index = asked.partition_index;
                 refused.error_code = error_code::invalid_request;
-                answers.partitions.push_back(std::move(refused));
+                answers.partitions.push_back(refused);
                 continue;
             }
             const auto* known = node.image().topic(topic.name);
@@ -134,7 +134,7 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
                 listed_offset unknown;
                 unknown.partition_index = asked.partition_index;
                 unknown.error_code = error_code::unknown_topic_or_partition;
-                answers.partitions.push_back(std::move(unknown));
+                answers.partitions.push_back(unknown);
                 continue;
             }
             auto look = [&asked, version = context.version,

@@ -46,7 +46,7 @@ io::task<protocol::offset_for_leader_epoch_response> offset_for_leader_epoch(
                 epoch_end_offset unknown;
                 unknown.partition = asked.partition;
                 unknown.error_code = error_code::unknown_topic_or_partition;
-                answers.partitions.push_back(std::move(unknown));
+                answers.partitions.push_back(unknown);
                 continue;
             }
             auto look = [&asked](const replication::partition_ref& partition) {

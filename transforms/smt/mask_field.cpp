@@ -69,6 +69,7 @@ std::expected<data::value, std::string> replaced(weir_kind kind, const std::stri
             kind, kind == WEIR_FLOAT32 ? static_cast<double>(static_cast<float>(exact)) : exact);
     }
     auto integer = data::decimal_to_long(*number);
+    // NOLINTNEXTLINE(bugprone-signed-char-misuse): wraps like a Java byte
     if (kind == WEIR_INT8) integer = static_cast<std::int8_t>(integer);
     if (kind == WEIR_INT16) integer = static_cast<std::int16_t>(integer);
     if (kind == WEIR_INT32) integer = static_cast<std::int32_t>(integer);

@@ -47,7 +47,7 @@ class set_schema_metadata final : public sided_step {
             return std::unexpected("Cannot list fields on non-struct type");
         auto parts = data::parts_of(with);
         if (name_) parts.name = *name_;
-        if (version_) parts.version = *version_;
+        if (version_) parts.version = version_;
         return schemas_.keep(parts);
     }
 
