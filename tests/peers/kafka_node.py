@@ -60,12 +60,14 @@ class KafkaNode:
             return text.read()
 
     def start(self):
+        # A test ends before the JVM's optimizing compiler pays off.
+        environment = {**os.environ, "KAFKA_LOG_LEVEL": "INFO",
+                       "KAFKA_HEAP_OPTS": "-Xmx1G -XX:TieredStopAtLevel=1"}
         with open(self.log_path, "ab") as log:
             subprocess.run([self.tool("kafka-storage"), "format", "-t", "4L6g3nShT-eMCtK--X86sw",
-                            "-c", self.file], check=True, stdout=log, stderr=log)
+                            "-c", self.file], check=True, stdout=log, stderr=log, env=environment)
             self.process = subprocess.Popen([self.tool("kafka-server-start"), self.file],
-                                            stdout=log, stderr=log,
-                                            env={**os.environ, "KAFKA_LOG_LEVEL": "INFO"})
+                                            stdout=log, stderr=log, env=environment)
 
         def ready():
             assert self.process.poll() is None, "Kafka ended at its start:\n" + self.log()[-3000:]
