@@ -8,6 +8,7 @@
 #include <charconv>
 #include <cstring>
 #include <numeric>
+#include <utility>
 #include <vector>
 
 #include "connect/converters/json_text.hpp"
@@ -60,6 +61,13 @@ std::size_t skip_digits(std::string_view text, std::size_t at) {
     return at;
 }
 
+std::uint64_t bit_of_key(std::string_view key) {
+    if (key.empty()) return 1;
+    const std::size_t first = static_cast<unsigned char>(key.front());
+    const std::size_t last = static_cast<unsigned char>(key.back());
+    return std::uint64_t{1} << ((key.size() * 31 + first * 7 + last) % 64);
+}
+
 // Of two pairs with the same key the later one counts, in the earlier one's place.
 std::size_t drop_repeated(std::span<value> pairs) {
     const auto count = pairs.size() / 2;
@@ -70,7 +78,10 @@ std::size_t drop_repeated(std::span<value> pairs) {
     };
     bool repeated = false;
     if (count <= 16) {
-        for (std::size_t pair = 1; pair < count; ++pair) {
+        std::uint64_t seen = 0;  // a Bloom filter, so that few keys need to be compared
+        for (std::size_t pair = 0; pair < count; ++pair) {
+            const auto bit = bit_of_key(key(pair));
+            if ((std::exchange(seen, seen | bit) & bit) == 0) continue;
             for (std::size_t earlier = 0; earlier < pair; ++earlier) {
                 if (key(earlier) != key(pair)) continue;
                 if (pairs[earlier * 2].kind == WEIR_NULL) continue;
@@ -155,6 +166,7 @@ struct json_reader::state {
     // Of the document that is being read.
     const char* begin = nullptr;  // where simdjson reads it
     std::string_view text;
+    bool may_have_escapes = true;
     data::arena* memory = nullptr;
     json_numbers numbers = json_numbers::typed;
     const char* problem = nullptr;
@@ -177,6 +189,7 @@ struct json_reader::state {
 
     bool start(std::string_view document, ondemand::document& out) {
         text = document;
+        may_have_escapes = text.contains('\\');
         problem = nullptr;
         stack.clear();
         begin = text.data();
@@ -198,7 +211,7 @@ struct json_reader::state {
     // What is between the quotes, its escapes resolved.
     template <bool build>
     bool read_string(std::string_view raw, value& out) {
-        if (std::memchr(raw.data(), '\\', raw.size()) == nullptr) {
+        if (!may_have_escapes || !raw.contains('\\')) {
             if constexpr (build) out = data::make_string(in_text(raw));
             return true;
         }
@@ -280,14 +293,10 @@ struct json_reader::state {
         for (auto each : object) {
             ondemand::field field;
             if (const auto error = std::move(each).get(field)) return fail(error);
-            value key = {};
             value made = {};
-            if (!read_key<build>(field, key)) return false;
+            if (!read_key<build>(field, build ? stack.emplace_back() : made)) return false;
             if (!read_value<build>(field.value(), depth + 1, made)) return false;
-            if constexpr (build) {
-                stack.push_back(key);
-                stack.push_back(made);
-            }
+            if constexpr (build) stack.push_back(made);
         }
         if constexpr (build) {
             const auto kept = drop_repeated(std::span(stack).subspan(first));
@@ -398,6 +407,7 @@ std::expected<value, std::string> json_reader::read(std::string_view text, data:
     // here.
     at.problem = nullptr;
     at.text = document;
+    at.may_have_escapes = true;
     at.begin = document.data();
     const auto inner =
         document.substr(1, document.size() - std::min<std::size_t>(2, document.size()));
