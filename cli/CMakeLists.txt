@@ -8,7 +8,7 @@ add_executable(weir main.cpp broker.cpp tool.cpp process.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/run_signals.cpp
-  pipeline/running.cpp pipeline/pages.cpp
+  pipeline/component_placer.cpp pipeline/running.cpp pipeline/pages.cpp
   pipeline/own_client.cpp pipeline/own_producer.cpp pipeline/own_reader.cpp
   pipeline/own_settings.cpp pipeline/group_leaver.cpp pipeline/topic_ids.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})

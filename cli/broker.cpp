@@ -3,12 +3,14 @@
 
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
 #include "base/log.hpp"
 #include "base/memory.hpp"
 #include "broker/server/node.hpp"
+#include "cli/pipeline/loading.hpp"
 #include "cli/process.hpp"
 #include "cli/verb.hpp"
 
@@ -26,7 +28,8 @@ bool read_file(const std::string& path, config::settings& into) {
     std::ostringstream text;
     text << in.rdbuf();
     if (path.ends_with(".toml")) {
-        config::read_toml(text.str(), path, into);
+        const auto sources = secret_sources(std::filesystem::path(path).parent_path().string());
+        config::read_toml(text.str(), path, into, &sources);
     } else {
         config::read_properties(text.str(), path, into);
     }
@@ -58,12 +61,18 @@ int run_broker(const arguments& given) {
     auto node = broker::node::start(
         std::move(config), {.on_ready = {},
                             .program = given.empty() ? "weir broker" : "weir broker " + given[0],
-                            .directory_option = has_toml ? "node.data_dir" : "log.dirs"});
+                            .directory_option = has_toml ? "node.data_dir" : "log.dirs",
+                            .is_cancelled = is_stop_pending});
+    if (!node && is_stop_pending()) return exit_ok;
     if (!node) {
         fmt::print(stderr, "error: {}\n", node.error());
         return exit_failed;
     }
-    base::log_info("ready: clients connect to port {}", (*node)->port());
+    if ((*node)->port() == 0) {
+        base::log_info("ready: this node is only a controller");
+    } else {
+        base::log_info("ready: clients connect to port {}", (*node)->port());
+    }
     int signal = 0;
     sigwait(&signals, &signal);
     base::log_info("stopping on signal {}", signal);

@@ -36,6 +36,12 @@ sigset_t block_signals(bool hang_up) {
     return signals;
 }
 
+bool is_stop_pending() {
+    sigset_t pending;
+    sigpending(&pending);
+    return sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1;
+}
+
 void end_at_next_signal() {
     const auto end = [](int) { ::_exit(exit_failed); };
     std::signal(SIGINT, end);

@@ -16,6 +16,9 @@ void configure_logging(const std::string& level, bool json);
 // sigwait sees them. SIGPIPE is ignored.
 sigset_t block_signals(bool hang_up);
 
+// Whether SIGINT or SIGTERM has arrived while it was blocked.
+bool is_stop_pending();
+
 // From now on SIGINT and SIGTERM end the process at once, whatever it does.
 void end_at_next_signal();
 

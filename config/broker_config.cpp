@@ -9,44 +9,10 @@
 #include <charconv>
 #include <map>
 
-#include "config/option.hpp"
-#include "config/units.hpp"
+#include "config/option_values.hpp"
 
 namespace weir::config {
 namespace {
-
-std::vector<std::string> split(std::string_view text, char at) {
-    std::vector<std::string> parts;
-    while (!text.empty()) {
-        const auto end = text.find(at);
-        auto part = text.substr(0, end);
-        text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
-        const auto begin = part.find_first_not_of(" \t");
-        if (begin == std::string_view::npos) continue;
-        part = part.substr(begin, part.find_last_not_of(" \t") - begin + 1);
-        parts.emplace_back(part);
-    }
-    return parts;
-}
-
-std::expected<listener, std::string> parse_endpoint(std::string_view text) {
-    listener made;
-    const auto colon = text.rfind(':');
-    if (colon == std::string_view::npos) {
-        return std::unexpected(fmt::format("'{}' has no port; write host:port", text));
-    }
-    made.host = std::string(text.substr(0, colon));
-    if (made.host.starts_with('[') && made.host.ends_with(']')) {
-        made.host = made.host.substr(1, made.host.size() - 2);
-    }
-    const auto digits = text.substr(colon + 1);
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), made.port);
-    if (error != std::errc{} || end != digits.data() + digits.size()) {
-        return std::unexpected(fmt::format("'{}' is not a port", digits));
-    }
-    return made;
-}
 
 // A listener on all addresses has none that a client could connect to.
 bool is_any_address(const std::string& host) {
@@ -57,42 +23,7 @@ bool is_loopback(const std::string& host) {
     return host == "localhost" || host == "::1" || host.starts_with("127.");
 }
 
-// Reads typed values out of settings, with the table's default for what is not set.
-class values {
-  public:
-    explicit values(settings& from) : from_(from) {}
-
-    const setting* find(std::string_view name) const { return from_.find(name); }
-    std::string text(std::string_view name) const {
-        const auto* known = find_option(broker_options(), name);
-        if (const auto* set = from_.find(name)) {
-            return known ? canonical_value(*known, set->value) : set->value;
-        }
-        return std::string(known && known->initial ? *known->initial : "");
-    }
-    template <class Int>
-    void number(std::string_view name, Int& into) const {
-        into = static_cast<Int>(to_integer(text(name)));
-    }
-    void flag(std::string_view name, bool& into) const { into = to_boolean(text(name)); }
-    void error(std::string_view name, std::string reason) {
-        const auto* set = from_.find(name);
-        from_.errors.push_back({.place = set ? set->place : "default",
-                                .key = std::string(name),
-                                .reason = std::move(reason)});
-    }
-    void warning(std::string_view name, std::string reason) {
-        const auto* set = from_.find(name);
-        from_.warnings.push_back({.place = set ? set->place : "default",
-                                  .key = std::string(name),
-                                  .reason = std::move(reason)});
-    }
-
-  private:
-    settings& from_;
-};
-
-void read_identity(values& from, broker_config& into) {
+void read_identity(option_values& from, broker_config& into) {
     const auto* broker_id = from.find("broker.id");
     if (from.find("node.id")) {
         from.number("node.id", into.node_id);
@@ -102,7 +33,7 @@ void read_identity(values& from, broker_config& into) {
     if (into.node_id < 0) from.error("node.id", "must be 0 or more");
     if (const auto* cluster = from.find("cluster.id")) into.cluster_id = trimmed(cluster->value);
     if (from.find("broker.rack")) into.rack = from.text("broker.rack");
-    const auto dirs = split(from.text(from.find("log.dirs") ? "log.dirs" : "log.dir"), ',');
+    const auto dirs = split_list(from.text(from.find("log.dirs") ? "log.dirs" : "log.dir"));
     if (dirs.empty()) return from.error("log.dirs", "must name a directory");
     into.data_dir = dirs.front();
     if (dirs.size() > 1) {
@@ -110,42 +41,29 @@ void read_identity(values& from, broker_config& into) {
     }
 }
 
-// "1@host:port" in controller.quorum.voters: where this node is met as a voter.
-void read_voters(values& from, const std::vector<std::string>& voters, broker_config& into) {
-    const auto names = split(from.text("controller.listener.names"), ',');
-    for (const auto& each : voters) {
-        const auto at = each.find('@');
-        if (at == std::string::npos || names.empty()) continue;
-        auto endpoint = parse_endpoint(std::string_view(each).substr(at + 1));
-        if (!endpoint) {
-            from.error("controller.quorum.voters", endpoint.error());
-            continue;
-        }
-        endpoint->name = names.front();
-        if (each.substr(0, at) == std::to_string(into.node_id)) {
-            into.controllers.push_back(std::move(*endpoint));
-        }
+void choose_inter_broker_listener(option_values& from, broker_config& into) {
+    auto& name = into.cluster.inter_broker_listener;
+    auto found =
+        std::ranges::find(into.advertised, name.empty() ? "PLAINTEXT" : name, &listener::name);
+    if (name.empty() && found == into.advertised.end()) found = into.advertised.begin();
+    if (found != into.advertised.end()) name = found->name;
+    if (!into.has_other_voters()) return;
+    if (found == into.advertised.end()) {
+        return from.error("inter.broker.listener.name",
+                          fmt::format("'{}' is not the name of a client listener", name));
+    }
+    const auto is_remote = [](const auto& voter) { return !is_loopback(voter.second.host); };
+    if (is_loopback(found->host) && std::ranges::any_of(into.cluster.voters, is_remote)) {
+        from.warning(
+            "advertised.listeners",
+            fmt::format("brokers on other machines cannot reach {}://{}:{}; advertise this "
+                        "machine's host name",
+                        name, found->host, found->port));
     }
 }
 
-void read_roles(values& from, broker_config& into) {
-    const auto roles = split(from.find("process.roles") ? from.text("process.roles") : "", ',');
-    const bool broker = roles.empty() || std::ranges::find(roles, "broker") != roles.end();
-    if (!broker)
-        from.error("process.roles", "must include broker; controller-only nodes are not supported");
-    const auto voters = split(from.text("controller.quorum.voters"), ',');
-    const auto servers = split(from.text("controller.quorum.bootstrap.servers"), ',');
-    if (voters.size() > 1 || servers.size() > 1) {
-        from.error(
-            voters.size() > 1 ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers",
-            "a quorum of several nodes is not supported yet; list only this node");
-        return;
-    }
-    read_voters(from, voters, into);
-}
-
-void read_listeners(values& from, broker_config& into) {
-    const auto controllers = split(from.text("controller.listener.names"), ',');
+void read_listeners(option_values& from, broker_config& into) {
+    const auto controllers = controller_listener_names(from);
     const auto for_clients = [&controllers](const listener& each) {
         return std::ranges::find(controllers, each.name) == controllers.end();
     };
@@ -158,6 +76,7 @@ void read_listeners(values& from, broker_config& into) {
         std::erase_if(*parsed, [&](const auto& each) { return !for_clients(each); });
         return std::move(*parsed);
     };
+    if (!into.cluster.is_broker) return;
     into.listeners = take("listeners", from.text("listeners"));
     if (from.find("advertised.listeners")) {
         into.advertised = take("advertised.listeners", from.text("advertised.listeners"));
@@ -170,9 +89,10 @@ void read_listeners(values& from, broker_config& into) {
         if (is_any_address(each.host)) each.host = "localhost";
     }
     if (into.listeners.empty()) from.error("listeners", "there is no listener for clients");
+    choose_inter_broker_listener(from, into);
 
     std::map<std::string, std::string> protocols;
-    for (const auto& pair : split(from.text("listener.security.protocol.map"), ',')) {
+    for (const auto& pair : split_list(from.text("listener.security.protocol.map"))) {
         const auto colon = pair.find(':');
         if (colon == std::string::npos) {
             from.error("listener.security.protocol.map",
@@ -209,9 +129,9 @@ std::optional<std::string> canonical_address(std::string text) {
 }
 
 // An invalid entry is only a warning, so that a Kafka file with host names still loads.
-void read_connection_overrides(values& from, broker_config& into) {
+void read_connection_overrides(option_values& from, broker_config& into) {
     constexpr std::string_view name = "max.connections.per.ip.overrides";
-    for (const auto& each : split(from.text(name), ',')) {
+    for (const auto& each : split_list(from.text(name))) {
         const auto colon = each.rfind(':');
         const auto address = canonical_address(each.substr(0, colon));
         const auto count = parse_integer(each.substr(colon + 1));
@@ -227,8 +147,8 @@ void read_connection_overrides(values& from, broker_config& into) {
     }
 }
 
-void read_cordoned(values& from, broker_config& into) {
-    for (const auto& each : split(from.text("cordoned.log.dirs"), ',')) {
+void read_cordoned(option_values& from, broker_config& into) {
+    for (const auto& each : split_list(from.text("cordoned.log.dirs"))) {
         into.is_cordoned = true;
         if (each == "*" || each == into.data_dir) continue;
         from.error("cordoned.log.dirs", fmt::format("'{}' is not the data directory; write * or {}",
@@ -237,7 +157,7 @@ void read_cordoned(values& from, broker_config& into) {
 }
 
 // A user who configures an authorizer relies on it, so the broker must not start without one.
-void check_authorizer(values& from) {
+void check_authorizer(option_values& from) {
     const auto authorizer = from.text("authorizer.class.name");
     if (authorizer.empty()) return;
     from.error("authorizer.class.name",
@@ -246,7 +166,7 @@ void check_authorizer(values& from) {
                            authorizer));
 }
 
-void read_numbers(const values& from, broker_config& into) {
+void read_numbers(const option_values& from, broker_config& into) {
     from.number("num.partitions", into.num_partitions);
     from.number("default.replication.factor", into.default_replication_factor);
     from.number("min.insync.replicas", into.min_insync_replicas);
@@ -300,7 +220,7 @@ void read_numbers(const values& from, broker_config& into) {
 }
 
 // Kafka's rules: each value within its bounds, sessions longer than the time between heartbeats.
-void check_consumer_groups(values& from, const broker_config& made) {
+void check_consumer_groups(option_values& from, const broker_config& made) {
     const auto within = [&from](std::string_view name, std::int32_t value, std::int32_t least,
                                 std::int32_t most) {
         const bool fits = least <= value && value <= most;
@@ -323,7 +243,7 @@ void check_consumer_groups(values& from, const broker_config& made) {
     }
 }
 
-void read_consumer_groups(values& from, broker_config& into) {
+void read_consumer_groups(option_values& from, broker_config& into) {
     from.number("group.consumer.assignment.interval.ms",
                 into.group_consumer_assignment_interval_ms);
     from.number("group.consumer.min.assignment.interval.ms",
@@ -343,8 +263,8 @@ void read_consumer_groups(values& from, broker_config& into) {
     from.number("group.consumer.max.size", into.group_consumer_max_size);
     from.number("group.consumer.regex.refresh.interval.ms",
                 into.group_consumer_regex_refresh_interval_ms);
-    into.group_consumer_assignors = split(from.text("group.consumer.assignors"), ',');
-    into.group_rebalance_protocols = split(from.text("group.coordinator.rebalance.protocols"), ',');
+    into.group_consumer_assignors = split_list(from.text("group.consumer.assignors"));
+    into.group_rebalance_protocols = split_list(from.text("group.coordinator.rebalance.protocols"));
     into.group_consumer_migration_policy = from.text("group.consumer.migration.policy");
     std::ranges::transform(into.group_consumer_migration_policy,
                            into.group_consumer_migration_policy.begin(),
@@ -354,9 +274,42 @@ void read_consumer_groups(values& from, broker_config& into) {
 
 }  // namespace
 
+std::vector<std::string> split_list(std::string_view text) {
+    std::vector<std::string> parts;
+    while (!text.empty()) {
+        const auto end = text.find(',');
+        auto part = text.substr(0, end);
+        text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
+        const auto begin = part.find_first_not_of(" \t");
+        if (begin == std::string_view::npos) continue;
+        part = part.substr(begin, part.find_last_not_of(" \t") - begin + 1);
+        parts.emplace_back(part);
+    }
+    return parts;
+}
+
+std::expected<listener, std::string> parse_endpoint(std::string_view text) {
+    listener made;
+    const auto colon = text.rfind(':');
+    if (colon == std::string_view::npos) {
+        return std::unexpected(fmt::format("'{}' has no port; write host:port", text));
+    }
+    made.host = std::string(text.substr(0, colon));
+    if (made.host.starts_with('[') && made.host.ends_with(']')) {
+        made.host = made.host.substr(1, made.host.size() - 2);
+    }
+    const auto digits = text.substr(colon + 1);
+    const auto [end, error] =
+        std::from_chars(digits.data(), digits.data() + digits.size(), made.port);
+    if (error != std::errc{} || end != digits.data() + digits.size()) {
+        return std::unexpected(fmt::format("'{}' is not a port", digits));
+    }
+    return made;
+}
+
 std::expected<std::vector<listener>, std::string> parse_listeners(std::string_view text) {
     std::vector<listener> parsed;
-    for (const auto& each : split(text, ',')) {
+    for (const auto& each : split_list(text)) {
         const auto separator = each.find("://");
         if (separator == std::string::npos) {
             return std::unexpected(fmt::format("'{}' is not NAME://host:port", each));
@@ -372,9 +325,9 @@ std::expected<std::vector<listener>, std::string> parse_listeners(std::string_vi
 broker_config make_broker_config(settings& from) {
     check_settings(from);
     broker_config made;
-    values read(from);
+    option_values read(from);
     read_identity(read, made);
-    read_roles(read, made);
+    read_cluster(read, made);
     read_listeners(read, made);
     read_connection_overrides(read, made);
     read_cordoned(read, made);

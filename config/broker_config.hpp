@@ -22,13 +22,43 @@ struct listener {
     bool operator==(const listener&) const = default;
 };
 
+// This node's place in a cluster.
+struct cluster_config {
+    bool is_broker = true;
+    // By node id. A node that runs alone is its only voter, perhaps without an address.
+    std::map<std::int32_t, listener> voters;
+    std::optional<listener> controller_listener;  // where this node listens as a voter
+    std::string inter_broker_listener;
+    std::int64_t election_timeout_ms = 1000;
+    std::int64_t fetch_timeout_ms = 2000;
+    std::int64_t request_timeout_ms = 2000;
+    std::int64_t retry_backoff_ms = 20;
+    std::int64_t snapshot_bytes = 20'971'520;
+    std::int64_t heartbeat_interval_ms = 2000;
+    std::int64_t session_timeout_ms = 9000;
+    bool controlled_shutdown_enable = true;
+    bool auto_leader_rebalance_enable = true;
+    std::int64_t leader_check_interval_seconds = 5;
+    bool unclean_leader_election_enable = false;
+    bool reads_by_rack = false;
+    std::int64_t replica_lag_time_max_ms = 30'000;
+    std::int32_t replica_fetch_wait_max_ms = 500;
+    std::int32_t replica_fetch_max_bytes = 1'048'576;
+    std::int32_t replica_fetch_response_max_bytes = 10'485'760;
+    std::int64_t replica_fetch_backoff_ms = 1000;
+    std::int64_t replica_socket_timeout_ms = 30'000;
+    std::int64_t high_watermark_checkpoint_interval_ms = 5000;
+    std::int64_t leader_throttled_rate = std::numeric_limits<std::int64_t>::max();
+    std::int64_t follower_throttled_rate = std::numeric_limits<std::int64_t>::max();
+};
+
 struct broker_config {
     std::int32_t node_id = 1;
     std::string cluster_id;  // empty: made at format, or read from meta.properties
     std::string data_dir = "data";
     std::optional<std::string> rack;
     std::vector<listener> listeners;  // those for clients
-    // Where the file says that this node is met as a voter; told by DescribeQuorum.
+    // This node's own entry in controller.quorum.voters, if it has one.
     std::vector<listener> controllers;
     std::vector<listener> advertised;  // with port 0: the one that is bound
     bool flush_on_commit = true;
@@ -102,6 +132,13 @@ struct broker_config {
 
     // As written: for DescribeConfigs, and as the defaults of topics.
     settings written;
+    cluster_config cluster;
+
+    bool is_voter() const { return cluster.voters.contains(node_id); }
+    // The quorum has other nodes than this one.
+    bool has_other_voters() const { return cluster.voters.size() > (is_voter() ? 1U : 0U); }
+    // No other node can join it.
+    bool is_alone() const { return !has_other_voters() && !cluster.controller_listener; }
 };
 
 // Makes the typed configuration of checked settings. Adds to `from.errors` and `.warnings` what is

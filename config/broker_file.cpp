@@ -6,6 +6,7 @@
 #include <array>
 
 #include "config/option.hpp"
+#include "config/substitution.hpp"
 
 namespace weir::config {
 namespace {
@@ -20,11 +21,14 @@ constexpr std::array short_names = {
     short_name{"node", "id", "node.id"},
     short_name{"node", "data_dir", "log.dirs"},
     short_name{"node", "http", "weir.metrics.listener"},
+    short_name{"node", "roles", "process.roles"},
     short_name{"node", "rack", "broker.rack"},
     short_name{"node", "log_level", "weir.log.level"},
     short_name{"node", "log_format", "weir.log.format"},
     short_name{"broker", "listen", "listeners"},
     short_name{"broker", "advertised", "advertised.listeners"},
+    short_name{"broker", "cluster_id", "cluster.id"},
+    short_name{"broker", "voters", "controller.quorum.voters"},
     short_name{"broker", "flush", "weir.flush"},
     short_name{"broker", "shards", "weir.shards"},
 };
@@ -47,7 +51,7 @@ void read_value(std::string_view table, const flat_entry& entry, settings& into)
     for (const auto& each : short_names) {
         if (each.table == table && each.key == entry.name) option = each.option;
     }
-    if (find_option(broker_options(), option) == nullptr) {
+    if (option != "cluster.id" && find_option(broker_options(), option) == nullptr) {
         const auto nearest = nearest_name(broker_options(), entry.name);
         return complain(nearest.empty() ? "unknown key"
                                         : fmt::format("unknown key; did you mean {}?", nearest));
@@ -71,12 +75,14 @@ std::string written_name(std::string_view option) {
     return fmt::format("broker.{}", option);
 }
 
-void read_toml(std::string_view text, const std::string& file, settings& into) {
-    const auto parsed = read_document(text, file);
+void read_toml(std::string_view text, const std::string& file, settings& into,
+               const substitution_sources* from) {
+    auto parsed = read_document(text, file);
     into.errors.insert(into.errors.end(), parsed.errors.begin(), parsed.errors.end());
-    for (const auto& each : parsed.root.entries) {
+    for (auto& each : parsed.root.entries) {
         const bool served = each.key == "node" || each.key == "broker";
         if (served && each.value.kind == value_kind::table) {
+            if (from != nullptr) substitute_all(each.value, each.key, *from, into.errors);
             read_broker_table(each.key, each.value, into);
         } else {
             into.errors.push_back({.place = each.place,

@@ -76,6 +76,8 @@ void copy_dynamic_fields(const broker_config& from, const overrides& stored, bro
     copy("transaction.partition.verification.enable",
          &broker_config::transaction_partition_verification_enable);
     copy("listeners", &broker_config::advertised);
+    into.cluster.leader_throttled_rate = from.cluster.leader_throttled_rate;
+    into.cluster.follower_throttled_rate = from.cluster.follower_throttled_rate;
 }
 
 effective_config apply_stored(const broker_config& startup, const dynamic_values& values) {
@@ -89,7 +91,7 @@ effective_config apply_stored(const broker_config& startup, const dynamic_values
         for (const auto& [name, value] : stored)
             merged.values[name] = {.value = value, .place = "dynamic configuration"};
         const auto made = make_broker_config(merged);
-        check_reachable(made, startup.listeners.front(), merged);
+        if (!startup.listeners.empty()) check_reachable(made, startup.listeners.front(), merged);
         const auto count = stored.size();
         for (auto& each : merged.errors) {
             const bool is_of_map = each.key == "listeners" && !stored.contains(each.key);

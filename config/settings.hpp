@@ -12,6 +12,8 @@
 
 namespace weir::config {
 
+struct substitution_sources;
+
 struct setting {
     std::string value;
     std::string place;  // "server.properties:12", "KAFKA_NODE_ID"
@@ -39,7 +41,9 @@ void read_properties(std::string_view text, const std::string& file, settings& i
 
 // A TOML file: [node] data_dir, http, id; [broker] listen, advertised, flush, shards and Kafka's
 // own option names (quoted). What it does not know is an error.
-void read_toml(std::string_view text, const std::string& file, settings& into);
+// `from` resolves ${env:X} and ${file:p}; without it they are plain text.
+void read_toml(std::string_view text, const std::string& file, settings& into,
+               const substitution_sources* from = nullptr);
 
 // KAFKA_NODE_ID=1 is node.id=1: one underscore is a dot, two an underscore, three a dash. So is
 // KAFKA_CFG_NODE_ID=1, which wins over the former.

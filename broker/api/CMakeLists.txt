@@ -12,4 +12,5 @@ weir_library(weir_api
   produce_and_commit.cpp txn_offset_commit.cpp elect_leaders.cpp update_features.cpp
   consumer_group_heartbeat.cpp consumer_group_describe.cpp list_config_resources.cpp
   describe_producers.cpp describe_transactions.cpp list_transactions.cpp
+  alter_partition_reassignments.cpp unregister_broker.cpp node_requests.cpp remote_transactions.cpp
   LINK re2 weir_coordinator weir_controller weir_replication weir_network weir_config)

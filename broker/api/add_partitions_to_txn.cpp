@@ -45,7 +45,10 @@ io::task<add_outcome> add(request_context& context, const transaction_wish& want
         co_return found;
     }
     add_wish wish{.transactional_id = wanted.transactional_id,
-                  .producer = {.id = wanted.producer_id, .epoch = wanted.producer_epoch}};
+                  .producer = {.id = wanted.producer_id, .epoch = wanted.producer_epoch},
+                  // A broker adds partitions only for a producer of version 2.
+                  .client_version = client_version(context.version >= first_version_for_brokers &&
+                                                   !wanted.verify_only)};
     for (const auto& topic : wanted.topics) {
         const auto* known = node.image().topic(topic.name);
         for (const auto index : topic.partitions) {
@@ -56,13 +59,13 @@ io::task<add_outcome> add(request_context& context, const transaction_wish& want
         }
     }
     if (!found.unknown.empty()) co_return found;
-    // A client that were told of the transaction before would ask again much later than it ends.
-    const bool from_client = context.version < first_version_for_brokers;
+    // A sender that was told of the transaction before would ask again much later than it ends.
     transaction_question question = [&node, wish = std::move(wish), verifies = wanted.verify_only] {
         return ask_to_add(node, wish, verifies ? joining::asked_for : joining::added);
     };
-    auto asking = from_client ? ask_patiently(context, wanted.transactional_id, std::move(question))
-                              : question();
+    auto asking = wanted.verify_only
+                      ? question()
+                      : ask_patiently(context, wanted.transactional_id, std::move(question));
     auto answer = co_await std::move(asking);
     found.all = told_of(answer, context.version, first_version_with_fenced);
     if (answer) found.refused = std::move(answer->refused);

@@ -59,7 +59,7 @@ io::task<protocol::api_versions_response> api_versions(request_context& context,
         context.connection.software_version = request.client_software_version;
         add_features(context, response);
     }
-    for (const auto& served : served_apis()) {
+    for (const auto& served : served_apis(context.listener)) {
         protocol::api_versions_response::api_version each;
         each.api_key = static_cast<std::int16_t>(served.key);
         each.min_version = served.advertised_min;

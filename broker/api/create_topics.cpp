@@ -2,8 +2,8 @@
 //   v4+   -1 asks for the broker's default partitions and replication factor (KIP-464)
 //   v5+   the answer has partitions, replication factor and the topic's configs (KIP-525)
 //   v7    the answer has the topic id
+#include "broker/api/controller_access.hpp"
 #include "broker/api/describe_config.hpp"
-#include "broker/api/request_context.hpp"
 #include "broker/protocol/messages/create_topics_request.hpp"
 #include "broker/protocol/messages/create_topics_response.hpp"
 
@@ -18,8 +18,7 @@ io::task<protocol::create_topics_response> create_topics(request_context& contex
             if (each.value) overrides[topic.name].insert_or_assign(each.name, *each.value);
         }
     }
-    auto creation = node.controller.create_topics(std::move(request));
-    auto response = co_await io::run_on(node.shard, node.controller_shard, std::move(creation));
+    auto response = co_await forward<protocol::create_topics_response>(context, std::move(request));
     for (auto& topic : response.topics) {
         if (topic.error_code != error_code::none) continue;
         topic.configs.emplace();

@@ -1,7 +1,7 @@
 // DeleteRecords (key 21): moves the start of partitions; offset -1 is the high watermark. Refused
 // on topics that are only compacted (POLICY_VIOLATION), above the high watermark
-// OFFSET_OUT_OF_RANGE. Answered when the new starts are in the checkpoint: what was deleted does
-// not come back after a crash.
+// OFFSET_OUT_OF_RANGE. Answered when the new starts are in the checkpoint and the live
+// followers have them: what was deleted does not come back after a crash.
 #include "broker/api/request_context.hpp"
 #include "broker/protocol/messages/delete_records_request.hpp"
 #include "broker/protocol/messages/delete_records_response.hpp"
@@ -17,11 +17,7 @@ deletion_result delete_one(const replication::partition_ref& partition,
                            const asked_deletion& asked) {
     deletion_result answer;
     answer.partition_index = asked.partition_index;
-    if (!partition) {
-        answer.error_code = error_code::kafka_storage_error;
-        return answer;
-    }
-    answer.error_code = partition->check_leader(no_leader_epoch);
+    answer.error_code = check_leader(partition);
     if (answer.error_code != error_code::none) return answer;
     auto& log = partition->log();
     if (!log.config().deletes) {
@@ -33,7 +29,33 @@ deletion_result delete_one(const replication::partition_ref& partition,
     const auto before = asked.offset == no_offset ? high_watermark : asked.offset;
     answer.error_code = log.delete_records(before, high_watermark);
     answer.low_watermark = answer.error_code == error_code::none ? log.start_offset() : no_offset;
+    partition->start_moved();
     return answer;
+}
+
+// Runs on the partition's shard.
+io::task<error_code> wait_here(replication::replica_manager& replicas,
+                               replication::partition_key key, offset start,
+                               io::time_point deadline) {
+    const auto partition = replicas.find(key.topic, key.index);
+    if (!partition) co_return error_code::not_leader_or_follower;
+    co_return co_await partition->wait_deleted(start, deadline);
+}
+
+io::task<void> wait_for_followers(services& node, io::time_point deadline,
+                                  protocol::delete_records_response& response) {
+    for (auto& topic : response.topics) {
+        for (auto& each : topic.partitions) {
+            const auto* known = node.image().topic(topic.name);
+            if (!known || each.error_code != error_code::none) continue;
+            const auto& target = node.shard_of(known->id, each.partition_index);
+            auto waiting =
+                wait_here(*target.replicas, {.topic = known->id, .index = each.partition_index},
+                          each.low_watermark, deadline);
+            each.error_code = co_await io::run_on(node.shard, *target.shard, std::move(waiting));
+            if (each.error_code != error_code::none) each.low_watermark = no_offset;
+        }
+    }
 }
 
 // Makes what was moved durable.
@@ -80,6 +102,8 @@ io::task<protocol::delete_records_response> delete_records(
     if (moved) {
         auto saving = save_starts(node, response);
         co_await std::move(saving);
+        const std::chrono::milliseconds timeout(std::max(0, request.timeout_ms));
+        co_await wait_for_followers(node, node.shard.now() + timeout, response);
     }
     co_return response;
 }

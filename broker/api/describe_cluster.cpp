@@ -1,6 +1,6 @@
 // DescribeCluster (key 60): cluster id, controller and brokers (KIP-700).
-//   v1    endpoint type: brokers (1) are served; controllers (2) are not listeners of their own
-//   v2    fenced brokers on request (KIP-1073)
+//   v1    endpoint type: brokers (1) on a client listener, controllers (2) on the controller
+//   listener v2    fenced brokers on request (KIP-1073)
 #include <string>
 #include "broker/api/authorized_operations.hpp"
 
@@ -23,17 +23,25 @@ io::task<protocol::describe_cluster_response> describe_cluster(
             "Unsupported endpoint type " + std::to_string(request.endpoint_type);
         co_return response;
     }
-    if (request.endpoint_type != brokers_endpoint) {
+    const bool of_controllers = context.listener == listener_kind::controller;
+    if (request.endpoint_type != (of_controllers ? controllers_endpoint : brokers_endpoint)) {
         response.error_code = error_code::mismatched_endpoint_type;
-        response.error_message =
-            "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of "
-            "type CONTROLLER";
+        response.error_message = fmt::format(
+            "The request was sent to an endpoint of type {}, but we wanted an endpoint of type {}",
+            of_controllers ? "CONTROLLER" : "BROKER", of_controllers ? "BROKER" : "CONTROLLER");
         co_return response;
     }
+    response.endpoint_type = request.endpoint_type;
     response.cluster_authorized_operations =
         request.include_cluster_authorized_operations ? cluster_operations : operations_not_asked;
     response.cluster_id = context.node.cluster_id;
-    response.controller_id = context.node.self;
+    response.controller_id = of_controllers ? context.node.quorum.leader() : context.node.self;
+    if (of_controllers) {
+        for (const auto& [id, address] : context.node.quorum.settings().voters)
+            response.brokers.push_back(
+                {.broker_id = id, .host = address.host, .port = address.port});
+        co_return response;
+    }
     for (const auto& [id, broker] : context.node.image().brokers()) {
         if (broker.fenced && !request.include_fenced_brokers) continue;
         for (const auto& endpoint : broker.endpoints) {

@@ -16,7 +16,7 @@ partition_producers describe(const replication::partition_ref& partition, partit
     partition_producers answer;
     answer.partition_index = index;
     answer.error_code =
-        partition ? partition->check_leader(no_leader_epoch) : error_code::kafka_storage_error;
+        partition ? partition->check_reader(no_leader_epoch) : error_code::not_leader_or_follower;
     if (answer.error_code != error_code::none) return answer;
     for (const auto& each : partition->log().producers().producers()) {
         auto& told = answer.active_producers.emplace_back();

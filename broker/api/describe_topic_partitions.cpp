@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "broker/api/authorized_operations.hpp"
+#include "broker/api/cluster_description.hpp"
 #include "broker/api/internal_topics.hpp"
-#include "broker/api/request_context.hpp"
 #include "broker/protocol/messages/describe_topic_partitions_request.hpp"
 #include "broker/protocol/messages/describe_topic_partitions_response.hpp"
 
@@ -17,17 +17,14 @@ using paged_partition = page_response::describe_topic_partitions_response_partit
 
 constexpr std::int32_t page_max = 2000;  // max.request.partition.size.limit
 
-paged_partition describe_partition(const controller::partition_image& partition,
+paged_partition describe_partition(const request_context& context,
+                                   const controller::partition_image& partition,
                                    std::int32_t index) {
     paged_partition answer;
     answer.partition_index = partition_index(index);
-    answer.leader_id = partition.leader;
-    answer.leader_epoch = partition.leader_epoch;
-    answer.replica_nodes = partition.replicas;
-    answer.isr_nodes = partition.isr;
-    answer.eligible_leader_replicas.emplace();
-    answer.last_known_elr.emplace();
-    if (partition.leader == no_node) answer.error_code = error_code::leader_not_available;
+    describe_replicas(context, partition, answer);
+    answer.eligible_leader_replicas = partition.elr;
+    answer.last_known_elr = partition.last_known_elr;
     return answer;
 }
 
@@ -115,7 +112,7 @@ io::task<page_response> describe_topic_partitions(
         }
         for (; index < count && room > 0; ++index, --room) {
             const auto at = static_cast<std::size_t>(index);
-            answer.partitions.push_back(describe_partition(topic->partitions[at], index));
+            answer.partitions.push_back(describe_partition(context, topic->partitions[at], index));
         }
         response.topics.push_back(std::move(answer));
         if (index < count) {

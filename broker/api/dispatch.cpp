@@ -5,92 +5,7 @@
 #include "base/log.hpp"
 #include "broker/api/api_table.hpp"
 #include "broker/api/request_context.hpp"
-#include "broker/protocol/messages/add_offsets_to_txn_request.hpp"
-#include "broker/protocol/messages/add_offsets_to_txn_response.hpp"
-#include "broker/protocol/messages/add_partitions_to_txn_request.hpp"
-#include "broker/protocol/messages/add_partitions_to_txn_response.hpp"
-#include "broker/protocol/messages/alter_configs_request.hpp"
-#include "broker/protocol/messages/alter_configs_response.hpp"
-#include "broker/protocol/messages/api_versions_request.hpp"
-#include "broker/protocol/messages/api_versions_response.hpp"
-#include "broker/protocol/messages/consumer_group_describe_request.hpp"
-#include "broker/protocol/messages/consumer_group_describe_response.hpp"
-#include "broker/protocol/messages/consumer_group_heartbeat_request.hpp"
-#include "broker/protocol/messages/consumer_group_heartbeat_response.hpp"
-#include "broker/protocol/messages/create_partitions_request.hpp"
-#include "broker/protocol/messages/create_partitions_response.hpp"
-#include "broker/protocol/messages/create_topics_request.hpp"
-#include "broker/protocol/messages/create_topics_response.hpp"
-#include "broker/protocol/messages/delete_groups_request.hpp"
-#include "broker/protocol/messages/delete_groups_response.hpp"
-#include "broker/protocol/messages/delete_records_request.hpp"
-#include "broker/protocol/messages/delete_records_response.hpp"
-#include "broker/protocol/messages/delete_topics_request.hpp"
-#include "broker/protocol/messages/delete_topics_response.hpp"
-#include "broker/protocol/messages/describe_cluster_request.hpp"
-#include "broker/protocol/messages/describe_cluster_response.hpp"
-#include "broker/protocol/messages/describe_configs_request.hpp"
-#include "broker/protocol/messages/describe_configs_response.hpp"
-#include "broker/protocol/messages/describe_groups_request.hpp"
-#include "broker/protocol/messages/describe_groups_response.hpp"
-#include "broker/protocol/messages/describe_log_dirs_request.hpp"
-#include "broker/protocol/messages/describe_log_dirs_response.hpp"
-#include "broker/protocol/messages/describe_producers_request.hpp"
-#include "broker/protocol/messages/describe_producers_response.hpp"
-#include "broker/protocol/messages/describe_quorum_request.hpp"
-#include "broker/protocol/messages/describe_quorum_response.hpp"
-#include "broker/protocol/messages/describe_topic_partitions_request.hpp"
-#include "broker/protocol/messages/describe_topic_partitions_response.hpp"
-#include "broker/protocol/messages/describe_transactions_request.hpp"
-#include "broker/protocol/messages/describe_transactions_response.hpp"
-#include "broker/protocol/messages/elect_leaders_request.hpp"
-#include "broker/protocol/messages/elect_leaders_response.hpp"
-#include "broker/protocol/messages/end_txn_request.hpp"
-#include "broker/protocol/messages/end_txn_response.hpp"
-#include "broker/protocol/messages/fetch_request.hpp"
-#include "broker/protocol/messages/fetch_response.hpp"
-#include "broker/protocol/messages/find_coordinator_request.hpp"
-#include "broker/protocol/messages/find_coordinator_response.hpp"
-#include "broker/protocol/messages/heartbeat_request.hpp"
-#include "broker/protocol/messages/heartbeat_response.hpp"
-#include "broker/protocol/messages/incremental_alter_configs_request.hpp"
-#include "broker/protocol/messages/incremental_alter_configs_response.hpp"
-#include "broker/protocol/messages/init_producer_id_request.hpp"
-#include "broker/protocol/messages/init_producer_id_response.hpp"
-#include "broker/protocol/messages/join_group_request.hpp"
-#include "broker/protocol/messages/join_group_response.hpp"
-#include "broker/protocol/messages/leave_group_request.hpp"
-#include "broker/protocol/messages/leave_group_response.hpp"
-#include "broker/protocol/messages/list_config_resources_request.hpp"
-#include "broker/protocol/messages/list_config_resources_response.hpp"
-#include "broker/protocol/messages/list_groups_request.hpp"
-#include "broker/protocol/messages/list_groups_response.hpp"
-#include "broker/protocol/messages/list_offsets_request.hpp"
-#include "broker/protocol/messages/list_offsets_response.hpp"
-#include "broker/protocol/messages/list_partition_reassignments_request.hpp"
-#include "broker/protocol/messages/list_partition_reassignments_response.hpp"
-#include "broker/protocol/messages/list_transactions_request.hpp"
-#include "broker/protocol/messages/list_transactions_response.hpp"
-#include "broker/protocol/messages/metadata_request.hpp"
-#include "broker/protocol/messages/metadata_response.hpp"
-#include "broker/protocol/messages/offset_commit_request.hpp"
-#include "broker/protocol/messages/offset_commit_response.hpp"
-#include "broker/protocol/messages/offset_delete_request.hpp"
-#include "broker/protocol/messages/offset_delete_response.hpp"
-#include "broker/protocol/messages/offset_fetch_request.hpp"
-#include "broker/protocol/messages/offset_fetch_response.hpp"
-#include "broker/protocol/messages/offset_for_leader_epoch_request.hpp"
-#include "broker/protocol/messages/offset_for_leader_epoch_response.hpp"
-#include "broker/protocol/messages/produce_request.hpp"
-#include "broker/protocol/messages/produce_response.hpp"
-#include "broker/protocol/messages/sync_group_request.hpp"
-#include "broker/protocol/messages/sync_group_response.hpp"
-#include "broker/protocol/messages/txn_offset_commit_request.hpp"
-#include "broker/protocol/messages/txn_offset_commit_response.hpp"
-#include "broker/protocol/messages/update_features_request.hpp"
-#include "broker/protocol/messages/update_features_response.hpp"
-#include "broker/protocol/messages/write_txn_markers_request.hpp"
-#include "broker/protocol/messages/write_txn_markers_response.hpp"
+#include "broker/protocol/messages/all.hpp"
 
 namespace weir::broker::api {
 
@@ -98,6 +13,10 @@ namespace weir::broker::api {
 #define X(name, key, advertised_min, min, max) \
     io::task<protocol::name##_response> name(request_context&, protocol::name##_request);
 #include "broker/api/api_table.tbl"
+#undef X
+#define X(name, handler, min, max, forwardable) \
+    io::task<protocol::name##_response> handler(request_context&, protocol::name##_request);
+#include "broker/api/controller_api_table.tbl"
 #undef X
 
 namespace {
@@ -107,15 +26,16 @@ struct frame_header {
     std::int16_t version = 0;
     std::int32_t correlation_id = 0;
     std::string client_id;
+    listener_kind listener = listener_kind::clients;
 };
 
 std::string_view name_of(protocol::api_key key) {
     return protocol::api_name(key);
 }
 
-const served_api* find_served(protocol::api_key key) {
-    const auto served = served_apis();
-    const auto found = std::ranges::find(served, key, &served_api::key);
+const served_api* find_served(const frame_header& header) {
+    const auto served = served_apis(header.listener);
+    const auto found = std::ranges::find(served, header.key, &served_api::key);
     return found == served.end() ? nullptr : &*found;
 }
 
@@ -161,7 +81,8 @@ io::task<network::response> run(services& node, network::connection_info& connec
                             .connection = connection,
                             .frame = frame,
                             .version = header.version,
-                            .client_id = header.client_id};
+                            .client_id = header.client_id,
+                            .listener = header.listener};
     auto handling = handler(context, std::move(*request));
     const auto answer = co_await std::move(handling);
     network::response response;
@@ -179,7 +100,7 @@ io::task<network::response> run(services& node, network::connection_info& connec
 network::response unknown_api_versions(const frame_header& header) {
     protocol::api_versions_response answer;
     answer.error_code = error_code::unsupported_version;
-    const auto* known = find_served(header.key);
+    const auto* known = find_served(header);
     auto& each = answer.api_keys.emplace_back();
     each.api_key = static_cast<std::int16_t>(known->key);
     each.min_version = known->advertised_min;
@@ -191,18 +112,51 @@ network::response unknown_api_versions(const frame_header& header) {
     return response;
 }
 
-}  // namespace
+// The API of the header is one that its listener serves.
+io::task<network::response> route(services& node, network::connection_info& connection,
+                                  network::request_frame& frame, frame_header header,
+                                  const protocol::reader& body) {
+#define ROUTE(name, handler)      \
+    case protocol::api_key::name: \
+        return run(node, connection, frame, std::move(header), body, &(handler));
+    if (header.listener == listener_kind::controller) {
+        switch (header.key) {
+#define X(name, handler, min, max, forwardable) ROUTE(name, handler)
+#include "broker/api/controller_api_table.tbl"
+#undef X
+            default:
+                std::unreachable();
+        }
+    }
+    switch (header.key) {
+#define X(name, key, advertised_min, min, max) ROUTE(name, name)
+#include "broker/api/api_table.tbl"
+#undef X
+        default:
+            std::unreachable();
+    }
+#undef ROUTE
+}
 
-io::task<network::response> dispatch(services& node, network::connection_info& connection,
-                                     network::request_frame& frame) {
-    protocol::reader body(frame.bytes());
+enum class origin : std::uint8_t { clients, controller, envelope };
+
+io::task<network::response> serve_frame(services& node, origin from,
+                                        network::connection_info& connection,
+                                        network::request_frame& frame, base::mutable_bytes bytes) {
+    protocol::reader body(bytes);
     frame_header header;
+    if (from != origin::clients) header.listener = listener_kind::controller;
     header.key = static_cast<protocol::api_key>(body.get_int16());
     header.version = body.get_int16();
     header.correlation_id = body.get_int32();
     if (body.failed()) co_return refuse_frame(connection, header, "the header is truncated");
-    const auto* served = find_served(header.key);
-    if (!served) co_return refuse_frame(connection, header, "this API is not supported");
+    const auto* served = find_served(header);
+    if (!served || (from == origin::envelope && !served->is_forwardable)) {
+        co_return refuse_frame(connection, header,
+                               from == origin::clients
+                                   ? "this API is not supported"
+                                   : "this API is not supported on the controller listener");
+    }
     const bool known = header.version >= served->min && header.version <= served->max;
     if (!known && header.key == protocol::api_key::api_versions) {
         co_return unknown_api_versions(header);
@@ -213,23 +167,25 @@ io::task<network::response> dispatch(services& node, network::connection_info& c
     if (body.failed()) co_return refuse_frame(connection, header, "the header is malformed");
 
     const auto begun = node.shard.now();
-    auto meter = [&node, begun, key = header.key] {
-        node.requests.record(static_cast<std::size_t>(key), node.shard.now() - begun);
-    };
-    switch (header.key) {
-#define X(name, key, advertised_min, min, max)                                          \
-    case protocol::api_key::name: {                                                     \
-        auto handling = run(node, connection, frame, std::move(header), body, &(name)); \
-        auto response = co_await std::move(handling);                                   \
-        meter();                                                                        \
-        co_return response;                                                             \
-    }
-#include "broker/api/api_table.tbl"
-#undef X
-        default:
-            break;
-    }
-    co_return closing();
+    const auto key = static_cast<std::size_t>(header.key);
+    auto handling = route(node, connection, frame, std::move(header), body);
+    auto response = co_await std::move(handling);
+    if (from == origin::clients) node.requests.record(key, node.shard.now() - begun);
+    co_return response;
+}
+
+}  // namespace
+
+io::task<network::response> dispatch(services& node, listener_kind listener,
+                                     network::connection_info& connection,
+                                     network::request_frame& frame) {
+    const auto from = listener == listener_kind::clients ? origin::clients : origin::controller;
+    return serve_frame(node, from, connection, frame, frame.bytes());
+}
+
+io::task<network::response> dispatch_forwarded(request_context& outer,
+                                               base::mutable_bytes request) {
+    return serve_frame(outer.node, origin::envelope, outer.connection, outer.frame, request);
 }
 
 }  // namespace weir::broker::api

@@ -2,7 +2,7 @@
 // that lives (KIP-460).
 //   v0    preferred leaders only
 //   v1+   the type of the election; an error of the whole request
-#include "broker/api/request_context.hpp"
+#include "broker/api/controller_access.hpp"
 #include "broker/protocol/messages/elect_leaders_request.hpp"
 #include "broker/protocol/messages/elect_leaders_response.hpp"
 
@@ -10,9 +10,7 @@ namespace weir::broker::api {
 
 io::task<protocol::elect_leaders_response> elect_leaders(request_context& context,
                                                          protocol::elect_leaders_request request) {
-    auto& node = context.node;
-    auto election = node.controller.elect_leaders(std::move(request));
-    co_return co_await io::run_on(node.shard, node.controller_shard, std::move(election));
+    return forward<protocol::elect_leaders_response>(context, std::move(request));
 }
 
 }  // namespace weir::broker::api

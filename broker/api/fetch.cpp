@@ -3,15 +3,17 @@
 //          which transactions were aborted
 //   v7+    sessions (KIP-227);  v9+ leader epochs (KIP-320)
 //   v10+   zstd; earlier versions get it too, as from Kafka 4.3
+//   v11+   a consumer may read from a follower in its rack (KIP-392)
 //   v12+   diverging epoch when the last fetched epoch is another's history
 //   v13+   topics by id (KIP-516);  v15+ the replica in a tagged field
 // Waits until min_bytes are there or max_wait has passed. The first partition that has records
-// gives one whole batch even above the limits (KIP-74). Not served: fetches of follower replicas.
+// gives one whole batch even above the limits (KIP-74).
+// A follower reads up to the end of the log, and its fetch offset acknowledges all below it.
 #include <algorithm>
 #include <deque>
 #include <vector>
 
-#include "broker/api/request_context.hpp"
+#include "broker/api/cluster_description.hpp"
 #include "broker/protocol/messages/fetch_request.hpp"
 #include "broker/protocol/messages/fetch_response.hpp"
 
@@ -30,32 +32,43 @@ struct fetch_round {
     std::size_t bytes_awaited = 0;  // without those of partitions that have only markers
     bool failed = false;            // an error is told at once
     bool committed_only = false;    // isolation level read_committed
+    bool has_news = false;          // for a follower, without records
 };
 
-struct read_limits {
+// Who fetches, and how much.
+struct fetcher {
     std::size_t bytes_max = 0;
     bool committed_only = false;
+    node_id follower = no_node;
+    std::int64_t broker_epoch = -1;
+    bool acknowledges = true;  // only in the first pass of a request
+    bool may_use_follower = false;
+    std::vector<node_id> nearby;  // the brokers in a consumer's rack, if this one is not
+    replication::throttle* throttle = nullptr;
 };
 
 struct read_outcome {
     error_code error = error_code::none;
     replication::fetched found;
     log::epoch_end diverging;
+    node_id preferred = no_node;
 };
 
 // Wakes the fetch on its own shard when a partition on this or another shard advances. Shared with
 // what is posted meanwhile; `waiting` becomes null when the fetch has gone on.
 struct fetch_signal {
     network::connection_info* waiting = nullptr;
+    bool is_raised = false;  // perhaps while the fetch was reading on another shard
 };
 
 class fetch_watcher final : public replication::watcher {
   public:
-    fetch_watcher(io::shard& home, bool committed_only, std::shared_ptr<fetch_signal> signal,
+    fetch_watcher(io::shard& home, const fetcher& who, std::shared_ptr<fetch_signal> signal,
                   bool local)
-        : home_(home), committed_only_(committed_only), local_(local), signal_(std::move(signal)) {}
+        : home_(home), who_(who), local_(local), signal_(std::move(signal)) {}
 
-    bool reads_committed() const override { return committed_only_; }
+    bool reads_committed() const override { return who_.committed_only; }
+    bool reads_uncommitted() const override { return who_.follower != no_node; }
 
     void partition_advanced() override {
         if (local_) return notify(*signal_);
@@ -63,48 +76,78 @@ class fetch_watcher final : public replication::watcher {
     }
 
   private:
-    static void notify(const fetch_signal& signal) {
+    static void notify(fetch_signal& signal) {
+        signal.is_raised = true;
         if (signal.waiting != nullptr) signal.waiting->changed.notify_all();
     }
 
     io::shard& home_;
-    bool committed_only_;
+    const fetcher& who_;
     bool local_;
     std::shared_ptr<fetch_signal> signal_;
 };
 
-// Runs on the partition's shard.
+// The next three run on the partition's shard.
+std::expected<replication::fetched, error_code> read_for_follower(replication::partition& partition,
+                                                                  const fetch_partition& wish,
+                                                                  replication::fetch_wish read,
+                                                                  const fetcher& who,
+                                                                  io::time_point now) {
+    const auto& log = partition.log();
+    if (who.acknowledges && read.from >= log.start_offset() && read.from <= log.end_offset()) {
+        const auto error = partition.note_fetch({.follower = who.follower,
+                                                 .broker_epoch = who.broker_epoch,
+                                                 .from = read.from,
+                                                 .log_start = wish.log_start_offset});
+        if (error != error_code::none) return std::unexpected(error);
+    }
+    const bool is_throttled = partition.policy().is_throttled_as_leader &&
+                              !partition.leadership()->is_in_sync(who.follower);
+    if (is_throttled && who.throttle->free_at() > now) read = {.from = read.from};
+    auto found = partition.fetch_for(who.follower, read);
+    if (found && is_throttled) who.throttle->record(found->slice.length, now);
+    return found;
+}
+
+// The most advanced in-sync follower among those near the consumer that have the offset.
+node_id nearby_replica(const replication::partition& partition, offset from, const fetcher& who) {
+    const auto* leader = partition.leadership();
+    const replication::follower_state* best = nullptr;
+    if (who.nearby.empty() || !leader) return no_node;
+    for (const auto& each : leader->followers()) {
+        const bool fits = controller::has_node(who.nearby, each.id) &&
+                          leader->is_in_sync(each.id) && each.log_start <= from && from <= each.end;
+        if (fits && (!best || each.end > best->end)) best = &each;
+    }
+    return best ? best->id : no_node;
+}
+
 read_outcome read_one(const replication::partition_ref& partition, const fetch_partition& wish,
-                      const replication::fetch_wish& read) {
+                      const replication::fetch_wish& read, const fetcher& who, io::time_point now) {
     read_outcome outcome;
-    if (!partition) {
-        outcome.error = error_code::kafka_storage_error;
+    outcome.error = partition && who.may_use_follower
+                        ? partition->check_reader(wish.current_leader_epoch)
+                        : check_leader(partition, wish.current_leader_epoch);
+    if (outcome.error != error_code::none) return outcome;
+    const auto start = partition->log().start_offset();
+    // An offset below the start is out of range, whatever its epoch (KAFKA-12996).
+    if (wish.last_fetched_epoch != no_leader_epoch && wish.fetch_offset >= start) {
+        const auto end = partition->end_of_epoch(wish.last_fetched_epoch);
+        if (end.epoch == no_leader_epoch) return {.error = error_code::offset_out_of_range};
+        const bool diverges = end.epoch < wish.last_fetched_epoch || end.end < wish.fetch_offset;
+        if (diverges) outcome.diverging = end;
+    }
+    outcome.preferred = nearby_replica(*partition, wish.fetch_offset, who);
+    if (outcome.diverging.end != no_offset || outcome.preferred != no_node) {
+        outcome.found = {.high_watermark = partition->high_watermark(),
+                         .last_stable = partition->last_stable_offset(),
+                         .log_start = start};
         return outcome;
     }
-    outcome.error = partition->check_leader(wish.current_leader_epoch);
-    if (outcome.error != error_code::none) return outcome;
-    auto& log = partition->log();
-    if (wish.last_fetched_epoch != no_leader_epoch) {
-        const auto end = log.epochs().end_of(wish.last_fetched_epoch, log.end_offset());
-        if (end.epoch == no_leader_epoch) {
-            outcome.error = error_code::offset_out_of_range;
-            return outcome;
-        }
-        const bool diverges = end.epoch < wish.last_fetched_epoch || end.end < wish.fetch_offset;
-        if (diverges) {
-            outcome.diverging = end;
-            outcome.found.high_watermark = partition->high_watermark();
-            outcome.found.last_stable = partition->last_stable_offset();
-            outcome.found.log_start = log.start_offset();
-            return outcome;
-        }
-    }
-    auto found = partition->fetch(read);
-    if (found) {
-        outcome.found = std::move(*found);
-    } else {
-        outcome.error = found.error();
-    }
+    auto found = who.follower == no_node ? partition->fetch(read)
+                                         : read_for_follower(*partition, wish, read, who, now);
+    if (!found) return {.error = found.error()};
+    outcome.found = std::move(*found);
     return outcome;
 }
 
@@ -145,7 +188,9 @@ partition_data make_answer(const fetch_partition& wish, read_outcome& outcome, f
         if (outcome.found.has_records) round.bytes_awaited += slice.length;
         round.slices.push_back(std::move(slice));
     }
-    const bool urgent = outcome.diverging.end != no_offset;
+    answer.preferred_read_replica = outcome.preferred;
+    round.has_news = round.has_news || outcome.found.has_news;
+    const bool urgent = outcome.diverging.end != no_offset || outcome.preferred != no_node;
     round.failed = round.failed || outcome.error != error_code::none || urgent;
     return answer;
 }
@@ -155,9 +200,10 @@ const controller::topic_image* topic_of(const services& node, const fetch_key& k
 }
 
 io::task<fetch_round> read_all(request_context& context, const std::vector<fetch_partition>& wishes,
-                               read_limits limits) {
+                               const fetcher& who) {
     auto& node = context.node;
-    fetch_round round{.committed_only = limits.committed_only};
+    const auto now = node.shard.now();
+    fetch_round round{.committed_only = who.committed_only};
     for (const auto& wish : wishes) {
         const auto* topic = topic_of(node, wish.key);
         const bool exists = topic && node.image().partition(topic->id, wish.key.partition);
@@ -171,15 +217,15 @@ io::task<fetch_round> read_all(request_context& context, const std::vector<fetch
             continue;
         }
         const bool first = round.bytes == 0;
-        const auto room = limits.bytes_max > round.bytes ? limits.bytes_max - round.bytes : 0;
+        const auto room = who.bytes_max > round.bytes ? who.bytes_max - round.bytes : 0;
         const auto asked = static_cast<std::size_t>(std::max(0, wish.max_bytes));
         const replication::fetch_wish own{
             .from = wish.fetch_offset,
             .max_bytes = static_cast<std::uint32_t>(std::min(room, asked)),
             .at_least_one_batch = first,
-            .committed_only = limits.committed_only};
-        auto read = [&wish, &own](const replication::partition_ref& partition) {
-            return read_one(partition, wish, own);
+            .committed_only = who.committed_only};
+        auto read = [&](const replication::partition_ref& partition) {
+            return read_one(partition, wish, own, who, now);
         };
         auto outcome = co_await on_partition(node, topic->id, wish.key.partition, std::move(read));
         round.answers.push_back(make_answer(wish, outcome, round));
@@ -204,19 +250,18 @@ io::task<void> set_watch(request_context& context, const std::vector<fetch_parti
 }
 
 // Waits until there is enough, or time is up, or the client has gone. The marker of a transaction
-// alone is not worth an answer as long as the next transaction may come with it.
+// alone is not worth an answer as long as the next transaction may come with it; neither is a new
+// high watermark for a follower.
 io::task<fetch_round> read_until_enough(request_context& context,
                                         const protocol::fetch_request& request,
-                                        const std::vector<fetch_partition>& wishes) {
+                                        const std::vector<fetch_partition>& wishes, fetcher who) {
     auto& node = context.node;
-    const read_limits limits{.bytes_max = static_cast<std::size_t>(
-                                 std::clamp(request.max_bytes, 0, node.config.fetch_max_bytes)),
-                             .committed_only = request.isolation_level == 1};
     const auto bytes_min = static_cast<std::size_t>(std::max(0, request.min_bytes));
     const auto deadline =
         node.shard.now() + std::chrono::milliseconds(std::max(0, request.max_wait_ms));
     const auto markers_deadline = std::min(deadline, node.shard.now() + markers_wait_max);
-    auto round = co_await read_all(context, wishes, limits);
+    auto round = co_await read_all(context, wishes, who);
+    who.acknowledges = false;
     const auto enough = [&] { return round.failed || round.bytes_awaited >= bytes_min; };
     if (enough() || wishes.empty() || request.max_wait_ms <= 0) co_return round;
 
@@ -225,17 +270,18 @@ io::task<fetch_round> read_until_enough(request_context& context,
     std::vector<std::unique_ptr<fetch_watcher>> watchers;
     for (const auto& shard : node.shards) {
         const bool local = shard.shard == &node.shard;
-        watchers.push_back(
-            std::make_unique<fetch_watcher>(node.shard, limits.committed_only, signal, local));
+        watchers.push_back(std::make_unique<fetch_watcher>(node.shard, who, signal, local));
     }
     co_await set_watch(context, wishes, watchers, true);
     // What came between the read and the watch is seen by reading again.
     bool in_time = true;
     for (;;) {
-        round = co_await read_all(context, wishes, limits);
+        signal->is_raised = false;
+        round = co_await read_all(context, wishes, who);
         if (enough() || !in_time || context.connection.ending) break;
-        const auto until = round.bytes >= bytes_min ? markers_deadline : deadline;
-        in_time = co_await context.connection.changed.wait_until(until);
+        const auto until = round.bytes >= bytes_min || round.has_news ? markers_deadline : deadline;
+        in_time = signal->is_raised ? node.shard.now() < until
+                                    : co_await context.connection.changed.wait_until(until);
     }
     signal->waiting = nullptr;
     co_await set_watch(context, wishes, watchers, false);
@@ -260,6 +306,26 @@ void count_fetch(services& node, const std::vector<fetch_partition>& wishes,
         counts->failed_fetches += answer.error_code == error_code::none ? 0 : 1;
         counts->bytes_out += answer.records.external_size;
     }
+}
+
+fetcher fetcher_of(const request_context& context, const protocol::fetch_request& request) {
+    const auto& node = context.node;
+    constexpr std::int16_t first_version_with_racks = 11;
+    const auto follower = std::max({request.replica_id, request.replica_state.replica_id, no_node});
+    fetcher who{
+        .bytes_max =
+            static_cast<std::size_t>(std::clamp(request.max_bytes, 0, node.config.fetch_max_bytes)),
+        .committed_only = request.isolation_level == 1 && follower == no_node,
+        .follower = follower,
+        .broker_epoch = request.replica_state.replica_epoch,
+        .may_use_follower = follower == no_node && context.version >= first_version_with_racks,
+        .throttle = &node.leader_throttle};
+    const bool is_elsewhere = !request.rack_id.empty() && node.config.rack != request.rack_id;
+    if (!node.config.cluster.reads_by_rack || !who.may_use_follower || !is_elsewhere) return who;
+    for (const auto& [id, broker] : node.image().brokers()) {
+        if (broker.rack == request.rack_id && broker.is_active()) who.nearby.push_back(id);
+    }
+    return who;
 }
 
 void add_answer(protocol::fetch_response& response, const fetch_key& key, partition_data answer) {
@@ -290,12 +356,21 @@ io::task<protocol::fetch_response> fetch(request_context& context,
     const std::vector<fetch_partition> wishes(opened->session->partitions().begin(),
                                               opened->session->partitions().end());
     if (opened->session_id == 0 && !opened->changes_only) opened->session.reset();
-    auto round = co_await read_until_enough(context, request, wishes);
-    count_fetch(node, wishes, round);
+    const auto who = fetcher_of(context, request);
+    auto round = co_await read_until_enough(context, request, wishes, who);
+    if (who.follower == no_node) {
+        count_fetch(node, wishes, round);
+    } else {
+        node.replicated_bytes_out += round.bytes;
+    }
     response.session_id = opened->session_id;
     for (const auto& wish : wishes) {
         auto answer = std::move(round.answers.front());
         round.answers.pop_front();
+        if (answer.error_code != error_code::none) {
+            point_to_leader(context, topic_of(node, wish.key), wish.key.partition, answer,
+                            response);
+        }
         const bool news = !opened->session || opened->session->must_tell(wish.key, answer);
         if (news || !opened->changes_only) add_answer(response, wish.key, std::move(answer));
     }

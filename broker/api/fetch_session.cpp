@@ -21,7 +21,8 @@ void add_partitions(fetch_session& session, const protocol::fetch_request& reque
                                    .current_leader_epoch = partition.current_leader_epoch,
                                    .fetch_offset = partition.fetch_offset,
                                    .last_fetched_epoch = partition.last_fetched_epoch,
-                                   .max_bytes = partition.partition_max_bytes});
+                                   .max_bytes = partition.partition_max_bytes,
+                                   .log_start_offset = partition.log_start_offset});
         }
     }
 }

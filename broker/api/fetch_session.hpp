@@ -35,6 +35,7 @@ struct fetch_partition {
     offset fetch_offset;
     broker::leader_epoch last_fetched_epoch = no_leader_epoch;
     std::int32_t max_bytes = 0;
+    offset log_start_offset = no_offset;  // of a follower
     offset told_high_watermark = no_offset;
     offset told_log_start = no_offset;
 };

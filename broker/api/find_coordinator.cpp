@@ -1,6 +1,7 @@
 // FindCoordinator (key 10): who coordinates a group (type 0) or a transactional id (type 1). v4+
 // asks for several keys (KIP-699). The first question makes the internal topic. Not served: share
 // groups (type 2), which answer INVALID_REQUEST.
+#include "broker/api/cluster_description.hpp"
 #include "broker/api/group_access.hpp"
 #include "broker/api/internal_topics.hpp"
 #include "broker/api/transaction_access.hpp"
@@ -38,19 +39,15 @@ coordinator_answer find_one(const request_context& context, const std::string& k
         of_group ? partition_of_group(node, key) : partition_of_transaction(node, key);
     const auto* topic = node.image().topic(topic_of(type));
     const auto* partition = index ? node.image().partition(topic->id, *index) : nullptr;
-    const auto broker =
-        partition ? node.image().brokers().find(partition->leader) : node.image().brokers().end();
-    if (broker == node.image().brokers().end()) {
+    const auto* endpoint = partition ? live_endpoint(context, partition->leader) : nullptr;
+    if (!endpoint) {
         answer.error_code = error_code::coordinator_not_available;
         answer.error_message = "The coordinator is not available.";
         return answer;
     }
-    for (const auto& endpoint : broker->second.endpoints) {
-        if (endpoint.listener != context.connection.listener) continue;
-        answer.node_id = broker->first;
-        answer.host = endpoint.host;
-        answer.port = endpoint.port;
-    }
+    answer.node_id = partition->leader;
+    answer.host = endpoint->host;
+    answer.port = endpoint->port;
     return answer;
 }
 

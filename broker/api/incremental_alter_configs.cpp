@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/api/controller_access.hpp"
 #include "broker/api/describe_config.hpp"
-#include "broker/api/request_context.hpp"
 #include "broker/protocol/messages/incremental_alter_configs_request.hpp"
 #include "broker/protocol/messages/incremental_alter_configs_response.hpp"
 #include "config/dynamic_config.hpp"
@@ -72,8 +72,9 @@ std::string current_value(const services& node, const controller::config_resourc
     return described.value.value_or("");
 }
 
-std::expected<void, failure> check_resource(const services& node,
+std::expected<void, failure> check_resource(const request_context& context,
                                             const controller::config_resource& resource) {
+    const auto& node = context.node;
     if (resource.type == resource_type::topic) {
         if (resource.name.empty()) {
             return refuse(error_code::invalid_request, "Default topic resources are not allowed.");
@@ -95,6 +96,7 @@ std::expected<void, failure> check_resource(const services& node,
     }
     const auto own = std::to_string(node.self.value());
     if (resource.name.empty() || resource.name == own) return {};
+    if (context.listener == listener_kind::controller && is_number(resource.name)) return {};
     return refuse(error_code::invalid_request,
                   is_number(resource.name)
                       ? "Unexpected broker id, expected " + own + ", but received " + resource.name
@@ -169,10 +171,11 @@ std::optional<std::string> check_group(const services& node,
     return config::check_group_config(values, layers_of(node));
 }
 
-std::expected<std::vector<config_change>, failure> plan(const services& node,
+std::expected<std::vector<config_change>, failure> plan(const request_context& context,
                                                         const controller::config_resource& resource,
                                                         const alter_resource& wanted) {
-    if (auto checked = check_resource(node, resource); !checked) {
+    const auto& node = context.node;
+    if (auto checked = check_resource(context, resource); !checked) {
         return std::unexpected(checked.error());
     }
     std::vector<config_change> changes;
@@ -194,6 +197,28 @@ std::expected<std::vector<config_change>, failure> plan(const services& node,
 
 }  // namespace
 
+io::task<failure> store_configs(controller::controller_gateway& gateway, config_update update,
+                                bool stays_here) {
+    protocol::incremental_alter_configs_request request;
+    request.validate_only = update.validate_only;
+    auto& resource = request.resources.emplace_back();
+    resource.resource_type = static_cast<std::int8_t>(update.resource.type);
+    resource.resource_name = update.resource.name;
+    for (auto& each : update.changes) {
+        const auto how = each.value ? operation::set : operation::remove;
+        resource.configs.push_back({.name = std::move(each.name),
+                                    .config_operation = static_cast<std::int8_t>(how),
+                                    .value = std::move(each.value)});
+    }
+    auto calling = gateway.call(std::move(request), {.stays_here = stays_here});
+    const auto response = co_await std::move(calling);
+    co_await gateway.catch_up();
+    failure outcome{.code = error_code::unknown_server_error};
+    for (const auto& each : response.responses)
+        outcome = {.code = each.error_code, .message = each.error_message.value_or("")};
+    co_return outcome;
+}
+
 io::task<protocol::incremental_alter_configs_response> incremental_alter_configs(
     request_context& context, protocol::incremental_alter_configs_request request) {
     auto& node = context.node;
@@ -201,27 +226,24 @@ io::task<protocol::incremental_alter_configs_response> incremental_alter_configs
     for (const auto& wanted : request.resources) {
         controller::config_resource resource{
             .type = static_cast<resource_type>(wanted.resource_type), .name = wanted.resource_name};
-        auto changes = plan(node, resource, wanted);
+        auto changes = plan(context, resource, wanted);
         auto& answer = response.responses.emplace_back();
         answer.resource_type = wanted.resource_type;
         answer.resource_name = wanted.resource_name;
-        answer.error_message.reset();
         if (!changes) {
-            answer.error_code = changes.error().code;
-            answer.error_message = changes.error().message;
-        } else if (resource.type == resource_type::broker) {
-            auto change = node.change_broker({.resource = resource,
-                                              .changes = std::move(*changes),
-                                              .validate_only = request.validate_only});
-            const auto outcome =
-                co_await io::run_on(node.shard, node.controller_shard, std::move(change));
-            answer.error_code = outcome.code;
-            if (!outcome.message.empty()) answer.error_message = outcome.message;
-        } else if (!request.validate_only) {
-            auto change = node.controller.change_configs(resource, std::move(*changes));
-            answer.error_code =
-                co_await io::run_on(node.shard, node.controller_shard, std::move(change));
+            controller::set_failure(answer, changes.error());
+            continue;
         }
+        config_update update{.resource = resource,
+                             .changes = std::move(*changes),
+                             .validate_only = request.validate_only};
+        const bool stays_here = context.listener == listener_kind::controller;
+        // The broker itself has to check that it can run with its new options.
+        const bool is_own = resource.type == resource_type::broker && !stays_here;
+        auto changing = is_own ? node.change_broker(std::move(update))
+                               : store_configs(node.controller, std::move(update), stays_here);
+        controller::set_failure(
+            answer, co_await io::run_on(node.shard, node.controller_shard, std::move(changing)));
     }
     co_return response;
 }

@@ -2,13 +2,23 @@
 
 #include <algorithm>
 
-#include "broker/api/services.hpp"
+#include "broker/api/controller_access.hpp"
+#include "broker/protocol/messages/create_topics_request.hpp"
+#include "broker/protocol/messages/create_topics_response.hpp"
 
 namespace weir::broker::api {
 namespace {
 
 constexpr std::string_view offsets_topic = "__consumer_offsets";
 constexpr std::string_view transactions_topic = "__transaction_state";
+
+// A small cluster has fewer brokers than the defaults ask for. One that is still starting must not
+// create its internal topics with too few replicas.
+std::int16_t expected_brokers(const services& node) {
+    if (!node.config.is_voter()) return std::numeric_limits<std::int16_t>::max();
+    return static_cast<std::int16_t>(
+        std::max(node.image().brokers().size(), node.config.cluster.voters.size()));
+}
 
 protocol::create_topics_request::creatable_topic with_defaults(const services& node,
                                                                const std::string& name) {
@@ -22,8 +32,7 @@ protocol::create_topics_request::creatable_topic with_defaults(const services& n
         config.value = value;
     };
     const auto& config = node.config;
-    const auto brokers = static_cast<std::int16_t>(node.image().brokers().size());
-    // A small cluster has fewer brokers than the defaults ask for.
+    const auto brokers = expected_brokers(node);
     if (name == offsets_topic) {
         topic.num_partitions = config.offsets_topic_num_partitions;
         topic.replication_factor = std::min(config.offsets_topic_replication_factor, brokers);
@@ -55,14 +64,16 @@ io::task<std::map<std::string, error_code>> create_missing_topics(services& node
     protocol::create_topics_request request;
     for (const auto& name : names)
         request.topics.push_back(with_defaults(node, name));
-    auto creation = node.controller.create_topics(std::move(request));
+    // The client asks again, and its other requests are waiting behind this one.
+    const controller::call_manner manner{.timeout = std::chrono::seconds(2)};
     const auto response =
-        co_await io::run_on(node.shard, node.controller_shard, std::move(creation));
+        co_await ask_controller<protocol::create_topics_response>(node, std::move(request), manner);
     std::map<std::string, error_code> refused;
     for (const auto& topic : response.topics) {
-        const bool fine = topic.error_code == error_code::none ||
-                          topic.error_code == error_code::topic_already_exists;
-        if (!fine) refused.emplace(topic.name, topic.error_code);
+        const bool is_pending = topic.error_code == error_code::none ||
+                                topic.error_code == error_code::topic_already_exists ||
+                                topic.error_code == error_code::request_timed_out;
+        if (!is_pending) refused.emplace(topic.name, topic.error_code);
     }
     co_return refused;
 }

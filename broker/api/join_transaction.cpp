@@ -108,8 +108,8 @@ io::task<std::expected<answer, error_code>> ask_for_outsiders(
             if (job.ended_before && exists) wish.partitions.push_back(place_of(node, job));
         }
     }
-    auto asking =
-        ask_to_add(node, std::move(wish), adds ? joining::written_behind : joining::asked_for);
+    auto asking = ask_anywhere_to_add(node, std::move(wish),
+                                      adds ? joining::written_behind : joining::asked_for);
     co_return co_await std::move(asking);
 }
 

@@ -22,10 +22,12 @@ bool passes(const std::vector<std::string>& filter, std::string_view value) {
     return filter.empty() || std::ranges::any_of(filter, same);
 }
 
-// Runs on the coordinators' shard.
-io::task<std::vector<group_summary>> list_here(coordinator::group_service& groups) {
+// Runs on the coordinators' shard. Nothing while one of them is loading.
+io::task<std::optional<std::vector<group_summary>>> list_here(coordinator::group_service& groups) {
     std::vector<group_summary> all;
-    for (const auto& runtime : groups.all()) {
+    const auto runtimes = groups.all();
+    if (groups.is_loading()) co_return std::nullopt;
+    for (const auto& runtime : runtimes) {
         auto read = [&all](const coordinator::group::group_core& core) {
             for (auto& each : core.list())
                 all.push_back(std::move(each));
@@ -45,7 +47,11 @@ io::task<protocol::list_groups_response> list_groups(request_context& context,
     for (const auto& target : node.shards) {
         auto listing = list_here(*target.groups);
         const auto found = co_await io::run_on(node.shard, *target.shard, std::move(listing));
-        for (const auto& each : found) {
+        if (!found) {
+            response.error_code = error_code::coordinator_load_in_progress;
+            continue;
+        }
+        for (const auto& each : *found) {
             if (!passes(request.states_filter, each.state)) continue;
             if (!passes(request.types_filter, each.type)) continue;
             auto& listed = response.groups.emplace_back();

@@ -25,6 +25,15 @@ enum class special : std::int64_t {
     earliest_pending_upload = -6
 };
 
+// How much of the log the sender of a request may see.
+enum class bound : std::uint8_t { last_stable, high_watermark, log_end };
+
+offset end_for(const replication::partition& partition, bound up_to) {
+    if (up_to == bound::log_end) return partition.log().end_offset();
+    return up_to == bound::last_stable ? partition.last_stable_offset()
+                                       : partition.high_watermark();
+}
+
 // The first version that knows a special timestamp.
 bool knows(std::int16_t version, std::int64_t timestamp) {
     switch (static_cast<special>(timestamp)) {
@@ -53,21 +62,17 @@ void take(listed_offset& answer, const std::expected<log::time_answer, error_cod
 
 // Runs on the partition's shard.
 listed_offset look_up_offset(const replication::partition_ref& partition, const offset_query& asked,
-                             std::int16_t version, bool committed_only) {
+                             std::int16_t version, bound up_to) {
     listed_offset answer;
     answer.partition_index = asked.partition_index;
-    if (!partition) {
-        answer.error_code = error_code::kafka_storage_error;
-        return answer;
-    }
-    answer.error_code = partition->check_leader(asked.current_leader_epoch);
+    answer.error_code = check_leader(partition, asked.current_leader_epoch);
     if (answer.error_code != error_code::none) return answer;
     if (!knows(version, asked.timestamp)) {
         answer.error_code = error_code::unsupported_version;
         return answer;
     }
     auto& log = partition->log();
-    const auto end = committed_only ? partition->last_stable_offset() : partition->high_watermark();
+    const auto end = end_for(*partition, up_to);
     switch (static_cast<special>(asked.timestamp)) {
         case special::latest:
             answer.offset = end;
@@ -91,7 +96,17 @@ listed_offset look_up_offset(const replication::partition_ref& partition, const 
             take(answer, log.offset_for_time(asked.timestamp, end));
             break;
     }
-    return answer;
+    // The previous leader may have reported a higher end than this one knows yet (KIP-207).
+    const bool may_go_back = up_to != bound::log_end &&
+                             partition->high_watermark() < partition->leadership()->epoch_start();
+    const bool is_at_end = static_cast<special>(asked.timestamp) == special::latest ||
+                           (asked.timestamp >= 0 && answer.offset == no_offset);
+    if (!may_go_back || !is_at_end) return answer;
+    constexpr std::int16_t first_version_with_not_available = 5;
+    return {.partition_index = asked.partition_index,
+            .error_code = version >= first_version_with_not_available
+                              ? error_code::offset_not_available
+                              : error_code::leader_not_available};
 }
 
 using named_partition = std::pair<std::string, partition_index>;
@@ -114,7 +129,8 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
     auto& node = context.node;
     protocol::list_offsets_response response;
     auto repeated = repeated_partitions(request);
-    const bool committed_only = request.isolation_level == 1;
+    auto up_to = request.isolation_level == 1 ? bound::last_stable : bound::high_watermark;
+    if (request.replica_id >= node_id(0)) up_to = bound::log_end;
     for (const auto& topic : request.topics) {
         auto& answers = response.topics.emplace_back();
         answers.name = topic.name;
@@ -138,8 +154,8 @@ io::task<protocol::list_offsets_response> list_offsets(request_context& context,
                 continue;
             }
             auto look = [&asked, version = context.version,
-                         committed_only](const replication::partition_ref& partition) {
-                return look_up_offset(partition, asked, version, committed_only);
+                         up_to](const replication::partition_ref& partition) {
+                return look_up_offset(partition, asked, version, up_to);
             };
             answers.partitions.push_back(
                 co_await on_partition(node, known->id, asked.partition_index, std::move(look)));

@@ -1,14 +1,14 @@
-// ListPartitionReassignments (key 46): reassignments under way (KIP-455). One node moves nothing,
-// so known partitions are answered by an empty list, unknown ones are left out as Kafka does.
-#include "broker/api/request_context.hpp"
+// ListPartitionReassignments (key 46): the reassignments in progress (KIP-455). Unknown partitions
+// are left out, as in Kafka.
+#include "broker/api/controller_access.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_request.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_response.hpp"
 
 namespace weir::broker::api {
 
 io::task<protocol::list_partition_reassignments_response> list_partition_reassignments(
-    request_context&, protocol::list_partition_reassignments_request) {
-    co_return protocol::list_partition_reassignments_response{};
+    request_context& context, protocol::list_partition_reassignments_request request) {
+    return forward<protocol::list_partition_reassignments_response>(context, std::move(request));
 }
 
 }  // namespace weir::broker::api

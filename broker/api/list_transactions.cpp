@@ -15,11 +15,13 @@ namespace {
 
 using namespace coordinator::transaction;
 
-// Runs on the coordinators' shard.
-io::task<std::vector<listed_transaction>> list_here(
+// Runs on the coordinators' shard. Nothing while one of them is loading.
+io::task<std::optional<std::vector<listed_transaction>>> list_here(
     coordinator::transaction_service& transactions) {
     std::vector<listed_transaction> all;
-    for (const auto& runtime : transactions.all()) {
+    const auto runtimes = transactions.all();
+    if (transactions.is_loading()) co_return std::nullopt;
+    for (const auto& runtime : runtimes) {
         auto read = [&all](const transaction_core& core) {
             for (auto& each : core.list())
                 all.push_back(std::move(each));
@@ -75,7 +77,11 @@ io::task<protocol::list_transactions_response> list_transactions(
     for (const auto& target : node.shards) {
         auto listing = list_here(*target.transactions);
         const auto found = co_await io::run_on(node.shard, *target.shard, std::move(listing));
-        for (const auto& each : found) {
+        if (!found) {
+            response.error_code = error_code::coordinator_load_in_progress;
+            continue;
+        }
+        for (const auto& each : *found) {
             if (!wanted.pass(each, node.shard.wall_ms())) continue;
             auto& listed = response.transaction_states.emplace_back();
             listed.transactional_id = each.transactional_id;

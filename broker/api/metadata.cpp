@@ -7,8 +7,8 @@
 #include <set>
 
 #include "broker/api/authorized_operations.hpp"
+#include "broker/api/cluster_description.hpp"
 #include "broker/api/internal_topics.hpp"
-#include "broker/api/request_context.hpp"
 #include "broker/protocol/messages/metadata_request.hpp"
 #include "broker/protocol/messages/metadata_response.hpp"
 
@@ -33,7 +33,8 @@ void describe_brokers(const request_context& context, protocol::metadata_respons
     }
 }
 
-reported_topic describe_topic(const controller::topic_image& topic, bool operations) {
+reported_topic describe_topic(const request_context& context, const controller::topic_image& topic,
+                              bool operations) {
     reported_topic answer;
     answer.name = topic.name;
     answer.topic_id = topic.id;
@@ -44,11 +45,7 @@ reported_topic describe_topic(const controller::topic_image& topic, bool operati
         const auto& partition = topic.partitions[index];
         reported_partition each;
         each.partition_index = partition_index(static_cast<std::int32_t>(index));
-        each.leader_id = partition.leader;
-        each.leader_epoch = partition.leader_epoch;
-        each.replica_nodes = partition.replicas;
-        each.isr_nodes = partition.isr;
-        if (partition.leader == no_node) each.error_code = error_code::leader_not_available;
+        describe_replicas(context, partition, each);
         answer.partitions.push_back(std::move(each));
     }
     return answer;
@@ -95,7 +92,7 @@ io::task<protocol::metadata_response> metadata(request_context& context,
     const bool operations = request.include_topic_authorized_operations;
     if (all) {
         for (const auto& topic : image.sorted_topics()) {
-            response.topics.push_back(describe_topic(*topic, operations));
+            response.topics.push_back(describe_topic(context, *topic, operations));
         }
         co_return response;
     }
@@ -109,7 +106,7 @@ io::task<protocol::metadata_response> metadata(request_context& context,
                             : asked.name ? image.topic(*asked.name)
                                          : nullptr;
         if (topic) {
-            response.topics.push_back(describe_topic(*topic, operations));
+            response.topics.push_back(describe_topic(context, *topic, operations));
         } else if (by_id) {
             response.topics.push_back(unknown_topic(asked, error_code::unknown_topic_id));
         } else {

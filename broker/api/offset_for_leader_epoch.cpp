@@ -15,17 +15,9 @@ epoch_end_offset look_up_epoch(const replication::partition_ref& partition,
                                const epoch_query& asked) {
     epoch_end_offset answer;
     answer.partition = asked.partition;
-    if (!partition) {
-        answer.error_code = error_code::kafka_storage_error;
-        return answer;
-    }
-    answer.error_code = partition->check_leader(asked.current_leader_epoch);
+    answer.error_code = check_leader(partition, asked.current_leader_epoch);
     if (answer.error_code != error_code::none) return answer;
-    const auto& log = partition->log();
-    // The current epoch ends where the log does, even before its first record.
-    const auto end = asked.leader_epoch == partition->leader_epoch()
-                         ? log::epoch_end{.epoch = asked.leader_epoch, .end = log.end_offset()}
-                         : log.epochs().end_of(asked.leader_epoch, log.end_offset());
+    const auto end = partition->end_of_epoch(asked.leader_epoch);
     answer.leader_epoch = end.epoch;
     answer.end_offset = end.end;
     return answer;

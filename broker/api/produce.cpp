@@ -7,19 +7,15 @@
 // acks=all when the high watermark has passed the batch.
 #include <vector>
 
+#include "broker/api/cluster_description.hpp"
 #include "broker/api/internal_topics.hpp"
 #include "broker/api/produce_jobs.hpp"
-#include "broker/api/request_context.hpp"
 
 namespace weir::broker::api {
 namespace {
 
 using answer_topic = protocol::produce_response::topic_produce_response;
 using answer_partition = protocol::produce_response::partition_produce_response;
-
-void tell_leader(answer_partition& answer, const replication::partition& partition) {
-    answer.current_leader.leader_epoch = partition.leader_epoch();
-}
 
 // The transaction has ended since the batch's partition joined it.
 bool came_too_late(const replication::partition& partition, const append_job& job) {
@@ -34,16 +30,12 @@ void append_one(replication::replica_manager& replicas, append_job& job, std::in
                 const replication::append_manner& manner, replication::urgency urgency,
                 answer_partition& answer) {
     auto partition = replicas.find(job.topic, job.index);
-    if (!partition) {
-        answer.error_code = error_code::kafka_storage_error;
-        return;
-    }
-    answer.error_code = partition->check_leader(no_leader_epoch);
+    answer.error_code = check_leader(partition);
     if (answer.error_code == error_code::kafka_storage_error) {
         answer.error_message = partition->log().offline_reason()->message;
         return;
     }
-    if (answer.error_code != error_code::none) return tell_leader(answer, *partition);
+    if (answer.error_code != error_code::none) return;
     if (acks == acks_all && !partition->has_enough_replicas()) {
         answer.error_code = error_code::not_enough_replicas;
         return;
@@ -68,7 +60,7 @@ void append_one(replication::replica_manager& replicas, append_job& job, std::in
     }
     answer.base_offset = outcome->base_offset;
     answer.log_append_time_ms = outcome->log_append_time;
-    job.committed_at = outcome->last_offset.value() + 1;
+    job.committed_at = partition->point_at(outcome->last_offset + 1);
     job.appended_to = partition;
     if (!outcome->duplicate) replicas.appended(std::move(partition), urgency);
 }
@@ -77,14 +69,10 @@ io::task<bool> wait_all(shard_jobs& jobs, io::time_point deadline,
                         protocol::produce_response& response) {
     for (auto& job : jobs) {
         if (!job.appended_to) continue;
-        const bool committed =
-            co_await job.appended_to->wait_committed(offset(job.committed_at), deadline);
-        if (committed) continue;
+        const auto error = co_await job.appended_to->wait_committed(job.committed_at, deadline);
+        if (error == error_code::none) continue;
         auto& answer = job.answer_in(response);
-        const bool broken = job.appended_to->log().is_offline();
-        answer.error_code = broken                         ? error_code::kafka_storage_error
-                            : job.appended_to->is_closed() ? error_code::unknown_topic_or_partition
-                                                           : error_code::request_timed_out;
+        answer.error_code = error;
         answer.base_offset = no_offset;
     }
     co_return true;
@@ -130,18 +118,22 @@ std::vector<shard_jobs> plan(const request_context& context, protocol::produce_r
     return work;
 }
 
-void count_produce(const request_context& context, const std::vector<shard_jobs>& work,
-                   protocol::produce_response& response) {
+// Updates the metrics, and names the leader of each partition that has moved.
+void conclude(const request_context& context, const std::vector<shard_jobs>& work,
+              protocol::produce_response& response) {
     auto& node = context.node;
     const bool by_id = context.version >= 13;
-    for (const auto& topic : response.responses) {
+    for (auto& topic : response.responses) {
         const auto* known =
             by_id ? node.image().topic(topic.topic_id) : node.image().topic(topic.name);
         if (!known) continue;
         auto& counts = node.traffic[known->id];
         counts.produces += topic.partition_responses.size();
-        for (const auto& answer : topic.partition_responses)
-            counts.failed_produces += answer.error_code == error_code::none ? 0 : 1;
+        for (auto& answer : topic.partition_responses) {
+            if (answer.error_code == error_code::none) continue;
+            ++counts.failed_produces;
+            point_to_leader(context, known, answer.index, answer, response);
+        }
     }
     for (const auto& jobs : work) {
         for (const auto& job : jobs) {
@@ -151,7 +143,7 @@ void count_produce(const request_context& context, const std::vector<shard_jobs>
             if (counts == node.traffic.end()) continue;  // the topic was deleted meanwhile
             counts->second.bytes_in += job.batch.size();
             counts->second.records_in +=
-                static_cast<std::uint64_t>(job.committed_at - answer.base_offset.value());
+                static_cast<std::uint64_t>(job.committed_at.until - answer.base_offset);
         }
     }
 }
@@ -213,7 +205,7 @@ io::task<protocol::produce_response> produce(request_context& context,
         auto finishing = finish_commit(context, *commit, std::move(ended), response);
         co_await std::move(finishing);
     }
-    count_produce(context, work, response);
+    conclude(context, work, response);
     if (request.acks == 0) {
         context.no_reply = true;
         context.close = any_error(response);

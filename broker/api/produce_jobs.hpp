@@ -26,7 +26,7 @@ struct append_job {
     std::optional<std::uint32_t> ended_before;
     // The outcome.
     replication::partition_ref appended_to;
-    std::int64_t committed_at = -1;  // the high watermark that makes it committed
+    replication::commit_point committed_at;
 
     protocol::produce_response::partition_produce_response& answer_in(
         protocol::produce_response& response) const {

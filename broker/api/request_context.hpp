@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/api_table.hpp"
 #include "broker/api/services.hpp"
 #include "broker/network/connection_info.hpp"
 #include "broker/network/request_frame.hpp"
@@ -22,6 +23,7 @@ struct request_context {
     network::request_frame& frame;
     std::int16_t version = 0;
     std::string client_id;
+    listener_kind listener = listener_kind::clients;
 
     // Files behind the response's `records` fields, by external_index.
     std::vector<io::file_slice> slices;

@@ -12,12 +12,13 @@
 #include "broker/api/fetch_session.hpp"
 #include "broker/api/request_meter.hpp"
 #include "broker/api/topic_meter.hpp"
-#include "broker/controller/controller.hpp"
+#include "broker/controller/controller_gateway.hpp"
 #include "broker/coordinator/group_service.hpp"
 #include "broker/coordinator/transaction_service.hpp"
 #include "broker/io/shard.hpp"
 #include "broker/protocol/ids.hpp"
 #include "broker/replication/replica_manager.hpp"
+#include "broker/replication/throttle.hpp"
 #include "config/broker_config.hpp"
 #include "config/topic_config.hpp"
 
@@ -37,8 +38,8 @@ struct shard_ref {
     coordinator::transaction_service* transactions = nullptr;
 };
 
-// A change of broker options whose individual values have been validated.
-struct broker_change {
+// A change of options whose individual values have been validated.
+struct config_update {
     controller::config_resource resource;
     std::vector<controller::config_change> changes;
     bool validate_only = false;
@@ -51,20 +52,25 @@ struct services {
     node_id self;
     replication::replica_manager& replicas;  // of this shard
     const std::vector<shard_ref>& shards;    // all, by index
-    controller::controller& controller;
     io::shard& controller_shard;
-    const raft::metadata_log& metadata_log;  // on the controller's shard
+    controller::controller_gateway& controller;  // on the controller's shard
+    raft::quorum& quorum;                        // the same
+    // To other brokers. A marker is answered only when it is committed, and must not delay others.
+    rpc::links& marker_links;
+    rpc::links& coordinator_links;
+    replication::throttle& leader_throttle;
     io::disk& disk;
     std::string log_directory;
     // On the controller's shard: writes the checkpoint files; false when the disk failed.
     std::function<io::task<bool>()> save_checkpoints;
     // On the controller's shard: checks, stores and applies a change. The code is none on success.
-    std::function<io::task<controller::failure>(broker_change)> change_broker;
+    std::function<io::task<controller::failure>(config_update)> change_broker;
     fetch_session_cache fetch_sessions;
     producer_id_pool producer_ids;
     base::prng random;  // seeded from the system's entropy
     request_meter requests;
     topic_meter traffic = {};
+    std::uint64_t replicated_bytes_out = 0;
 
     // The metadata as this shard knows it now.
     const controller::metadata_image& image() const { return replicas.image(); }
@@ -87,6 +93,16 @@ auto on_partition(services& node, const topic_id& topic, partition_index index, 
     };
     return io::submit<decltype(call)>(node.shard, *target.shard, std::move(call));
 }
+
+// As partition::check_leader, for a partition that may have no replica on this node.
+inline error_code check_leader(const replication::partition_ref& partition,
+                               leader_epoch claimed = no_leader_epoch) {
+    return partition ? partition->check_leader(claimed) : error_code::not_leader_or_follower;
+}
+
+// On the controller's shard: stores a change in the metadata. The code is none on success.
+io::task<controller::failure> store_configs(controller::controller_gateway& gateway,
+                                            config_update update, bool stays_here = false);
 
 // The configuration layers below a topic's own settings.
 config::broker_layers layers_of(const services& node);

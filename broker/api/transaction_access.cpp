@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "broker/api/controller_access.hpp"
+#include "broker/protocol/messages/allocate_producer_ids_request.hpp"
+#include "broker/protocol/messages/allocate_producer_ids_response.hpp"
 #include "broker/protocol/partitioner.hpp"
 
 namespace weir::broker::api {
@@ -26,12 +29,18 @@ std::expected<coordinator_place, error_code> place_of(const services& node,
     return coordinator_place{.index = *index, .on = node.shard_of(topic->id, *index)};
 }
 
-// Whether one shard has the coordinator and all partitions that are to be added.
+// Whether one shard has the only replicas of the coordinator and of all partitions to be added.
 bool is_beside_coordinator(const services& node, const coordinator::transaction::add_wish& wish) {
     const auto place = place_of(node, wish.transactional_id);
-    return place && std::ranges::all_of(wish.partitions, [&](const auto& each) {
-               const auto* topic = node.image().topic(each.topic);
-               return topic && &node.shard_of(topic->id, each.partition) == &place->on;
+    const auto is_there = [&](const std::string& name, partition_index index) {
+        const auto* topic = node.image().topic(name);
+        const auto* partition = topic ? node.image().partition(topic->id, index) : nullptr;
+        return partition && partition->is_only_on(node.self) &&
+               &node.shard_of(topic->id, index) == &place->on;
+    };
+    return place && is_there(coordinator::transactions_topic, place->index) &&
+           std::ranges::all_of(wish.partitions, [&](const auto& each) {
+               return is_there(each.topic, each.partition);
            });
 }
 
@@ -189,13 +198,20 @@ io::task<error_code> read_transaction(services& node, std::string transactional_
 io::task<std::expected<producer_id, error_code>> fresh_producer_id(services& node) {
     using outcome = std::expected<producer_id, error_code>;
     while (node.producer_ids.left == 0) {
-        auto allocation = node.controller.allocate_producer_ids(node.self);
-        const auto block =
-            co_await io::run_on(node.shard, node.controller_shard, std::move(allocation));
-        if (block.error != error_code::none) co_return outcome(std::unexpected(block.error));
+        const auto* self = node.image().broker(node.self);
+        const protocol::allocate_producer_ids_request request{
+            .broker_id = node.self, .broker_epoch = self ? self->epoch : -1};
+        const controller::call_manner manner{.timeout = std::chrono::seconds(2)};
+        const auto block = co_await ask_controller<protocol::allocate_producer_ids_response>(
+            node, request, manner);
+        const bool may_pass = block.error_code == error_code::request_timed_out ||
+                              block.error_code == error_code::stale_broker_epoch;
+        if (may_pass) co_return outcome(std::unexpected(error_code::coordinator_load_in_progress));
+        if (block.error_code != error_code::none)
+            co_return outcome(std::unexpected(block.error_code));
         // Another request may have brought a block meanwhile: the rest of the older one is lost,
         // which is allowed.
-        node.producer_ids = {.next = block.first, .left = block.count};
+        node.producer_ids = {.next = block.producer_id_start, .left = block.producer_id_len};
     }
     const auto fresh = node.producer_ids.next;
     ++node.producer_ids.next;

@@ -35,6 +35,11 @@ enum class joining : std::uint8_t { added, written_behind, asked_for };
 io::task<std::expected<coordinator::transaction::answer, error_code>> ask_to_add(
     services& node, coordinator::transaction::add_wish wish, joining how);
 
+// The same for a partition's leader or a group's coordinator, when the transaction's coordinator
+// may be on another broker.
+io::task<std::expected<coordinator::transaction::answer, error_code>> ask_anywhere_to_add(
+    services& node, coordinator::transaction::add_wish wish, joining how);
+
 // EndTxn.
 io::task<std::expected<coordinator::transaction::answer, error_code>> ask_to_end(
     services& node, coordinator::transaction::end_wish wish);
@@ -75,9 +80,16 @@ io::task<std::vector<error_code>> mark_partitions(
     services& node, const std::vector<coordinator::transaction::topic_partition>& partitions,
     log::marker_wish wish, bool is_decided = true);
 
-// The coordinator's marker_writer on this node.
-io::task<bool> write_markers(services& node, coordinator::transaction::marker_work work,
-                             std::int32_t coordinator_epoch);
+// The same on another broker. Its errors are per partition; a failed call counts as
+// NETWORK_EXCEPTION.
+io::task<std::vector<error_code>> mark_remotely(
+    services& node, node_id leader,
+    const std::vector<coordinator::transaction::topic_partition>& partitions,
+    log::marker_wish wish);
+
+// The coordinator's marker_writer.
+io::task<std::vector<coordinator::transaction::topic_partition>> write_markers(
+    services& node, coordinator::transaction::marker_work work, std::int32_t coordinator_epoch);
 
 // A fresh producer id out of blocks that the controller allocates.
 io::task<std::expected<producer_id, error_code>> fresh_producer_id(services& node);

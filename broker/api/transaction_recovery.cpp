@@ -16,6 +16,7 @@ using coordinator::open_parts;
 
 // How long the start of a node waits for the end of one transaction.
 constexpr auto end_wait = std::chrono::seconds(10);
+constexpr auto load_poll = std::chrono::milliseconds(1);
 
 using transactions_by_id = std::map<std::string, transaction>;
 
@@ -23,6 +24,7 @@ using transactions_by_id = std::map<std::string, transaction>;
 void find_known(coordinator::transaction_service& transactions, const open_parts& open,
                 transactions_by_id& into) {
     for (const auto& coordinator : transactions.all()) {
+        if (!coordinator->is_sole_replica()) continue;
         const auto& core = coordinator->core();
         for (const auto& each : core.list()) {
             const auto* known = core.find(each.transactional_id);
@@ -39,6 +41,16 @@ io::task<void> on_each_shard(services& node, Look look) {
     for (const auto& each : node.shards) {
         auto here = [&look, &each] { look(each); };
         co_await io::submit<decltype(here)>(node.shard, *each.shard, std::move(here));
+    }
+}
+
+io::task<void> wait_for_loads(services& node) {
+    for (bool is_loading = true; is_loading;) {
+        is_loading = false;
+        auto looking = on_each_shard(
+            node, [&](const shard_ref& each) { is_loading |= each.transactions->is_loading(); });
+        co_await std::move(looking);
+        if (is_loading) co_await io::sleep_until(node.shard, node.shard.now() + load_poll);
     }
 }
 
@@ -96,6 +108,7 @@ io::task<void> adopt(services& node, std::string id, const transaction& known,
 }  // namespace
 
 io::task<void> recover_transactions(services& node) {
+    co_await wait_for_loads(node);
     open_parts open;
     auto looking = on_each_shard(
         node, [&open](const shard_ref& each) { coordinator::find_open(*each.replicas, open); });

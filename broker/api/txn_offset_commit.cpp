@@ -53,7 +53,7 @@ io::task<error_code> add_group(request_context& context, const request_type& req
                         .partitions = {{.topic = coordinator::offsets_topic, .partition = *index}},
                         .client_version = client_version(adds)};
     const auto how = adds ? joining::written_behind : joining::asked_for;
-    transaction_question question = [&] { return ask_to_add(context.node, wish, how); };
+    transaction_question question = [&] { return ask_anywhere_to_add(context.node, wish, how); };
     auto asking = ask_patiently(context, request.transactional_id, std::move(question));
     const auto answer = co_await std::move(asking);
     const auto error = answer ? answer->error : answer.error();

@@ -4,7 +4,7 @@
 //         stored); `validate_only`
 //   v2    no result for each feature: an error is that of the whole request in every version
 // A new level counts for every request that begins after the answer.
-#include "broker/api/request_context.hpp"
+#include "broker/api/controller_access.hpp"
 #include "broker/protocol/messages/update_features_request.hpp"
 #include "broker/protocol/messages/update_features_response.hpp"
 
@@ -12,9 +12,7 @@ namespace weir::broker::api {
 
 io::task<protocol::update_features_response> update_features(
     request_context& context, protocol::update_features_request request) {
-    auto& node = context.node;
-    auto update = node.controller.update_features(std::move(request));
-    co_return co_await io::run_on(node.shard, node.controller_shard, std::move(update));
+    return forward<protocol::update_features_response>(context, std::move(request));
 }
 
 }  // namespace weir::broker::api

@@ -1,220 +1,144 @@
 #include "broker/controller/controller.hpp"
 
-#include <set>
-
 #include "base/log.hpp"
+#include "broker/controller/core/controller_core.hpp"
+#include "broker/controller/core/refusals.hpp"
 
 namespace weir::broker::controller {
 namespace {
 
-// A metadata log that is offline.
-constexpr auto look_every = std::chrono::seconds(1);
+constexpr int checks_per_session = 8;
 
 }  // namespace
 
-controller::controller(io::shard& home, raft::metadata_log& log, controller_core core,
-                       metadata_publisher publish)
-    : home_(home),
-      log_(log),
-      core_(std::move(core)),
-      publish_(std::move(publish)),
-      published_(core_.image()),
-      turn_(home),
-      tasks_(home) {}
+controller::controller(raft::quorum& quorum, metadata_loader& loader, const rpc::dialer& dialer,
+                       controller_settings settings, std::uint64_t seed)
+    : quorum_(quorum),
+      loader_(loader),
+      settings_(std::move(settings)),
+      core_(std::make_unique<controller_core>(settings_.rules, seed)),
+      watch_(dialer, settings_.rules.self, settings_.inter_broker_listener,
+             [this] { loader_.changed().notify_all(); }),
+      tasks_(quorum.home()) {}
 
-void controller::watch(io::disk& disk) {
-    look_ = home_.call_at(home_.now() + look_every, [this, &disk] {
-        const bool is_due = log_.may_come_back() && planned_ == done_ && io::has_room(disk);
-        if (is_due) tasks_.spawn(come_back());
-        watch(disk);
-    });
+controller::~controller() = default;
+
+void controller::start() {
+    tasks_.spawn(run());
 }
 
 io::task<void> controller::stop() {
-    look_.reset();
+    is_stopping_ = true;
+    loader_.changed().notify_all();
     co_await tasks_.join();
+    co_await watch_.stop();
 }
 
-io::task<void> controller::come_back() {
-    metadata_records found;
-    const auto back =
-        log_.come_back([&found](base::bytes_view value) -> std::expected<void, std::string> {
-            auto record = decode_metadata_record(value);
-            if (!record) return std::unexpected(record.error());
-            found.push_back(std::move(*record));
-            return {};
-        });
-    if (!back) co_return;
-    // Before anybody plans again.
-    core_.go_back_to(published_);
-    for (const auto& record : found) {
-        if (auto fits = core_.replay(record); !fits) base::log_error("{}", fits.error());
+bool controller::is_active_in(leader_epoch epoch) const {
+    return !is_stopping_ && quorum_.is_leader() && quorum_.epoch() == epoch;
+}
+
+controller_counts controller::counts() const {
+    return {.elections = core_->elections().all, .unclean_elections = core_->elections().unclean};
+}
+
+io::task<void> controller::run() {
+    while (!is_stopping_) {
+        watch_.update(loader_.image());
+        const bool has_history = loader_.end() > quorum_.core().epoch_start();
+        if (!is_active() && quorum_.is_leader() && has_history) activate();
+        if (is_active()) check_brokers();
+        if (is_active()) {
+            (void)co_await loader_.changed().wait_until(std::min(check_due_, review_due_));
+        } else {
+            co_await loader_.changed().wait();
+        }
     }
-    ++planned_;
-    auto publishing = publish(found, log_.high_watermark() - 1, log_.epoch());
-    co_await std::move(publishing);
-    ++done_;
-    turn_.notify_all();
 }
 
-// Applies committed records, and tells all shards.
-io::task<void> controller::publish(const metadata_records& records, offset last,
-                                   leader_epoch epoch) {
-    metadata_delta delta;
-    for (const auto& record : records) {
-        delta.add(record, published_);
-        published_.apply(record);
+void controller::activate() {
+    const auto now = quorum_.home().now();
+    epoch_ = quorum_.epoch();
+    check_due_ = now;
+    review_due_ = now + settings_.review_interval;
+    core_->activate(loader_.image(), io::to_ms(now));
+    if (loader_.is_in_transaction()) (void)quorum_.append(epoch_, {encode_abort_transaction()});
+    if (core_->image().features().empty()) append(core_now().initial_features());
+    loader_.changed().notify_all();
+}
+
+void controller::check_brokers() {
+    for (const auto& [broker, epoch] : watch_.take_gone())
+        fence(broker, epoch, "its connection was reset and it accepts no new one");
+    const auto now = quorum_.home().now();
+    const std::chrono::milliseconds session(settings_.rules.session_timeout_ms);
+    if (now >= check_due_) {
+        // After a pause of this process, heartbeats may be waiting in its sockets.
+        if (now - check_due_ > session / 4) core_now().extend_sessions();
+        check_due_ = now + std::max(session / checks_per_session, std::chrono::milliseconds(1));
+        for (const auto& [broker, epoch] : core_now().expired_brokers())
+            fence(broker, epoch, "it sent no heartbeat within broker.session.timeout.ms");
     }
-    published_.applied_offset = last;
-    published_.applied_epoch = epoch;
-    auto snapshot = std::make_shared<const metadata_image>(published_);
-    co_await publish_(std::move(snapshot), std::move(delta));
+    if (now >= review_due_) {
+        review_due_ = now + settings_.review_interval;
+        if (core_->image().brokers().size() > 1) {
+            append(core_now().review_leaders(settings_.rebalances_leaders));
+        }
+    }
 }
 
-io::task<error_code> controller::commit(metadata_records records) {
-    if (records.empty()) co_return error_code::none;
+void controller::fence(node_id broker, std::int64_t epoch, std::string_view reason) {
+    const auto records = core_now().fence(broker, epoch);
+    if (!records.empty()) base::log_warn("fencing broker {}: {}", broker, reason);
+    append(records);
+}
+
+controller_core& controller::core_now() {
+    core_->set_position(io::to_ms(quorum_.home().now()), quorum_.log().tip().end);
+    return *core_;
+}
+
+// A failed append ends the epoch, and the next activation starts from the committed image.
+void controller::append(const std::vector<metadata_record>& records) {
+    if (records.empty()) return;
+    const auto level = core_->image().feature_level(metadata_version_feature);
     std::vector<base::bytes> values;
     values.reserve(records.size());
     for (const auto& record : records)
-        values.push_back(encode_metadata_record(record));
-    // Appends happen before the first suspension, hence in the order of the plans.
-    const auto turn = planned_++;
-    auto appended = log_.append(std::move(values));
-    const auto outcome = co_await std::move(appended);
-    while (done_ != turn)
-        co_await turn_.wait();
-    if (outcome) {
-        auto publishing = publish(records, outcome->last_offset, outcome->epoch);
-        co_await std::move(publishing);
+        values.push_back(encode_metadata_record(record, level));
+    (void)quorum_.append(epoch_, values);
+}
+
+failure controller::why_inactive() const {
+    const auto& log = quorum_.log();
+    if (log.is_offline() && quorum_.is_only_voter()) {
+        return {.code = error_code::kafka_storage_error, .message = log.failure()};
     }
-    ++done_;
-    turn_.notify_all();
-    co_return outcome ? error_code::none : error_code::kafka_storage_error;
+    return {.code = error_code::not_controller,
+            .message = "This is not the correct controller for this cluster."};
 }
 
-io::task<protocol::create_topics_response> controller::create_topics(
-    protocol::create_topics_request request) {
-    if (log_.is_offline()) {
-        protocol::create_topics_response response;
-        std::set<std::string> named;
-        for (auto& topic : request.topics) {
-            if (!named.insert(topic.name).second) continue;
-            auto& answer = response.topics.emplace_back();
-            answer.name = std::move(topic.name);
-            answer.error_code = error_code::kafka_storage_error;
-            answer.error_message = log_.failure();
-        }
-        co_return response;
+// A response without records waits too, because it may depend on earlier ones.
+io::task<failure> controller::committed() {
+    const auto epoch = epoch_;
+    const auto end = quorum_.log().tip().end;
+    while (is_active_in(epoch) && loader_.end() < end)
+        co_await loader_.changed().wait();
+    co_return is_active_in(epoch) ? failure{} : why_inactive();
+}
+
+#define X(name)                                                                                 \
+    io::task<protocol::name##_response> controller::serve(                                      \
+        const protocol::name##_request& request) {                                              \
+        using response = protocol::name##_response;                                             \
+        if (!is_active()) co_return refusal_of<response>(request, why_inactive());              \
+        auto planned = core_now().name(request);                                                \
+        append(std::exchange(planned.records, {}));                                             \
+        const auto outcome = co_await committed();                                              \
+        if (outcome.code != error_code::none) co_return refusal_of<response>(request, outcome); \
+        co_return std::move(planned.response);                                                  \
     }
-    auto plan = core_.create_topics(request);
-    const auto outcome = co_await commit(std::move(plan.records));
-    if (outcome != error_code::none) {
-        for (auto& topic : plan.response.topics)
-            topic.error_code = outcome;
-    }
-    co_return std::move(plan.response);
-}
-
-io::task<protocol::delete_topics_response> controller::delete_topics(
-    protocol::delete_topics_request request) {
-    if (log_.is_offline()) {
-        protocol::delete_topics_response response;
-        const auto refuse = [&](std::optional<std::string> name, const topic_id& id) {
-            auto& answer = response.responses.emplace_back();
-            answer.name = std::move(name);
-            answer.topic_id = id;
-            answer.error_code = error_code::kafka_storage_error;
-            answer.error_message = log_.failure();
-        };
-        for (auto& each : request.topics)
-            refuse(std::move(each.name), each.topic_id);
-        for (auto& name : request.topic_names)
-            refuse(std::move(name), {});
-        co_return response;
-    }
-    auto plan = core_.delete_topics(request);
-    const auto outcome = co_await commit(std::move(plan.records));
-    if (outcome != error_code::none) {
-        for (auto& topic : plan.response.responses)
-            topic.error_code = outcome;
-    }
-    co_return std::move(plan.response);
-}
-
-io::task<protocol::create_partitions_response> controller::create_partitions(
-    protocol::create_partitions_request request) {
-    if (log_.is_offline()) {
-        protocol::create_partitions_response response;
-        for (auto& topic : request.topics) {
-            auto& answer = response.results.emplace_back();
-            answer.name = std::move(topic.name);
-            answer.error_code = error_code::kafka_storage_error;
-            answer.error_message = log_.failure();
-        }
-        co_return response;
-    }
-    auto plan = core_.create_partitions(request);
-    const auto outcome = co_await commit(std::move(plan.records));
-    if (outcome != error_code::none) {
-        for (auto& topic : plan.response.results)
-            topic.error_code = outcome;
-    }
-    co_return std::move(plan.response);
-}
-
-io::task<error_code> controller::change_configs(config_resource resource,
-                                                std::vector<config_change> changes) {
-    auto records = core_.change_configs(resource, changes);
-    co_return co_await commit(std::move(records));
-}
-
-io::task<error_code> controller::register_broker(broker_image broker, base::uuid incarnation) {
-    auto records = core_.register_broker(broker, incarnation);
-    co_return co_await commit(std::move(records));
-}
-
-io::task<error_code> controller::update_broker(broker_image broker, base::uuid incarnation) {
-    auto records = core_.update_broker(broker, incarnation);
-    co_return co_await commit(std::move(records));
-}
-
-io::task<error_code> controller::set_initial_features() {
-    auto records = core_.initial_features();
-    co_return co_await commit(std::move(records));
-}
-
-io::task<protocol::update_features_response> controller::update_features(
-    protocol::update_features_request request) {
-    protocol::update_features_response failed;
-    failed.error_code = error_code::kafka_storage_error;
-    failed.error_message.reset();
-    if (log_.is_offline()) {
-        failed.error_message = log_.failure();
-        co_return failed;
-    }
-    auto plan = core_.update_features(request);
-    const auto outcome = co_await commit(std::move(plan.records));
-    if (outcome != error_code::none) co_return failed;
-    co_return std::move(plan.response);
-}
-
-io::task<protocol::elect_leaders_response> controller::elect_leaders(
-    protocol::elect_leaders_request request) {
-    protocol::elect_leaders_response failed;
-    failed.error_code = error_code::kafka_storage_error;
-    if (log_.is_offline()) co_return failed;
-    auto plan = core_.elect_leaders(request);
-    const auto outcome = co_await commit(std::move(plan.records));
-    if (outcome != error_code::none) co_return failed;
-    co_return std::move(plan.response);
-}
-
-io::task<controller::producer_ids> controller::allocate_producer_ids(node_id broker) {
-    auto block = core_.allocate_producer_ids(broker);
-    producer_ids ids{.error = block.error, .first = block.first, .count = block.count};
-    if (ids.error != error_code::none) co_return ids;
-    ids.error = co_await commit(std::move(block.records));
-    co_return ids;
-}
+#include "broker/controller/core/controller_calls.tbl"
+#undef X
 
 }  // namespace weir::broker::controller

@@ -1,77 +1,68 @@
-// controller: the driver of controller_core. Plans a request, appends its records to the metadata
-// log, and answers when they are committed and every shard has applied them. Owned by one shard;
-// every call runs there (io::run_on from others).
-//
-// No changes are planned while the metadata log is offline, because the core's image may then
-// contain changes that never reached the log.
+// controller: the driver of controller_core on a voter. It is active while this node leads the
+// quorum and has applied all earlier epochs. It plans a request, appends the records, and answers
+// when the loader has published them. Owned by the quorum's shard; every call runs there.
 #pragma once
 
 #include <memory>
-#include <vector>
 
-#include "broker/controller/core/controller_core.hpp"
-#include "broker/controller/publisher.hpp"
-#include "broker/io/condition.hpp"
-#include "broker/io/disk.hpp"
-#include "broker/io/task_group.hpp"
-#include "broker/raft/metadata_log.hpp"
+#include "broker/controller/broker_watch.hpp"
+#include "broker/controller/core/controller_options.hpp"
+#include "broker/controller/metadata_loader.hpp"
 
 namespace weir::broker::controller {
 
+class controller_core;
+
+struct controller_settings {
+    controller_options rules;
+    std::string inter_broker_listener;
+    bool rebalances_leaders = true;
+    io::duration review_interval = std::chrono::seconds(5);  // of the partitions' leaders
+};
+
+struct controller_counts {
+    std::uint64_t elections = 0;
+    std::uint64_t unclean_elections = 0;
+};
+
 class controller {
   public:
-    // `core` has replayed what the log holds.
-    controller(io::shard& home, raft::metadata_log& log, controller_core core,
-               metadata_publisher publish);
+    controller(raft::quorum& quorum, metadata_loader& loader, const rpc::dialer& dialer,
+               controller_settings settings, std::uint64_t seed);
+    ~controller();
 
-    // From now on a metadata log that a full disk took offline comes back when the disk has room.
-    void watch(io::disk& disk);
-    // Nothing comes back any more.
+    void start();
     io::task<void> stop();
 
-    io::task<protocol::create_topics_response> create_topics(
-        protocol::create_topics_request request);
-    io::task<protocol::delete_topics_response> delete_topics(
-        protocol::delete_topics_request request);
-    io::task<protocol::create_partitions_response> create_partitions(
-        protocol::create_partitions_request request);
-    io::task<error_code> change_configs(config_resource resource,
-                                        std::vector<config_change> changes);
-    io::task<error_code> register_broker(broker_image broker, base::uuid incarnation);
-    io::task<error_code> update_broker(broker_image broker, base::uuid incarnation);
-    void set_cordoned(bool is_cordoned) { core_.set_cordoned(is_cordoned); }
-    // The features of a new cluster.
-    io::task<error_code> set_initial_features();
-    io::task<protocol::update_features_response> update_features(
-        protocol::update_features_request request);
-    io::task<protocol::elect_leaders_response> elect_leaders(
-        protocol::elect_leaders_request request);
+    // Each answers NOT_CONTROLLER if this controller is not active, or stops being so, and
+    // KAFKA_STORAGE_ERROR if the metadata log fails. The change may still take effect then.
+#define X(name) io::task<protocol::name##_response> serve(const protocol::name##_request& request);
+#include "broker/controller/core/controller_calls.tbl"
+#undef X
 
-    struct producer_ids {
-        error_code error = error_code::none;
-        producer_id first;
-        std::int32_t count = 0;
-    };
-    io::task<producer_ids> allocate_producer_ids(node_id broker);
-
-    const metadata_image& image() const { return core_.image(); }
-    bool is_offline() const { return log_.is_offline(); }
+    bool is_active() const { return is_active_in(epoch_); }
+    controller_counts counts() const;
 
   private:
-    // Makes the records durable and visible; in order of calling.
-    io::task<error_code> commit(metadata_records records);
-    io::task<void> publish(const metadata_records& records, offset last, leader_epoch epoch);
-    io::task<void> come_back();
+    bool is_active_in(leader_epoch epoch) const;
+    io::task<void> run();
+    void activate();
+    void check_brokers();
+    void fence(node_id broker, std::int64_t epoch, std::string_view reason);
+    controller_core& core_now();
+    void append(const std::vector<metadata_record>& records);
+    io::task<failure> committed();
+    failure why_inactive() const;
 
-    io::shard& home_;
-    raft::metadata_log& log_;
-    controller_core core_;
-    metadata_publisher publish_;
-    metadata_image published_;
-    std::uint64_t planned_ = 0;  // plans handed out, and those that are published
-    std::uint64_t done_ = 0;
-    io::condition turn_;
-    std::unique_ptr<io::timer> look_;
+    raft::quorum& quorum_;
+    metadata_loader& loader_;
+    controller_settings settings_;
+    std::unique_ptr<controller_core> core_;
+    leader_epoch epoch_ = no_leader_epoch;  // of the last activation
+    io::time_point check_due_;
+    io::time_point review_due_;
+    bool is_stopping_ = false;
+    broker_watch watch_;
     io::task_group tasks_;
 };
 

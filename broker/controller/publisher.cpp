@@ -16,7 +16,20 @@ void metadata_delta::add(const metadata_record& record, const metadata_image& be
         const auto type = static_cast<resource_type>(config->resource_type);
         if (type == resource_type::topic) reconfigured_topics.insert(config->resource_name);
         if (type == resource_type::broker) brokers_reconfigured = true;
+    } else if (std::holds_alternative<protocol::clear_elr_record>(record)) {
+        before.for_each_topic([this](const auto& topic) { changed_topics.insert(topic->id); });
+    } else if (std::visit([](const auto& each) { return requires { each.broker_id; }; }, record)) {
+        brokers_changed |= !std::holds_alternative<protocol::producer_ids_record>(record);
     }
+}
+
+metadata_delta metadata_delta::between(const metadata_image& before, const metadata_image& after) {
+    metadata_delta delta{.brokers_reconfigured = true, .brokers_changed = true};
+    after.for_each_topic([&](const auto& topic) { delta.changed_topics.insert(topic->id); });
+    before.for_each_topic([&](const auto& topic) {
+        if (!after.topic(topic->id)) delta.removed_topics.insert(topic->id);
+    });
+    return delta;
 }
 
 }  // namespace weir::broker::controller

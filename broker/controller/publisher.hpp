@@ -1,4 +1,4 @@
-// What the controller tells the rest of the node after each commit.
+// What the metadata loader passes to the rest of the node after each commit.
 #pragma once
 
 #include <functional>
@@ -17,8 +17,11 @@ struct metadata_delta {
     std::set<topic_id> removed_topics;
     std::set<std::string> reconfigured_topics;  // by name
     bool brokers_reconfigured = false;
+    bool brokers_changed = false;  // registered, fenced or unfenced
 
     void add(const metadata_record& record, const metadata_image& before);
+    // For an image that was not reached record by record.
+    static metadata_delta between(const metadata_image& before, const metadata_image& after);
 };
 
 using metadata_snapshot = std::shared_ptr<const metadata_image>;

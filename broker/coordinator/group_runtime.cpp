@@ -21,18 +21,18 @@ group_runtime::group_runtime(io::shard& home, replication::replica_manager& repl
       waiting_(home),
       log_(home, replicas, std::move(partition), [this] { waiting_.fail(log_.failure()); }) {}
 
-error_code group_runtime::load() {
-    const auto error =
-        log_.load({.record =
-                       [this](const log_producer& of, base::bytes_view key,
-                              const std::optional<base::bytes_view>& value) {
-                           of.id == no_producer_id ? core_.load(key, value)
-                                                   : core_.load_pending(of.id, key, value);
-                       },
-                   .marker = [this](producer_id producer,
-                                    bool commits) { core_.end_transaction(producer, commits); }});
-    if (error == error_code::none) core_.finish_load(home_.wall_ms());
-    return error;
+std::expected<bool, error_code> group_runtime::load_some() {
+    const auto is_done = log_.load_some(
+        {.record =
+             [this](const log_producer& of, base::bytes_view key,
+                    const std::optional<base::bytes_view>& value) {
+                 of.id == no_producer_id ? core_.load(key, value)
+                                         : core_.load_pending(of.id, key, value);
+             },
+         .marker = [this](producer_id producer,
+                          bool commits) { core_.end_transaction(producer, commits); }});
+    if (is_done.value_or(false)) core_.finish_load(home_.wall_ms());
+    return is_done;
 }
 
 void group_runtime::carry_out(group::effects effects) {

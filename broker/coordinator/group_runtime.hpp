@@ -19,8 +19,8 @@ class group_runtime {
                   replication::partition_ref partition, const group::core_options& options,
                   const group::cluster_view& cluster);
 
-    // Reads the whole partition; before the first ask.
-    error_code load();
+    // As state_log::load_some; nothing may be asked before it returns true.
+    std::expected<bool, error_code> load_some();
 
     using step = std::function<void(group::group_core&, group::request_token, group::time_ms,
                                     group::effects&)>;

@@ -26,8 +26,7 @@ void group_service::end_transaction(partition_index index, producer_id producer,
 
 void group_service::topics_deleted(const std::set<std::string>& names) {
     if (names.empty()) return;
-    for (const auto& runtime : all())
-        runtime->topics_deleted(names);
+    runtimes_.for_each_led([names](group_runtime& each) { each.topics_deleted(names); });
 }
 
 void group_service::topics_changed(const std::set<std::string>& names) {

@@ -31,6 +31,7 @@ class group_service {
         return runtimes_.at(index);
     }
     std::vector<std::shared_ptr<group_runtime>> all() { return runtimes_.all(); }
+    bool is_loading() const { return runtimes_.is_loading(); }
 
     // A marker of the producer's transaction was appended to a partition of __consumer_offsets.
     void end_transaction(partition_index index, producer_id producer, bool commits);

@@ -25,25 +25,38 @@ class runtime_table {
                   maker make)
         : home_(home), replicas_(replicas), topic_(topic), make_(std::move(make)) {}
 
-    // The coordinator of one partition, loaded when it is first used. NOT_COORDINATOR when this
-    // node does not lead it or its log is offline, or after stop(); COORDINATOR_NOT_AVAILABLE when
-    // it cannot be loaded.
+    // The coordinator of one partition, loaded when it is first used. A long log is read in steps,
+    // with COORDINATOR_LOAD_IN_PROGRESS meanwhile. NOT_COORDINATOR when this node does not lead it
+    // or its log is offline, or after stop(); COORDINATOR_NOT_AVAILABLE when it cannot be loaded or
+    // has too few replicas in sync.
     std::expected<runtime_ref, error_code> at(partition_index index) {
         if (stopped_) return std::unexpected(error_code::not_coordinator);
         const auto found = runtimes_.find(index);
         if (found != runtimes_.end() && !found->second->is_failed()) return found->second;
+        if (loading_.contains(index))
+            return std::unexpected(error_code::coordinator_load_in_progress);
         const auto* topic = replicas_.image().topic(topic_);
         if (!topic) return std::unexpected(error_code::coordinator_not_available);
         auto partition = replicas_.find(topic->id, index);
         const bool led = partition && partition->check_leader(no_leader_epoch) == error_code::none;
         if (!led) return std::unexpected(error_code::not_coordinator);
-        auto runtime = make_(std::move(partition));
-        if (!load(*runtime, index)) return std::unexpected(error_code::coordinator_not_available);
-        runtimes_.insert_or_assign(index, runtime);
-        return runtime;
+        if (!partition->has_enough_replicas()) {
+            return std::unexpected(error_code::coordinator_not_available);
+        }
+        loading_[index] = {.runtime = make_(std::move(partition)), .begun = home_.now()};
+        return load(index);
     }
-    // Those of all partitions of this shard, loaded.
+    bool is_loading() const { return !loading_.empty(); }
+    // Calls for the coordinator of each partition that this node leads, now or when it is loaded.
+    void for_each_led(const std::function<void(Runtime&)>& call) {
+        for (const auto& each : all())
+            call(*each);
+        for (auto& [index, each] : loading_)
+            each.postponed.push_back(call);
+    }
+    // Those of all partitions of this shard that are loaded; begins to load the others.
     std::vector<runtime_ref> all() {
+        std::erase_if(runtimes_, [](const auto& each) { return each.second->is_failed(); });
         std::vector<runtime_ref> every;
         const auto* topic = replicas_.image().topic(topic_);
         if (!topic) return every;
@@ -69,23 +82,40 @@ class runtime_table {
     // Ends every wait; from then on this node coordinates nothing.
     void stop() {
         stopped_ = true;
+        loading_.clear();
         for (auto& [index, each] : runtimes_)
             each->fail(error_code::not_coordinator);
     }
 
   private:
-    bool load(Runtime& runtime, partition_index index) {
-        const auto begun = home_.now();
-        if (const auto error = runtime.load(); error != error_code::none) {
-            base::log_error("coordinator {}-{} cannot be loaded: {}", topic_, index, error);
-            return false;
+    struct pending_load {
+        runtime_ref runtime;
+        io::time_point begun;
+        std::vector<std::function<void(Runtime&)>> postponed;
+        std::unique_ptr<io::timer> next_step;
+    };
+
+    std::expected<runtime_ref, error_code> load(partition_index index) {
+        auto& pending = loading_.at(index);
+        const auto is_done = pending.runtime->load_some();
+        if (is_done && !*is_done) {
+            pending.next_step = home_.call_at(home_.now(), [this, index] { (void)load(index); });
+            return std::unexpected(error_code::coordinator_load_in_progress);
         }
-        const auto spent =
-            std::chrono::duration_cast<std::chrono::milliseconds>(home_.now() - begun);
-        if (spent.count() > 100) {
-            base::log_info("coordinator {}-{} loaded in {} ms", topic_, index, spent.count());
+        const auto ended = std::move(loading_.extract(index).mapped());
+        if (!is_done) {
+            if (!ended.runtime->is_failed()) {
+                base::log_error("coordinator {}-{} cannot be loaded: {}", topic_, index,
+                                is_done.error());
+            }
+            return std::unexpected(error_code::coordinator_not_available);
         }
-        return true;
+        const auto spent = io::to_ms(home_.now()) - io::to_ms(ended.begun);
+        if (spent > 100) base::log_info("coordinator {}-{} loaded in {} ms", topic_, index, spent);
+        runtimes_.insert_or_assign(index, ended.runtime);
+        for (const auto& call : ended.postponed)
+            call(*ended.runtime);
+        return ended.runtime;
     }
 
     io::shard& home_;
@@ -93,6 +123,7 @@ class runtime_table {
     const char* topic_;
     maker make_;
     std::map<partition_index, runtime_ref> runtimes_;
+    std::map<partition_index, pending_load> loading_;
     bool stopped_ = false;
 };
 

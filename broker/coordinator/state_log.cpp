@@ -12,6 +12,24 @@ namespace {
 constexpr std::size_t batch_bytes_max = 512 * 1024;
 constexpr std::uint32_t read_bytes = 4 * 1024 * 1024;
 
+bool visit_batch(const protocol::batch_view& batch, base::bytes& scratch,
+                 const state_log::visitor& each) {
+    if (batch.is_control()) {
+        if (const auto marker = log::marker_in(batch))
+            each.marker(batch.producer_id(), marker->commits);
+        return true;
+    }
+    const auto payload = protocol::inflated_payload(batch, log::inflated_floor, scratch);
+    if (!payload) return false;
+    log_producer of;
+    if (batch.is_transactional()) of = {.id = batch.producer_id(), .epoch = batch.producer_epoch()};
+    protocol::record_reader records(*payload, batch.count());
+    while (const auto record = records.next()) {
+        if (record->key) each.record(of, *record->key, record->value);
+    }
+    return true;
+}
+
 }  // namespace
 
 state_log::state_log(io::shard& home, replication::replica_manager& replicas,
@@ -19,6 +37,7 @@ state_log::state_log(io::shard& home, replication::replica_manager& replicas,
     : home_(home),
       replicas_(replicas),
       partition_(std::move(partition)),
+      term_(partition_->term()),
       on_failure_(std::move(failed)),
       committed_(home) {
     partition_->watch(*this);
@@ -28,38 +47,28 @@ state_log::~state_log() {
     partition_->unwatch(*this);
 }
 
-error_code state_log::load(const visitor& each) {
+std::expected<bool, error_code> state_log::load_some(const visitor& each) {
+    if (is_failed()) return std::unexpected(failed_);
     auto& log = partition_->log();
-    base::bytes scratch;
-    offset at = log.start_offset();
-    while (at < log.end_offset()) {
-        const auto slice = log.read(at, read_bytes, log.end_offset(), true);
-        if (!slice) return slice.error();
-        if (slice->length == 0) break;
+    loaded_ = std::max(loaded_, log.start_offset());
+    for (std::uint32_t bytes = 0; loaded_ < log.end_offset();) {
+        if (bytes >= read_bytes) return false;
+        const auto slice = log.read(loaded_, read_bytes, log.end_offset(), true);
+        if (!slice) return std::unexpected(slice.error());
+        if (slice->length == 0) break;  // the last records were compacted away (KAFKA-9065)
+        bytes += slice->length;
         log::batch_walker walker(*slice->from, slice->position, slice->position + slice->length);
+        base::bytes scratch;
         while (const auto batch = walker.next_verified()) {
-            const auto& header = batch->header;
-            at = header.next_offset();
-            if (header.is_control()) {
-                const auto marker = log::marker_in(header);
-                if (marker) each.marker(header.producer_id(), marker->commits);
-                continue;
-            }
-            const auto payload = protocol::inflated_payload(header, log::inflated_floor, scratch);
-            if (!payload) return error_code::corrupt_message;
-            log_producer of;
-            if (header.is_transactional()) {
-                of = {.id = header.producer_id(), .epoch = header.producer_epoch()};
-            }
-            protocol::record_reader records(*payload, header.count());
-            while (const auto record = records.next()) {
-                if (record->key) each.record(of, *record->key, record->value);
+            loaded_ = batch->header.next_offset();
+            if (!visit_batch(batch->header, scratch, each)) {
+                return std::unexpected(error_code::corrupt_message);
             }
         }
-        if (walker.failure()) return error_code::kafka_storage_error;
-        if (walker.damage()) return error_code::corrupt_message;
+        if (walker.failure()) return std::unexpected(error_code::kafka_storage_error);
+        if (walker.damage()) return std::unexpected(error_code::corrupt_message);
     }
-    return error_code::none;
+    return true;
 }
 
 bool state_log::is_fenced(const log_producer& producer) const {
@@ -75,6 +84,8 @@ void state_log::append(std::span<const log_record> records, const log_producer& 
 void state_log::append_unhurried(std::span<const log_record> records) {
     if (records.empty() || is_failed()) return;
     write(records, {});
+    // Followers sync the records in any case, and their high watermark waits for the leader.
+    if (!partition_->is_sole_replica()) return replicas_.appended(partition_);
     replicas_.appended_unhurried(partition_);
 }
 
@@ -118,15 +129,19 @@ io::task<error_code> state_log::committed() {
 }
 
 void state_log::partition_advanced() {
+    if (is_failed()) return;
     if (partition_->is_closed()) return fail(error_code::coordinator_not_available);
     // Kafka's answer to a coordinator's storage error: the client looks for another one.
     if (partition_->log().is_offline()) return fail(error_code::not_coordinator);
+    // The high watermark of a follower may cover other records than those appended here.
+    if (partition_->term() != term_) return fail(error_code::not_coordinator);
     while (!held_.empty() && held_.front().until <= partition_->high_watermark()) {
         auto due = std::move(held_.front().call);
         held_.pop_front();
         due();
     }
     committed_.notify_all();
+    if (!partition_->has_enough_replicas()) fail(error_code::coordinator_not_available);
 }
 
 void state_log::fail(error_code error) {

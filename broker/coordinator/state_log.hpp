@@ -31,8 +31,9 @@ class state_log final : private replication::watcher {
             record;
         std::function<void(producer_id producer, bool commits)> marker = [](producer_id, bool) {};
     };
-    // Reads the whole partition; before the first append.
-    error_code load(const visitor& each);
+    // Reads the next few megabytes of the partition. True when it has reached the end; nothing may
+    // be appended before.
+    std::expected<bool, error_code> load_some(const visitor& each);
     // Appends the records, in as many batches as it takes; as part of a transaction of `of`, whose
     // epoch is current. After an error the log has failed.
     void append(std::span<const log_record> records, const log_producer& of = {});
@@ -64,6 +65,8 @@ class state_log final : private replication::watcher {
     io::shard& home_;
     replication::replica_manager& replicas_;
     replication::partition_ref partition_;
+    std::uint64_t term_;
+    offset loaded_;
     std::function<void()> on_failure_;
     error_code failed_ = error_code::none;
     std::deque<held_call> held_;

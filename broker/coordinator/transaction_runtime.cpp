@@ -30,18 +30,21 @@ transaction_runtime::transaction_runtime(io::shard& home, replication::replica_m
           ended_.notify_all();
       }) {}
 
-error_code transaction_runtime::load() {
-    const auto error = log_.load({.record = [this](const log_producer&, base::bytes_view key,
-                                                   const std::optional<base::bytes_view>& value) {
-        core_.load(key, value);
-    }});
-    if (error != error_code::none) return error;
+std::expected<bool, error_code> transaction_runtime::load_some() {
+    const auto is_done =
+        log_.load_some({.record = [this](const log_producer&, base::bytes_view key,
+                                         const std::optional<base::bytes_view>& value) {
+            core_.load(key, value);
+        }});
+    if (!is_done.value_or(false)) return is_done;
     transaction::effects effects;
     core_now().finish_load(effects);
     // At a start of the node somebody else does it, for all shards (api/transaction_recovery).
-    if (log_.partition()->is_reopened()) catch_up(core_, replicas_, home_.wall_ms(), effects);
+    if (log_.partition()->is_reopened() && log_.partition()->is_sole_replica()) {
+        catch_up(core_, replicas_, home_.wall_ms(), effects);
+    }
     carry_out(std::move(effects));
-    return error;
+    return true;
 }
 
 transaction::transaction_core& transaction_runtime::core_now() {
@@ -84,16 +87,18 @@ bool transaction_runtime::can_end_now(const std::string& transactional_id) const
         written.push_back(replicas_.find(topic->id, each.partition));
         if (!written.back()) return false;
     }
-    return replicas_.can_commit_now(written);
+    return std::ranges::all_of(written, &replication::partition::is_sole_replica) &&
+           replicas_.can_commit_now(written);
 }
 
 // Whether the markers can be written beside the decision, without waiting for it (README.md): what
 // a crash leaves of both tells that it was a commit.
 bool transaction_runtime::shares_round(const transaction::marker_work& work) const {
-    return work.commits && work.above_epoch &&
+    return work.commits && work.above_epoch && log_.partition()->is_sole_replica() &&
            std::ranges::all_of(work.partitions, [this](const auto& each) {
                const auto* topic = replicas_.image().topic(each.topic);
-               return topic && replicas_.find(topic->id, each.partition);
+               const auto here = topic ? replicas_.find(topic->id, each.partition) : nullptr;
+               return here && here->is_sole_replica();
            });
 }
 
@@ -102,8 +107,8 @@ io::task<void> transaction_runtime::finish(std::shared_ptr<transaction_runtime> 
     for (;;) {
         if (self->is_failed()) co_return;
         auto writing = self->write_(work, self->log_.partition()->leader_epoch().value());
-        const bool written = co_await std::move(writing);
-        if (written) break;
+        work.partitions = co_await std::move(writing);
+        if (work.partitions.empty()) break;
         co_await io::sleep_until(self->home_, self->home_.now() + retry_after);
     }
     if (self->is_failed()) co_return;

@@ -16,10 +16,10 @@
 
 namespace weir::broker::coordinator {
 
-// Writes a transaction's markers to its partitions, wherever they are. True when each has its own
-// or is no more; false: it is to be tried again.
-using marker_writer =
-    std::function<io::task<bool>(transaction::marker_work, std::int32_t coordinator_epoch)>;
+// Writes a transaction's markers to its partitions, wherever they are. Returns the partitions that
+// have to be tried again.
+using marker_writer = std::function<io::task<std::vector<topic_partition>>(
+    transaction::marker_work, std::int32_t coordinator_epoch)>;
 
 class transaction_runtime : public std::enable_shared_from_this<transaction_runtime> {
   public:
@@ -28,9 +28,9 @@ class transaction_runtime : public std::enable_shared_from_this<transaction_runt
                         const transaction::core_options& options, marker_writer writer,
                         io::task_group& tasks);
 
-    // Reads the whole partition; before the first ask. Begins to write the markers that are
-    // missing.
-    error_code load();
+    // As state_log::load_some; nothing may be asked before it returns true. Then it begins to write
+    // the markers that are missing.
+    std::expected<bool, error_code> load_some();
 
     using step = std::function<void(transaction::transaction_core&, transaction::request_token,
                                     transaction::time_ms, transaction::effects&)>;
@@ -58,6 +58,7 @@ class transaction_runtime : public std::enable_shared_from_this<transaction_runt
     const transaction::transaction_core& core() const { return core_; }
     // The partition is no more: everyone who waits gets `error`, no marker is tried again.
     void fail(error_code error) { log_.fail(error); }
+    bool is_sole_replica() const { return log_.partition()->is_sole_replica(); }
     bool is_failed() const { return log_.is_failed(); }
 
   private:

@@ -30,6 +30,7 @@ class transaction_service {
         return runtimes_.at(index);
     }
     std::vector<std::shared_ptr<transaction_runtime>> all() { return runtimes_.all(); }
+    bool is_loading() const { return runtimes_.is_loading(); }
 
     // Loads what there is, has missing markers written, starts the timeouts.
     void start();

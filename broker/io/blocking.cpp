@@ -8,50 +8,63 @@
 #include <thread>
 
 namespace weir::broker::io {
+namespace {
 
-struct blocking_thread::state {
-    std::mutex mutex;
-    std::condition_variable changed;
-    std::deque<std::move_only_function<void()>> calls;
-    bool stopping = false;
-    std::thread thread;
+class thread_queue final : public call_queue {
+  public:
+    explicit thread_queue(const std::string& name) : thread_([this] { run(); }) {
+        // The kernel keeps 15 characters of a thread's name.
+        ::pthread_setname_np(thread_.native_handle(), name.substr(0, 15).c_str());
+    }
 
+    ~thread_queue() override {
+        {
+            const std::lock_guard lock(mutex_);
+            stopping_ = true;
+        }
+        changed_.notify_one();
+        thread_.join();
+    }
+
+    void post(std::move_only_function<void()> call) override {
+        {
+            const std::lock_guard lock(mutex_);
+            calls_.push_back(std::move(call));
+        }
+        changed_.notify_one();
+    }
+
+    time_point now() const override { return std::chrono::steady_clock::now(); }
+
+  private:
     void run() {
-        std::unique_lock lock(mutex);
+        std::unique_lock lock(mutex_);
         for (;;) {
-            changed.wait(lock, [this] { return stopping || !calls.empty(); });
-            if (calls.empty()) return;
-            auto call = std::move(calls.front());
-            calls.pop_front();
+            changed_.wait(lock, [this] { return stopping_ || !calls_.empty(); });
+            if (calls_.empty()) return;
+            auto call = std::move(calls_.front());
+            calls_.pop_front();
             lock.unlock();
             call();
             call = nullptr;
             lock.lock();
         }
     }
+
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    std::deque<std::move_only_function<void()>> calls_;
+    bool stopping_ = false;
+    std::thread thread_;
 };
 
-blocking_thread::blocking_thread(const std::string& name) : state_(std::make_unique<state>()) {
-    state_->thread = std::thread([this] { state_->run(); });
-    // The kernel keeps 15 characters of a thread's name.
-    ::pthread_setname_np(state_->thread.native_handle(), name.substr(0, 15).c_str());
+}  // namespace
+
+std::unique_ptr<call_queue> shard::start_thread(const std::string& name) {
+    return std::make_unique<thread_queue>(name);
 }
 
-blocking_thread::~blocking_thread() {
-    {
-        const std::lock_guard lock(state_->mutex);
-        state_->stopping = true;
-    }
-    state_->changed.notify_one();
-    state_->thread.join();
-}
-
-void blocking_thread::post(std::move_only_function<void()> call) {
-    {
-        const std::lock_guard lock(state_->mutex);
-        state_->calls.push_back(std::move(call));
-    }
-    state_->changed.notify_one();
-}
+blocking_thread::blocking_thread(const std::string& name)
+    : queue_(std::make_unique<thread_queue>(name)) {}
 
 }  // namespace weir::broker::io

@@ -14,16 +14,16 @@ namespace weir::broker::io {
 class blocking_thread {
   public:
     explicit blocking_thread(const std::string& name);
-    ~blocking_thread();
-    blocking_thread(const blocking_thread&) = delete;
-    blocking_thread& operator=(const blocking_thread&) = delete;
+    // A thread that `home` provides.
+    blocking_thread(shard& home, const std::string& name) : queue_(home.start_thread(name)) {}
 
     // Thread safe. `call` posts its outcome back to the shard that wants it.
-    void post(std::move_only_function<void()> call);
+    void post(std::move_only_function<void()> call) { queue_->post(std::move(call)); }
+    // Thread safe.
+    time_point now() const { return queue_->now(); }
 
   private:
-    struct state;
-    std::unique_ptr<state> state_;
+    std::unique_ptr<call_queue> queue_;
 };
 
 // co_await run_blocking(home, thread, call): runs `call()` on the thread and resumes on `home`.

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -20,10 +21,27 @@ namespace weir::broker::io {
 using time_point = std::chrono::steady_clock::time_point;
 using duration = std::chrono::steady_clock::duration;
 
+// The same time as the pure cores count it.
+inline std::int64_t to_ms(time_point at) {
+    return std::chrono::duration_cast<std::chrono::milliseconds>(at.time_since_epoch()).count();
+}
+inline time_point from_ms(std::int64_t at) {
+    return time_point(std::chrono::milliseconds(at));
+}
+
 // A scheduled call; destroying it cancels the call. Shard-local.
 class timer {
   public:
     virtual ~timer() = default;
+};
+
+// The thread behind a blocking_thread (blocking.hpp). Its destructor finishes the posted calls.
+class call_queue {
+  public:
+    virtual ~call_queue() = default;
+    virtual void post(std::move_only_function<void()> call) = 0;
+    // The monotonic clock, for the calls to read.
+    virtual time_point now() const = 0;
 };
 
 class shard {
@@ -42,6 +60,8 @@ class shard {
     virtual std::int64_t wall_ms() const = 0;
     // Runs `call` on this shard at `when`, unless the timer is destroyed before. Shard only.
     virtual std::unique_ptr<timer> call_at(time_point when, work call) = 0;
+    // Starts a thread for this shard's blocking calls. A simulation runs them as events instead.
+    virtual std::unique_ptr<call_queue> start_thread(const std::string& name);
 };
 
 // co_await sleep_until(shard, when): resumes at `when`. Must not be destroyed while suspended

@@ -66,6 +66,10 @@ bool take_pieces(base::bytes_view round, std::int32_t count, const file_ref& fil
         const partition_index index(base::load_be<std::int32_t>(round.data() + 16));
         const auto length = base::load_be<std::uint32_t>(round.data() + 20);
         round = round.subspan(piece_header_size);
+        if (length == 0) {
+            into.erase({topic, index});
+            continue;
+        }
         if (length > round.size() || length < sizeof(std::int64_t)) return false;
         into[{topic, index}].push_back(
             {.base = offset(base::load_be<std::int64_t>(round.data())),
@@ -205,6 +209,7 @@ io::disk_result<void> commit_journal::write(std::span<const journal_piece> piece
         base::store_be(at + 16, each.index.value());
         base::store_be(at + 20, each.appended.length);
         at += piece_header_size;
+        if (each.appended.length == 0) continue;
         if (auto read = each.appended.read({at, each.appended.length}); !read) return read;
         at += each.appended.length;
     }

@@ -20,7 +20,7 @@
 
 namespace weir::broker::log {
 
-// The new end of a partition's log.
+// The new end of a partition's log. An empty piece cancels all earlier ones of its partition.
 struct journal_piece {
     topic_id topic;
     partition_index index;

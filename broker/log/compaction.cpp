@@ -108,7 +108,7 @@ io::disk_result<void> partition_log::swap_in(std::size_t first, cleaning::cleane
     aborted_.erase(made.base_offset(), group.end);
     *begin = std::move(group.made);
     segments_.erase(std::next(begin), end);
-    directory_synced_ = false;
+    leave_directory();
     return segments_[first]->seal();
 }
 

@@ -20,6 +20,10 @@ bool leader_epochs::assign(leader_epoch epoch, offset start) {
     return true;
 }
 
+leader_epoch leader_epochs::earliest() const {
+    return starts_.empty() ? no_leader_epoch : starts_.front().epoch;
+}
+
 leader_epoch leader_epochs::latest() const {
     return starts_.empty() ? no_leader_epoch : starts_.back().epoch;
 }
@@ -36,6 +40,12 @@ epoch_end leader_epochs::end_of(leader_epoch asked, offset log_end) const {
     // Before the first epoch that is known, its start is where all earlier ones ended.
     if (above == starts_.begin()) return {.epoch = asked, .end = end};
     return {.epoch = std::prev(above)->epoch, .end = end};
+}
+
+offset leader_epochs::common_end(epoch_end leaders, offset log_end) const {
+    const auto own = end_of(leaders.epoch, log_end);
+    if (own.end == no_offset) return std::min(leaders.end, log_end);
+    return own.epoch == leaders.epoch ? std::min(own.end, leaders.end) : own.end;
 }
 
 void leader_epochs::truncate_from_end(offset end) {

@@ -27,10 +27,14 @@ class leader_epochs {
   public:
     // The records from `start` on are of `epoch`. True when that is news.
     bool assign(leader_epoch epoch, offset start);
+    leader_epoch earliest() const;
     leader_epoch latest() const;
     leader_epoch epoch_of(offset at) const;
     // The largest epoch at or below the asked one, and where it ends; {-1, -1} when there is none.
     epoch_end end_of(leader_epoch asked, offset log_end) const;
+    // Where a follower with these epochs truncates when the leader's log ends `leaders.epoch` at
+    // `leaders.end` (KIP-279). If it lacks that epoch, its next Fetch may truncate again.
+    offset common_end(epoch_end leaders, offset log_end) const;
 
     // Entries at or above `end` go; what begins below `start` begins there.
     void truncate_from_end(offset end);

@@ -37,7 +37,7 @@ std::unique_ptr<partition_log> partition_log::offline(io::disk& disk, batch_memo
     auto made = std::unique_ptr<partition_log>(new partition_log(disk, memory, std::move(options)));
     made->offline_ = std::move(reason);
     made->end_ = made->start_;
-    made->flushed_ = made->synced_ = made->flushing_ = recovery_point;
+    made->ledger_.begin_at(recovery_point, 0);
     return made;
 }
 
@@ -66,7 +66,7 @@ void partition_log::failed(const io::disk_error& error) {
 open_options partition_log::reopening() const {
     return {.directory = directory_,
             .config = config_,
-            .recovery_point = synced_,
+            .recovery_point = ledger_.synced(),
             .start_offset = start_,
             .first_dirty = first_dirty_};
 }
@@ -240,7 +240,7 @@ bool partition_log::must_roll(const batch_extent& next, std::int64_t wall_ms) {
 io::disk_result<void> partition_log::roll(std::int64_t wall_ms) {
     auto current = active().file();
     if (!current) return std::unexpected(current.error());
-    if (end_ > synced_) unsynced_.push_back(*current);
+    if (end_ > ledger_.synced()) unsynced_.push_back(*current);
     if (auto sealed = active().seal(); !sealed) return sealed;
     auto aborted = save_aborted(segments_.size() - 1);
     if (!aborted) return std::unexpected(aborted.error());
@@ -255,9 +255,13 @@ io::disk_result<void> partition_log::roll(std::int64_t wall_ms) {
     }
     segments_.push_back(std::make_unique<segment>(disk_, directory_, end_, 0));
     active_since_ms_ = wall_ms;
-    flushing_size_ = 0;
-    directory_synced_ = false;
+    ledger_.rolled();
     return {};
+}
+
+// One above the last offset that a segment may hold.
+offset partition_log::end_of_segment(std::size_t index) const {
+    return index + 1 == segments_.size() ? end_ : segments_[index + 1]->base_offset();
 }
 
 segment* partition_log::segment_of(offset at) {
@@ -404,13 +408,13 @@ io::disk_result<void> flush_work::carry_out(io::disk& disk) const {
 }
 
 flush_work partition_log::take_flush_work() {
-    if (end_ <= flushing_) return {.up_to = end_};
+    if (end_ <= ledger_.taken()) return {.up_to = end_};
     return take_sync_work();
 }
 
 flush_work partition_log::unsynced_work(offset up_to) {
     flush_work work{.up_to = up_to};
-    if (offline_ || up_to <= synced_) return work;
+    if (offline_ || up_to <= ledger_.synced()) return work;
     const auto current = active().file();
     if (!current) {
         failed(current.error());
@@ -418,13 +422,12 @@ flush_work partition_log::unsynced_work(offset up_to) {
     }
     work.files = unsynced_;
     if (active().size() > 0) work.files.push_back(*current);
-    if (!directory_synced_) work.directories.push_back(directory_);
+    if (!ledger_.is_directory_synced()) work.directories.push_back(directory_);
     return work;
 }
 
-// A journal has all that is in a new log: after a crash its files may be missing altogether.
 bool partition_log::is_journal_enough() const {
-    return unsynced_.empty() && (directory_synced_ || was_never_synced());
+    return unsynced_.empty() && ledger_.allows_journal();
 }
 
 std::optional<std::uint64_t> partition_log::size_for_journal(std::int64_t wall_ms) {
@@ -435,7 +438,7 @@ std::optional<std::uint64_t> partition_log::size_for_journal(std::int64_t wall_m
     if (offline_ || !is_journal_enough() || must_roll(next, wall_ms + moment_ms)) {
         return std::nullopt;
     }
-    return active().size() - flushing_size_;
+    return active().size() - ledger_.taken_size();
 }
 
 flush_work partition_log::take_sync_work() {
@@ -444,20 +447,17 @@ flush_work partition_log::take_sync_work() {
     const auto size = active().size();
     if (is_journal_enough()) {
         work.appended = {.from = work.files.back(),
-                         .position = flushing_size_,
-                         .length = static_cast<std::uint32_t>(size - flushing_size_)};
+                         .position = ledger_.taken_size(),
+                         .length = static_cast<std::uint32_t>(size - ledger_.taken_size())};
     }
     unsynced_.clear();
     take_directory();
-    flushing_ = end_;
-    flushing_size_ = size;
+    ledger_.take(end_, size);
     return work;
 }
 
 void partition_log::flushed(offset up_to, bool in_journal) {
-    if (offline_) return;
-    flushed_ = std::max(flushed_, up_to);
-    if (!in_journal) synced_ = std::max(synced_, up_to);
+    if (!offline_) ledger_.settle(up_to, in_journal);
 }
 
 io::disk_result<void> partition_log::sync_from(offset point) {

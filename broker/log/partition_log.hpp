@@ -19,6 +19,7 @@
 #include "broker/io/file_slice.hpp"
 #include "broker/log/aborted_list.hpp"
 #include "broker/log/cleaning/cleaning_plan.hpp"
+#include "broker/log/flush_ledger.hpp"
 #include "broker/log/leader_epochs.hpp"
 #include "broker/log/log_config.hpp"
 #include "broker/log/producer_state.hpp"
@@ -58,6 +59,18 @@ struct appended {
     offset last_offset;
     std::int64_t log_append_time = -1;
     bool duplicate = false;  // the batch was there already (idempotent producer)
+};
+
+// What an append as a follower has done.
+struct replicated {
+    enum class stop : std::uint8_t {
+        at_end,        // of the complete batches
+        damaged,       // a wrong checksum, or offsets or epochs that go backwards
+        newer_epoch,   // a batch of a later leader than the one that was asked
+        begins_below,  // the first batch starts below the end of the log
+    };
+    stop why = stop::at_end;
+    std::uint64_t bytes = 0;
 };
 
 struct time_answer {
@@ -114,6 +127,18 @@ class partition_log {
     // producer_state::check_marker.
     std::expected<appended, append_error> append_marker(const marker_wish& wish,
                                                         const append_context& context);
+    // Stores batches as the leader sent them. `context.epoch` is the epoch of the Fetch request.
+    io::disk_result<replicated> append_as_follower(base::bytes_view batches,
+                                                   const append_context& context);
+    // Removes the batch that contains `end` and all later ones. Blocks until that is durable. No
+    // sync of this log may be running, and no journal may restore it from older content.
+    io::disk_result<void> truncate_to(offset end);
+    // The same for all batches; the log continues at `start`.
+    io::disk_result<void> restart_at(offset start);
+    // How often one of these two has changed the log.
+    std::uint64_t cuts() const { return cuts_; }
+    // A follower reports the epoch of its last record, so it drops a later epoch without records.
+    void forget_empty_epoch() { epochs_.truncate_from_end(end_); }
     // A slice of whole batches from the one that holds `from`, below `bound` (exclusive), of at
     // most `max_bytes`; one batch even if it is larger when `at_least_one`. Length 0: nothing
     // there.
@@ -139,8 +164,8 @@ class partition_log {
     // From here on there are no records, only markers of transactions, as far as is known.
     offset records_end() const { return records_end_; }
     // Below it a crash takes nothing; and below this one not even without the journal.
-    offset flushed_offset() const { return flushed_; }
-    offset synced_offset() const { return synced_; }
+    offset flushed_offset() const { return ledger_.flushed(); }
+    offset synced_offset() const { return ledger_.synced(); }
     const leader_epochs& epochs() const { return epochs_; }
     std::uint64_t size_bytes() const;
     std::size_t segment_count() const { return segments_.size(); }
@@ -176,14 +201,14 @@ class partition_log {
     // What the log's own files lack of everything below `up_to`; takes nothing.
     flush_work unsynced_work(offset up_to);
     // Work that has the directory is carried out, or went into a journal and left it as it was.
-    void take_directory() { directory_synced_ = true; }
-    void leave_directory() { directory_synced_ = false; }
-    bool needs_flush() const { return end_ > flushing_; }
+    void take_directory() { ledger_.set_directory_synced(true); }
+    void leave_directory() { ledger_.set_directory_synced(false); }
+    bool needs_flush() const { return end_ > ledger_.taken(); }
     // All that was appended since the last work was taken can be safe in a journal alone, and so
     // can small appends of the next moments. Its size then.
     std::optional<std::uint64_t> size_for_journal(std::int64_t wall_ms);
     // flush.messages: so many records wait for a sync that one is due.
-    bool flush_is_due() const { return end_ - flushing_ >= config_.flush_messages; }
+    bool flush_is_due() const { return end_ - ledger_.taken() >= config_.flush_messages; }
     // The files were synced, or (in_journal) the journal has what was appended.
     void flushed(offset up_to, bool in_journal = false);
     // Appends what a journal has of this log and a crash has taken from its end. It counts as
@@ -206,21 +231,15 @@ class partition_log {
     std::expected<appended, append_error> append_checked(base::mutable_bytes batch,
                                                          const append_context& context);
 
-    // recovery.cpp
-    struct cut {
-        std::size_t segment = 0;
-        std::uint64_t from = 0;
-        std::string reason;
-    };
-    struct scan_outcome {
-        std::size_t first = 0;  // segment that was scanned
-        std::optional<cut> damage;
-        bool epochs_fit = true;                     // the file, what lies below
-        leader_epoch last_epoch = no_leader_epoch;  // of the last good batch
-    };
-    io::disk_result<void> recover(const open_options& options);
+    // Reads the files of the log (recovery.hpp).
+    class recovery;
+
+    // replicated.cpp
     io::disk_result<bool> restore_from(base::bytes_view batches, std::int64_t wall_ms);
-    io::disk_result<void> find_segments();
+    io::disk_result<void> remove_last_segment();
+    io::disk_result<void> cut_segments(offset end);
+    io::disk_result<void> remove_segments(offset start);
+    io::disk_result<void> finish_cut(io::disk_result<void> outcome);
     // compaction.cpp
     std::size_t cleanable_segments(std::int64_t wall_ms, offset high_watermark);
     offset dirty_from() const;
@@ -229,28 +248,11 @@ class partition_log {
 
     // The files of a segment that leaves the log (retention.cpp).
     io::disk_result<void> doom(const segment& of, std::int64_t wall_ms);
-    io::disk_result<void> make_files(leader_epoch epoch);
-    io::disk_result<bool> trust_files();
-    io::disk_result<void> scan(const open_options& options);
-    io::disk_result<scan_outcome> scan_above(offset recovery_point);
-    io::disk_result<void> scan_segment(std::size_t index, offset recovery_point,
-                                       scan_outcome& into);
-    io::disk_result<void> read_epochs();
-    io::disk_result<void> carry_out(const cut& where, const open_options& options);
-    io::disk_result<void> drop_later_segments(std::size_t index, bool torn);
-    bool has_records_after(std::size_t index) const;
-    io::disk_result<void> restore_producers(offset synced);
-    io::disk_result<offset> load_snapshot(const std::vector<io::directory_entry>& entries,
-                                          offset synced);
-    io::disk_result<bool> load_aborted(const std::vector<io::directory_entry>& entries);
     offset end_of_segment(std::size_t index) const;
-    io::disk_result<void> replay_producers(segment& in, offset from);
 
     error_code unreadable(const io::disk_error& error);
     error_code unreadable(const batch_walker& stopped);
     segment& active() { return *segments_.back(); }
-    // Nothing of it was ever synced in its own files.
-    bool was_never_synced() const { return synced_ == offset(0); }
     segment* segment_of(offset at);
     struct batch_extent {
         std::uint64_t size;
@@ -288,12 +290,9 @@ class partition_log {
     offset start_;
     offset end_;
     offset records_end_;
-    offset flushed_;
-    offset synced_;
-    offset flushing_;                                  // work for everything below it was taken
-    std::uint64_t flushing_size_ = 0;                  // of the active segment then
+    flush_ledger ledger_;
     std::vector<std::shared_ptr<io::file>> unsynced_;  // of sealed segments, indexes too
-    bool directory_synced_ = false;
+    std::uint64_t cuts_ = 0;
     std::int64_t active_since_ms_ = -1;
     std::deque<doomed_file> doomed_;
     std::optional<io::disk_error> offline_;

@@ -1,11 +1,5 @@
-// Opens a log. After a clean shutdown the files are trusted. After a crash, all checksums above the
-// recovery point are verified, a torn tail is truncated, and indexes and producer state are
-// rebuilt. Data after a damaged batch may include acknowledged records, so it is reported and moved
-// to
-// `<base>.log.<position>-cut`, which is never served or deleted.
-//
-// Data above the recovery point is read from the disk, not from the page cache: after a failed
-// sync, the kernel may mark pages as clean that were never written.
+#include "broker/log/recovery.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,9 +8,7 @@
 
 #include "base/log.hpp"
 #include "broker/log/cleaning/unfinished_swaps.hpp"
-#include "broker/log/commit_journal.hpp"
 #include "broker/log/control_marker.hpp"
-#include "broker/log/partition_log.hpp"
 #include "broker/log/salvage.hpp"
 
 namespace weir::broker::log {
@@ -46,13 +38,13 @@ io::disk_result<std::unique_ptr<partition_log>> partition_log::open(io::disk& di
         return std::unexpected(made.error());
     }
     auto opened = std::unique_ptr<partition_log>(new partition_log(disk, memory, options));
-    if (auto recovered = opened->recover(options); !recovered) {
+    if (auto recovered = recovery(*opened).recover(options); !recovered) {
         return std::unexpected(recovered.error());
     }
     return opened;
 }
 
-io::disk_result<void> partition_log::recover(const open_options& options) {
+io::disk_result<void> partition_log::recovery::recover(const open_options& options) {
     if (auto found = find_segments(); !found) return found;
     const bool was_empty = segments_.empty();
     if (was_empty) segments_.push_back(std::make_unique<segment>(disk_, directory_, start_, 0));
@@ -71,8 +63,8 @@ io::disk_result<void> partition_log::recover(const open_options& options) {
     start_ = std::clamp(start_, segments_.front()->base_offset(), end_);
     epochs_.truncate_from_end(end_);
     if (!trusted && end_ > start_ && epochs_ != saved) (void)epochs_.save(disk_, directory_);
-    flushed_ = synced_ = flushing_ = records_end_ = end_;
-    flushing_size_ = active().size();
+    log_.records_end_ = end_;
+    log_.ledger_.begin_at(end_, log_.active().size());
     if (was_empty && options.first_epoch != no_leader_epoch) {
         if (auto made = make_files(options.first_epoch); !made) return made;
     }
@@ -80,68 +72,14 @@ io::disk_result<void> partition_log::recover(const open_options& options) {
     return restore_producers(trusted ? end_ : options.recovery_point);
 }
 
-io::disk_result<void> partition_log::restore(std::span<const journaled_batches> journaled,
-                                             std::int64_t wall_ms) {
-    const auto before = end_;
-    base::bytes batches;
-    for (; !journaled.empty(); journaled = journaled.subspan(1)) {
-        // The log has all of these.
-        if (journaled.size() > 1 && journaled[1].base <= end_) continue;
-        const auto& from = journaled.front().at;
-        batches.resize(from.length);
-        if (auto read = from.read(batches); !read) return read;
-        const auto follows = restore_from(batches, wall_ms);
-        if (!follows) return std::unexpected(follows.error());
-        if (!*follows) break;
-    }
-    if (end_ == before) return {};
-    base::log_info(
-        "{}: restored the records from offset {} to {} from the commit journal after a crash",
-        directory_, before, end_ - 1);
-    const auto work = take_sync_work();
-    if (offline_) return std::unexpected(*offline_);
-    if (auto written = work.write_out(); !written) return written;
-    flushed(work.up_to);
-    return {};
-}
-
-// False when records are missing before the batches: like those behind damage, they cannot be
-// served.
-io::disk_result<bool> partition_log::restore_from(base::bytes_view batches, std::int64_t wall_ms) {
-    while (!batches.empty()) {
-        const auto batch = protocol::batch_view::parse(batches);
-        const bool is_whole = batch && batch->crc_matches() && batch->last_offset_delta() >= 0;
-        if (!is_whole) {
-            return std::unexpected(io::disk_error{
-                .code = EBADMSG,
-                .message =
-                    fmt::format("{}: the batch after offset {} in the commit journal is damaged",
-                                directory_, end_)});
-        }
-        batches = batches.subspan(batch->size());
-        if (batch->base_offset() < end_) continue;
-        if (batch->base_offset() > end_) {
-            base::log_error(
-                "{}: the log ends at offset {}, but everything below {} was synced: records are "
-                "missing, and later records in the commit journal are discarded",
-                directory_, end_, batch->base_offset());
-            return false;
-        }
-        if (auto written = write(*batch, {.wall_ms = wall_ms, .may_wait = true}); !written) {
-            return std::unexpected(written.error());
-        }
-    }
-    return true;
-}
-
-io::disk_result<void> partition_log::make_files(leader_epoch epoch) {
-    const auto made = disk_.open(active().path(".log"), io::open_mode::create);
+io::disk_result<void> partition_log::recovery::make_files(leader_epoch epoch) {
+    const auto made = disk_.open(log_.active().path(".log"), io::open_mode::create);
     if (!made) return std::unexpected(made.error());
     epochs_.assign(epoch, end_);
     return epochs_.save(disk_, directory_);
 }
 
-io::disk_result<void> partition_log::find_segments() {
+io::disk_result<void> partition_log::recovery::find_segments() {
     auto entries = disk_.list(directory_);
     if (!entries) return std::unexpected(entries.error());
     const auto changed = cleaning::finish_swaps(disk_, directory_, *entries);
@@ -167,7 +105,7 @@ io::disk_result<void> partition_log::find_segments() {
 }
 
 // After a clean stop: whether the end of the log is as it was left. If not, it has to be scanned.
-io::disk_result<bool> partition_log::trust_files() {
+io::disk_result<bool> partition_log::recovery::trust_files() {
     const auto tail = segments_.back()->find_tail();
     if (!tail) return std::unexpected(tail.error());
     const bool has_epochs = epochs_.load(disk_, directory_) || tail->last_epoch == no_leader_epoch;
@@ -183,7 +121,7 @@ io::disk_result<bool> partition_log::trust_files() {
     return false;
 }
 
-io::disk_result<void> partition_log::scan(const open_options& options) {
+io::disk_result<void> partition_log::recovery::scan(const open_options& options) {
     auto found = scan_above(options.recovery_point);
     if (found && end_ < options.recovery_point && found->first > 0) {
         base::log_warn(
@@ -214,7 +152,8 @@ io::disk_result<void> partition_log::scan(const open_options& options) {
 }
 
 // All segments that reach above the recovery point, up to the first damage.
-io::disk_result<partition_log::scan_outcome> partition_log::scan_above(offset recovery_point) {
+io::disk_result<partition_log::recovery::scan_outcome> partition_log::recovery::scan_above(
+    offset recovery_point) {
     scan_outcome found;
     while (found.first + 1 < segments_.size() &&
            segments_[found.first + 1]->base_offset() <= recovery_point) {
@@ -235,7 +174,7 @@ io::disk_result<partition_log::scan_outcome> partition_log::scan_above(offset re
 }
 
 // The leader epochs as the headers of all batches have them.
-io::disk_result<void> partition_log::read_epochs() {
+io::disk_result<void> partition_log::recovery::read_epochs() {
     epochs_.clear();
     for (const auto& each : segments_) {
         const auto file = each->file();
@@ -248,15 +187,16 @@ io::disk_result<void> partition_log::read_epochs() {
     return {};
 }
 
-bool partition_log::has_records_after(std::size_t index) const {
+bool partition_log::recovery::has_records_after(std::size_t index) const {
     return std::ranges::any_of(segments_.begin() + static_cast<std::ptrdiff_t>(index) + 1,
                                segments_.end(), [](const auto& each) { return each->size() > 0; });
 }
 
 // Reads all batches of a segment with their checksums. Damage is the place where the log must end
 // since what follows cannot be served.
-io::disk_result<void> partition_log::scan_segment(std::size_t index, offset recovery_point,
-                                                  scan_outcome& into) {
+io::disk_result<void> partition_log::recovery::scan_segment(std::size_t index,
+                                                            offset recovery_point,
+                                                            scan_outcome& into) {
     auto& current = *segments_[index];
     end_ = current.base_offset();
     current.begin_notes();
@@ -279,9 +219,10 @@ io::disk_result<void> partition_log::scan_segment(std::size_t index, offset reco
         const auto base = batch->header.base_offset();
         if (base < end_) reason = "offsets go backwards";
         // Base offsets are outside of the checksum; only compaction leaves holes.
-        if (base > end_ && !config_.compacted && !first_dirty_) reason = "offsets are missing";
+        if (base > end_ && !log_.config_.compacted && !log_.first_dirty_)
+            reason = "offsets are missing";
         if (!reason.empty()) break;
-        current.note(batch->header, batch->position, config_.index_interval_bytes);
+        current.note(batch->header, batch->position, log_.config_.index_interval_bytes);
         into.last_epoch = batch->header.partition_leader_epoch();
         epochs_.assign(into.last_epoch, base);
         end_ = batch->header.next_offset();
@@ -304,7 +245,8 @@ io::disk_result<void> partition_log::scan_segment(std::size_t index, offset reco
 
 // Ends the log there. What a crash leaves of the last, unsynced writes is dropped; bytes behind a
 // damaged middle, and later segments, are moved aside.
-io::disk_result<void> partition_log::carry_out(const cut& where, const open_options& options) {
+io::disk_result<void> partition_log::recovery::carry_out(const cut& where,
+                                                         const open_options& options) {
     auto& damaged = *segments_[where.segment];
     const auto path = damaged.path(".log");
     const auto size = damaged.size();
@@ -338,7 +280,7 @@ io::disk_result<void> partition_log::carry_out(const cut& where, const open_opti
     return drop_later_segments(where.segment, torn);
 }
 
-io::disk_result<void> partition_log::drop_later_segments(std::size_t index, bool torn) {
+io::disk_result<void> partition_log::recovery::drop_later_segments(std::size_t index, bool torn) {
     while (segments_.size() > index + 1) {
         const auto later = segments_.back()->path(".log");
         if (segments_.back()->size() == 0 && torn) {
@@ -356,7 +298,7 @@ io::disk_result<void> partition_log::drop_later_segments(std::size_t index, bool
 // Restores the newest snapshot up to `synced` that is good, and gives its offset; no_offset when
 // there is none.
 // Snapshots above the end are of records that are no more, old ones of no use: both are removed.
-io::disk_result<offset> partition_log::load_snapshot(
+io::disk_result<offset> partition_log::recovery::load_snapshot(
     const std::vector<io::directory_entry>& entries, offset synced) {
     std::vector<offset> snapshots;
     for (const auto& entry : entries) {
@@ -373,7 +315,7 @@ io::disk_result<offset> partition_log::load_snapshot(
         }
         if (restored != no_offset || at > synced) continue;
         const auto content = io::read_file(disk_, path, snapshot_max);
-        if (content && producers_.restore(*content)) {
+        if (content && log_.producers_.restore(*content)) {
             restored = at;
         } else {
             base::log_warn("{}: damaged; rebuilding the producer state from the log", path);
@@ -382,21 +324,17 @@ io::disk_result<offset> partition_log::load_snapshot(
     return restored;
 }
 
-// One above the last offset that a segment may hold.
-offset partition_log::end_of_segment(std::size_t index) const {
-    return index + 1 == segments_.size() ? end_ : segments_[index + 1]->base_offset();
-}
-
 // The aborted transactions of all segments; false when a file is damaged.
-io::disk_result<bool> partition_log::load_aborted(const std::vector<io::directory_entry>& entries) {
+io::disk_result<bool> partition_log::recovery::load_aborted(
+    const std::vector<io::directory_entry>& entries) {
     for (const auto& entry : entries) {
         const auto base = offset_in(entry.name, ".txnindex");
         const auto of = std::ranges::find_if(
             segments_, [&](const auto& each) { return each->base_offset() == base; });
         if (!base || of == segments_.end()) continue;
         const auto path = (*of)->path(".txnindex");
-        const auto next = end_of_segment(static_cast<std::size_t>(of - segments_.begin()));
-        const auto good = aborted_.load(disk_, path, *base, next);
+        const auto next = log_.end_of_segment(static_cast<std::size_t>(of - segments_.begin()));
+        const auto good = log_.aborted_.load(disk_, path, *base, next);
         if (!good) return std::unexpected(good.error());
         if (*good) continue;
         base::log_warn("{}: damaged; rebuilding the transaction index from the log", path);
@@ -408,7 +346,7 @@ io::disk_result<bool> partition_log::load_aborted(const std::vector<io::director
 // The newest snapshot that can be believed, and the batches from there on: who produces, which
 // transactions are open and which were aborted. What had to be read again of sealed segments is
 // stored for the next start, which may believe it.
-io::disk_result<void> partition_log::restore_producers(offset synced) {
+io::disk_result<void> partition_log::recovery::restore_producers(offset synced) {
     const auto entries = disk_.list(directory_);
     if (!entries) return std::unexpected(entries.error());
     const auto whole = load_aborted(*entries);
@@ -416,13 +354,13 @@ io::disk_result<void> partition_log::restore_producers(offset synced) {
     const auto restored = load_snapshot(*entries, *whole ? synced : no_offset);
     if (!restored) return std::unexpected(restored.error());
     const auto from = std::max(start_, *restored);
-    aborted_.truncate_from_end(from);
+    log_.aborted_.truncate_from_end(from);
     for (std::size_t index = 0; index < segments_.size(); ++index) {
         auto& each = *segments_[index];
-        if (end_of_segment(index) <= from || each.size() == 0) continue;
+        if (log_.end_of_segment(index) <= from || each.size() == 0) continue;
         if (auto replayed = replay_producers(each, from); !replayed) return replayed;
         if (index + 1 == segments_.size()) break;
-        const auto stored = save_aborted(index);
+        const auto stored = log_.save_aborted(index);
         if (!stored) return std::unexpected(stored.error());
         if (!*stored) continue;
         if (auto done = (*stored)->sync(); !done) return done;
@@ -430,7 +368,7 @@ io::disk_result<void> partition_log::restore_producers(offset synced) {
     return {};
 }
 
-io::disk_result<void> partition_log::replay_producers(segment& in, offset from) {
+io::disk_result<void> partition_log::recovery::replay_producers(segment& in, offset from) {
     const auto file = in.file();
     if (!file) return std::unexpected(file.error());
     const auto position = in.position_of(from);
@@ -443,7 +381,7 @@ io::disk_result<void> partition_log::replay_producers(segment& in, offset from) 
             if (!read) return std::unexpected(read.error());
             marker = *read;
         }
-        note(batch->header, marker);
+        log_.note(batch->header, marker);
     }
     if (walker.failure()) return std::unexpected(*walker.failure());
     if (!position) base::log_warn("{}", position.error().message);

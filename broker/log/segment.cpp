@@ -317,4 +317,37 @@ io::disk_result<void> segment::truncate(std::uint64_t size) {
     return {};
 }
 
+io::disk_result<offset> segment::cut(std::uint64_t size) {
+    auto known = index();
+    const auto opened = file();
+    if (!opened) return std::unexpected(opened.error());
+    for (const auto* extension : {".index", ".timeindex"}) {
+        if (auto gone = disk_.remove(path(extension)); !gone) return std::unexpected(gone.error());
+    }
+    if (auto done = (*opened)->truncate(size); !done) return std::unexpected(done.error());
+    size_ = size;
+    std::erase_if(known.offsets, [size](const auto& each) { return each.position >= size; });
+    const auto last = known.offsets.empty() ? offset_entry{} : known.offsets.back();
+    std::erase_if(known.times, [&](const auto& each) {
+        return known.offsets.empty() || each.relative_offset > last.relative_offset;
+    });
+    const auto first_timestamp = size == 0 ? -1 : this->first_timestamp();
+    begin_notes();
+    first_timestamp_ = first_timestamp;
+    if (!known.times.empty()) {
+        max_timestamp_ = known.times.back().timestamp;
+        max_timestamp_at_ = known.times.back().relative_offset;
+    }
+    index_ = std::move(known);
+    offset end = base_;
+    batch_walker walker(**opened, last.position, size_);
+    while (const auto batch = walker.next()) {
+        note(batch->header, batch->position, rebuild_interval);
+        end = batch->header.next_offset();
+    }
+    if (walker.failure()) return std::unexpected(*walker.failure());
+    if (!walker.damage()) return end;
+    return std::unexpected(io::disk_error{.code = EBADMSG, .message = walker.damage_text()});
+}
+
 }  // namespace weir::broker::log

@@ -79,7 +79,10 @@ class segment {
     io::disk_result<void> seal();
     // Closes the file when nobody used it since the last call, and forgets what can be read again.
     io::disk_result<void> release();
+    // For a file that is damaged after `size`: reads all of it again.
     io::disk_result<void> truncate(std::uint64_t size);
+    // For a sound file: keeps the index below `size`. Returns the offset after the last batch.
+    io::disk_result<offset> cut(std::uint64_t size);
     // Nothing that still waits in memory goes into the file any more.
     void give_up_writing() {
         if (file_) file_->give_up_writing();

@@ -1,19 +1,50 @@
-// metadata_files: the cluster's metadata as files, read without changing anything: before this
-// program knows that it may, and from a snapshot, where Kafka has left the log only what came
-// after it. Weir makes no snapshots of its own.
+// metadata_files: the files of the metadata log other than its segments: snapshots and
+// `quorum-state`, in Kafka's formats. Also reads the log without opening it.
 #pragma once
 
 #include <expected>
 #include <functional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "broker/io/disk.hpp"
 #include "broker/protocol/ids.hpp"
 #include "broker/protocol/record_batch.hpp"
+#include "broker/raft/core/quorum_core.hpp"
 
 namespace weir::broker::raft {
 
 inline constexpr const char* metadata_directory = "__cluster_metadata-0";
+
+// A snapshot replaces the records below `end`; `epoch` is that of the last one.
+struct snapshot_id {
+    offset end;
+    leader_epoch epoch;
+
+    bool operator==(const snapshot_id&) const = default;
+};
+
+std::string snapshot_path(const snapshot_id& id);
+// The oldest first.
+std::vector<snapshot_id> list_snapshots(io::disk& disk);
+// The content of a snapshot file with these values.
+base::bytes make_snapshot(const snapshot_id& id, const std::vector<base::bytes>& values,
+                          std::int64_t wall_ms);
+// Whether all batches are complete and undamaged.
+bool is_whole_snapshot(base::bytes_view content);
+
+// The first record of an epoch.
+base::bytes leader_change_batch(node_id leader, const std::vector<node_id>& voters,
+                                const std::set<node_id>& granting, std::int64_t wall_ms);
+
+struct quorum_state {
+    ballot election;
+    std::vector<node_id> voters;  // empty for a quorum of one
+};
+// The initial state if there is no file.
+std::expected<quorum_state, std::string> read_quorum_state(io::disk& disk);
+io::disk_result<void> write_quorum_state(io::disk& disk, const quorum_state& state);
 
 // Takes the value of a data record; its error ends the reading.
 using value_sink = std::function<std::expected<void, std::string>(base::bytes_view value)>;

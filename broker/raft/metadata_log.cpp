@@ -3,238 +3,221 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <limits>
 
 #include "base/log.hpp"
 #include "broker/log/batch_walker.hpp"
-#include "broker/protocol/batch_builder.hpp"
-#include "broker/protocol/records/leader_change_message.hpp"
-#include "broker/raft/metadata_files.hpp"
 
 namespace weir::broker::raft {
 namespace {
 
-constexpr const char* directory = metadata_directory;
-constexpr std::int16_t leader_change_type = 2;  // the key of a LeaderChange control record
+constexpr std::uint32_t replay_bytes = 1024 * 1024;
 
 log::log_config metadata_log_config() {
     log::log_config config;
     config.deletes = false;
     config.retention_ms = -1;
+    config.segment_bytes = 8L * 1024 * 1024;
     config.segment_ms = std::numeric_limits<std::int64_t>::max();
     config.max_message_bytes = 64 * 1024 * 1024;
+    config.file_delete_delay_ms = 0;
     return config;
-}
-
-log::open_options options_above(offset recovery_point) {
-    return {.directory = directory,
-            .config = metadata_log_config(),
-            .recovery_point = recovery_point,
-            .refuse_damage = true};
-}
-
-base::bytes leader_change_batch(node_id self, leader_epoch epoch, std::int64_t wall_ms) {
-    protocol::writer key;
-    key.put_int16(0);
-    key.put_int16(leader_change_type);
-    protocol::leader_change_message message;
-    message.leader_id = self;
-    protocol::leader_change_message::voter voter;
-    voter.voter_id = self;
-    message.voters.push_back(voter);
-    message.granting_voters.push_back(voter);
-    protocol::writer value;
-    constexpr std::int16_t version = 0;
-    message.version = version;
-    message.encode(value, version);
-    protocol::batch_builder builder;
-    builder.add(wall_ms, key.buffer(), value.buffer());
-    return builder.finish({.partition_leader_epoch = epoch, .control = true});
 }
 
 }  // namespace
 
-metadata_log::metadata_log(io::disk& disk, io::shard& home, node_id self,
-                           std::unique_ptr<log::batch_memory> memory,
-                           std::unique_ptr<log::partition_log> log)
-    : disk_(disk),
-      home_(home),
-      self_(self),
-      memory_(std::move(memory)),
-      log_(std::move(log)),
-      epoch_(std::max(log_->epochs().latest(), leader_epoch(0))),
-      high_watermark_(log_->end_offset()),
-      progress_(home),
-      sync_thread_("sync-metadata") {}
+metadata_log::metadata_log(io::disk& disk, io::shard& home)
+    : disk_(disk), home_(home), synced_(home), sync_thread_(home, "sync-metadata") {}
 
 std::expected<std::unique_ptr<metadata_log>, std::string> metadata_log::open(
-    io::disk& disk, io::shard& home, node_id self, offset recovery_point) {
-    auto memory = std::make_unique<log::batch_memory>();
-    auto log = log::partition_log::open(disk, *memory, options_above(recovery_point));
-    if (!log) return std::unexpected(log.error().message);
-    return std::unique_ptr<metadata_log>(
-        new metadata_log(disk, home, self, std::move(memory), std::move(*log)));
+    io::disk& disk, io::shard& home, offset recovery_point) {
+    auto made = std::unique_ptr<metadata_log>(new metadata_log(disk, home));
+    if (auto opened = made->open_records(recovery_point); !opened) {
+        return std::unexpected(opened.error().message);
+    }
+    auto state = read_quorum_state(disk);
+    if (!state) return std::unexpected(state.error());
+    made->state_ = std::move(*state);
+    return made;
 }
 
-// From the beginning on: a snapshot stands for what came before the log.
-std::expected<void, std::string> metadata_log::replay_from(offset first, const record_sink& each) {
-    if (first == offset(0)) {
-        const auto snapshot_end = read_snapshot(disk_, each);
-        if (!snapshot_end) return std::unexpected(snapshot_end.error());
-        first = *snapshot_end;
+io::disk_result<void> metadata_log::open_records(offset recovery_point) {
+    const auto snapshots = list_snapshots(disk_);
+    if (!snapshots.empty()) snapshot_ = snapshots.back();
+    const auto covered = snapshot_ ? snapshot_->end : offset(0);
+    auto opened = log::partition_log::open(
+        disk_, memory_,
+        {.directory = metadata_directory,
+         .config = metadata_log_config(),
+         .recovery_point = recovery_point > covered ? recovery_point : offset(0),
+         .refuse_damage = true});
+    if (!opened) return std::unexpected(opened.error());
+    log_ = std::move(*opened);
+    committed_at_open_ = std::max(recovery_point, covered);
+    if (log_->start_offset() > covered) {
+        return std::unexpected(io::disk_error{
+            .code = EBADMSG,
+            .message = fmt::format(
+                "{}: the log begins at offset {}, and there is no snapshot of the earlier records",
+                metadata_directory, log_->start_offset())});
     }
-    if (first < log_->start_offset()) {
-        return std::unexpected(fmt::format(
-            "{}: the log begins at offset {}, and there is no snapshot of the earlier records",
-            directory, log_->start_offset()));
+    if (log_->start_offset() == covered) return {};
+    // The node may have stopped between the download of a snapshot and the removal of its log.
+    const bool continues =
+        log_->end_offset() >= covered && log_->epochs().epoch_of(covered - 1) == snapshot_->epoch;
+    return continues ? io::disk_result<void>() : log_->restart_at(covered);
+}
+
+log_tip metadata_log::tip() const {
+    const auto before_log = snapshot_ ? snapshot_->epoch : leader_epoch(0);
+    return {.end = log_->end_offset(),
+            .last_epoch = std::max(log_->epochs().latest(), before_log),
+            .durable = log_->flushed_offset()};
+}
+
+void metadata_log::store(quorum_state state) {
+    if (is_offline()) return;
+    if (auto saved = write_quorum_state(disk_, state); !saved) return fail(saved.error());
+    state_ = std::move(state);
+}
+
+void metadata_log::append(base::bytes batch, leader_epoch epoch) {
+    if (is_offline()) return;
+    const log::append_context context{
+        .epoch = epoch, .wall_ms = home_.wall_ms(), .origin = log::append_origin::coordinator};
+    const auto appended = log_->append_as_leader(batch, context);
+    if (appended) return start_sync();
+    fail(log_->offline_reason().value_or(
+        io::disk_error{.code = EINVAL, .message = appended.error().message}));
+}
+
+void metadata_log::append_from_leader(base::bytes_view batches, leader_epoch epoch) {
+    if (is_offline() || batches.empty()) return;
+    const auto done =
+        log_->append_as_follower(batches, {.epoch = epoch, .wall_ms = home_.wall_ms()});
+    done ? start_sync() : fail(done.error());
+}
+
+void metadata_log::truncate_to(offset end) {
+    if (auto done = log_->truncate_to(end); !done) fail(done.error());
+}
+
+void metadata_log::install_snapshot(const snapshot_id& id, base::bytes_view content) {
+    auto done = io::replace_file(disk_, snapshot_path(id), content);
+    if (done) done = log_->restart_at(id.end);
+    done ? take_snapshot(id) : fail(done.error());
+}
+
+void metadata_log::take_snapshot(const snapshot_id& id) {
+    if (!snapshot_ || snapshot_->end <= id.end) snapshot_ = id;
+    for (const auto& each : list_snapshots(disk_)) {
+        if (each != *snapshot_) (void)disk_.remove(snapshot_path(each));
+    }
+}
+
+io::disk_result<std::shared_ptr<io::file>> metadata_log::open_snapshot() const {
+    return disk_.open(snapshot_path(*snapshot_), io::open_mode::read);
+}
+
+io::task<void> metadata_log::save_snapshot(snapshot_id id,
+                                           std::function<std::vector<base::bytes>()> make_values) {
+    io::disk_result<void> saved;
+    auto save = [&, wall_ms = home_.wall_ms()] {
+        saved =
+            io::replace_file(disk_, snapshot_path(id), make_snapshot(id, make_values(), wall_ms));
+    };
+    io::blocking_thread thread(home_, "snapshot");
+    io::run_blocking saving(home_, thread, std::move(save));
+    co_await saving;
+    if (!saved) {
+        base::log_warn("could not write a metadata snapshot: {}", saved.error().message);
+        co_return;
+    }
+    // Followers that are a little behind can still fetch records instead of the whole snapshot.
+    const auto keep_from = snapshot_ ? snapshot_->end : offset(0);
+    take_snapshot(id);
+    if (is_offline() || log_->delete_records(keep_from, id.end) != error_code::none) co_return;
+    // The second call removes the files that the first one has renamed.
+    log_->housekeep(home_.wall_ms(), id.end);
+    log_->housekeep(home_.wall_ms(), id.end);
+    if (log_->is_offline()) fail(*log_->offline_reason());
+}
+
+std::expected<io::file_slice, error_code> metadata_log::read(offset from, std::uint32_t bytes_max) {
+    return log_->read(from, bytes_max, log_->end_offset(), true);
+}
+
+std::expected<offset, std::string> metadata_log::replay(offset from, offset until,
+                                                        const value_sink& each) {
+    const auto slice = log_->read(from, replay_bytes, until, true);
+    if (!slice || slice->length == 0) {
+        return std::unexpected(
+            fmt::format("{}: offset {} cannot be read", metadata_directory, from));
     }
     base::bytes scratch;
-    offset at = first;
-    while (at < log_->end_offset()) {
-        const auto slice = log_->read(at, 1024 * 1024, log_->end_offset(), true);
-        if (!slice || slice->length == 0) {
-            return std::unexpected(fmt::format("{}: offset {} cannot be read", directory, at));
-        }
-        log::batch_walker walker(*slice->from, slice->position, slice->position + slice->length);
-        while (const auto batch = walker.next_verified()) {
-            at = batch->header.next_offset();
-            if (auto taken = take_values(batch->header, scratch, each); !taken) return taken;
-        }
-        if (walker.failure()) return std::unexpected(walker.failure()->message);
-        if (walker.damage()) return std::unexpected(walker.damage_text());
-    }
-    return {};
-}
-
-std::expected<void, std::string> metadata_log::write_quorum_state() {
-    const auto text = fmt::format(R"({{"leaderId":{},"leaderEpoch":{},"votedId":{},)"
-                                  R"("votedDirectoryId":"{}","data_version":1}})",
-                                  self_, epoch_, self_, base::uuid{}.to_text());
-    const auto path = fmt::format("{}/quorum-state", directory);
-    if (auto saved = io::replace_file(disk_, path, base::as_bytes(text)); !saved) {
-        return std::unexpected(saved.error().message);
-    }
-    return {};
-}
-
-std::expected<void, std::string> metadata_log::become_leader() {
-    if (epoch_.value() == std::numeric_limits<std::int32_t>::max()) {
-        return std::unexpected(
-            fmt::format("{}: the leader epoch {} cannot be increased further", directory, epoch_));
-    }
-    ++epoch_;
-    if (auto saved = write_quorum_state(); !saved) return saved;
-    auto written = write(leader_change_batch(self_, epoch_, home_.wall_ms()));
-    if (!written) return std::unexpected(written.error());
-    const auto work = log_->take_flush_work();
-    for (const auto& file : work.files) {
-        if (auto synced = file->sync(); !synced) return std::unexpected(synced.error().message);
-    }
-    for (const auto* each : {directory, "."}) {
-        if (auto synced = disk_.sync_directory(each); !synced) {
-            return std::unexpected(synced.error().message);
+    log::batch_walker walker(*slice->from, slice->position, slice->position + slice->length);
+    while (const auto batch = walker.next_verified()) {
+        from = batch->header.next_offset();
+        if (auto taken = take_values(batch->header, scratch, each); !taken) {
+            return std::unexpected(taken.error());
         }
     }
-    log_->flushed(work.up_to);
-    high_watermark_ = log_->flushed_offset();
-    return {};
-}
-
-std::expected<offset, std::string> metadata_log::write(base::bytes batch) {
-    const log::append_context context{
-        .epoch = epoch_, .wall_ms = home_.wall_ms(), .origin = log::append_origin::coordinator};
-    const auto appended = log_->append_as_leader(batch, context);
-    if (!appended) return std::unexpected(appended.error().message);
-    return appended->last_offset;
-}
-
-io::task<std::expected<committed, std::string>> metadata_log::append(
-    std::vector<base::bytes> values) {
-    using outcome = std::expected<committed, std::string>;
-    if (!failure_.empty()) co_return outcome(std::unexpected(failure_));
-    protocol::batch_builder builder;
-    const auto now = home_.wall_ms();
-    for (const auto& value : values)
-        builder.add(now, std::nullopt, value);
-    auto batch = builder.finish({.partition_leader_epoch = epoch_});
-    const auto written = write(std::move(batch));
-    if (!written) {
-        fail(written.error());
-        co_return outcome(std::unexpected(failure_));
-    }
-    const committed done{.last_offset = *written, .epoch = epoch_};
-    const auto written_at = home_.now();
-    if (!syncing_) start_sync();
-    while (high_watermark_ <= done.last_offset && failure_.empty())
-        co_await progress_.wait();
-    if (high_watermark_ <= done.last_offset) co_return outcome(std::unexpected(failure_));
-    ++commits_;
-    commit_time_ += home_.now() - written_at;
-    co_return outcome(done);
+    if (walker.failure()) return std::unexpected(walker.failure()->message);
+    if (walker.damage()) return std::unexpected(walker.damage_text());
+    return from;
 }
 
 void metadata_log::start_sync() {
+    if (is_syncing_ || is_offline()) return;
     auto work = log_->take_flush_work();
-    if (work.empty()) {
-        // The file could not even be opened: nobody may wait for its sync.
-        if (log_->is_offline()) fail(log_->offline_reason()->message);
-        progress_.notify_all();
-        return;
-    }
-    syncing_ = true;
+    if (log_->is_offline()) return fail(*log_->offline_reason());
+    if (work.empty()) return;
+    is_syncing_ = true;
     sync_thread_.post([this, work = std::move(work)] {
-        io::disk_result<void> outcome;
-        for (const auto& file : work.files) {
-            if (outcome) outcome = file->sync();
-        }
-        home_.post([this, up_to = work.up_to, outcome] { finish_sync(up_to, outcome); });
+        home_.post([this, up_to = work.up_to, outcome = work.carry_out(disk_)] {
+            finish_sync(up_to, outcome);
+        });
     });
 }
 
 void metadata_log::finish_sync(offset up_to, const io::disk_result<void>& outcome) {
-    syncing_ = false;
+    is_syncing_ = false;
     if (outcome) {
         log_->flushed(up_to);
-        high_watermark_ = log_->flushed_offset();
-        if (log_->needs_flush()) start_sync();
+        start_sync();
     } else {
         log_->failed(outcome.error());
-        fail(outcome.error().message);
+        fail(outcome.error());
     }
-    progress_.notify_all();
+    synced_.notify_all();
+    on_change_();
 }
 
-void metadata_log::fail(std::string reason) {
+void metadata_log::fail(const io::disk_error& error) {
     if (is_offline()) return;
-    failure_ = std::move(reason);
-    const auto& why = log_->offline_reason();
-    may_come_back_ = why && io::is_passing(*why);
+    failure_ = error.message;
+    may_come_back_ = io::is_passing(error);
     base::log_error(
         "the metadata log is offline until {}: topics and configs cannot be changed: {}",
         may_come_back_ ? "the cause is resolved" : "the broker is restarted", failure_);
+    on_change_();
 }
 
-std::expected<void, std::string> metadata_log::come_back(const record_sink& each) {
-    const auto failed = [this](std::string why) {
-        failure_ = std::move(why);
-        return std::unexpected(failure_);
-    };
-    auto opened = log::partition_log::open(disk_, *memory_, options_above(high_watermark_));
-    if (!opened) return failed(opened.error().message);
-    log_ = std::move(*opened);
-    if (auto replayed = replay_from(high_watermark_, each); !replayed) {
-        return failed(replayed.error());
-    }
-    if (auto leading = become_leader(); !leading) return failed(leading.error());
-    failure_.clear();
-    may_come_back_ = false;
-    base::log_info("the metadata log is back online");
-    return {};
+bool metadata_log::come_back(offset committed) {
+    if (!may_come_back_ || is_syncing_ || !io::has_room(disk_)) return false;
+    auto opened = open_records(committed);
+    if (opened) opened = log_->sync_from(committed);
+    if (opened) opened = write_quorum_state(disk_, state_);
+    failure_ = opened ? "" : opened.error().message;
+    if (opened) base::log_info("the metadata log is back online");
+    return opened.has_value();
 }
 
 io::task<void> metadata_log::stop() {
-    while (syncing_)
-        co_await progress_.wait();
+    on_change_ = [] {};
+    while (is_syncing_)
+        co_await synced_.wait();
     (void)log_->close();
 }
 

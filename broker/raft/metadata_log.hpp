@@ -1,103 +1,96 @@
-// metadata_log: the replicated log of the cluster's metadata, `__cluster_metadata-0`.
-// A quorum of one for now: this node is the only voter, so it leads from the start; each start is a
-// new epoch (a LeaderChange control record opens it), and what is synced is committed.
-// The files are Kafka's: the log itself, and `quorum-state` (JSON, KIP-595).
-// When it cannot be written any more nothing can be committed: the metadata stays as it is, and the
-// rest of the node goes on with it. After a full disk the log can come back, else when the node
-// starts again.
-// Owned by one shard; every call runs there.
+// metadata_log: this node's copy of `__cluster_metadata-0`: the log, its newest snapshot and the
+// election state. Every append is synced in the background. Owned by one shard.
+//
+// After a failed write the log is offline and the node takes no part in the quorum. It can be
+// reopened after a full disk; other errors need a restart.
 #pragma once
 
-#include <cstdint>
 #include <expected>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
-#include <vector>
 
-#include "base/bytes.hpp"
 #include "broker/io/blocking.hpp"
 #include "broker/io/condition.hpp"
-#include "broker/io/disk.hpp"
 #include "broker/log/partition_log.hpp"
-#include "broker/protocol/ids.hpp"
+#include "broker/raft/metadata_files.hpp"
 
 namespace weir::broker::raft {
 
 // Its row in the checkpoint files.
 inline constexpr const char* metadata_topic = "__cluster_metadata";
-
-struct committed {
-    offset last_offset;
-    leader_epoch epoch;
-};
+inline constexpr topic_id metadata_topic_id{.high = 0, .low = 1};
 
 class metadata_log {
   public:
-    // Opens the log, cutting a torn tail. What lies below the recovery point was synced: when it is
-    // damaged or missing the log is not opened, since without it topics would vanish. The error is
-    // a sentence with the file.
+    // Opens the log and cuts a torn tail. Damage below the recovery point is an error, because
+    // topics would disappear with their data.
     static std::expected<std::unique_ptr<metadata_log>, std::string> open(io::disk& disk,
                                                                           io::shard& home,
-                                                                          node_id self,
                                                                           offset recovery_point);
+    // Called when a sync has ended or the log has gone offline.
+    void on_change(std::function<void()> call) { on_change_ = std::move(call); }
 
-    // Calls `each` for the value of every data record, in order; stops at its first error.
-    using record_sink = std::function<std::expected<void, std::string>(base::bytes_view value)>;
-    std::expected<void, std::string> replay(const record_sink& each) {
-        return replay_from(offset(0), each);
+    log_tip tip() const;
+    const log::partition_log& records() const { return *log_; }
+    // Known to be committed when the log was opened.
+    offset committed_at_open() const { return committed_at_open_; }
+    const quorum_state& state() const { return state_; }
+
+    // These take the log offline when they fail.
+    void store(quorum_state state);
+    void append(base::bytes batch, leader_epoch epoch);
+    void append_from_leader(base::bytes_view batches, leader_epoch epoch);
+    // No sync may be running during these two.
+    void truncate_to(offset end);
+    void install_snapshot(const snapshot_id& id, base::bytes_view content);
+
+    std::expected<io::file_slice, error_code> read(offset from, std::uint32_t bytes_max);
+    // Passes on the values of about a megabyte of batches in [from, until), and returns where they
+    // end. The range must not be empty.
+    std::expected<offset, std::string> replay(offset from, offset until, const value_sink& each);
+
+    const std::optional<snapshot_id>& snapshot() const { return snapshot_; }
+    std::expected<offset, std::string> replay_snapshot(const value_sink& each) {
+        return read_snapshot(disk_, each);
     }
-    // Begins the epoch of this start; blocks until it is durable. Once, after replay.
-    std::expected<void, std::string> become_leader();
+    io::disk_result<std::shared_ptr<io::file>> open_snapshot() const;
+    // Stores a snapshot of committed records and deletes the segments below the previous one.
+    // `make_values` runs on another thread.
+    io::task<void> save_snapshot(snapshot_id id,
+                                 std::function<std::vector<base::bytes>()> make_values);
 
-    // Appends the values as one batch (all or nothing), before the first suspension; done when
-    // they are committed.
-    io::task<std::expected<committed, std::string>> append(std::vector<base::bytes> values);
-
-    // Whether it went offline for a reason that may be over. No append may wait then.
-    bool may_come_back() const { return may_come_back_ && !syncing_; }
-    // Opens the log again, as at a start; blocks. `each` gets the values whose appends were said to
-    // have failed, and which are there and count now. After a failure it may be tried again.
-    std::expected<void, std::string> come_back(const record_sink& each);
-
+    bool is_syncing() const { return is_syncing_; }
     bool is_offline() const { return !failure_.empty(); }
-    // Why; empty while all is well.
+    // Why the log is offline.
     const std::string& failure() const { return failure_; }
-    leader_epoch epoch() const { return epoch_; }
-    offset high_watermark() const { return high_watermark_; }
-    offset end_offset() const { return log_->end_offset(); }
-    io::duration commit_time_average() const {
-        return commits_ > 0 ? commit_time_ / commits_ : io::duration{};
-    }
-    node_id self() const { return self_; }
-    // Waits for the syncs under way; nothing is appended any more.
+    void fail(const io::disk_error& error);
+    // Reopens a log that was offline for a reason that has passed. Blocks.
+    bool come_back(offset committed);
+    // Waits for the running sync and closes the log.
     io::task<void> stop();
 
   private:
-    metadata_log(io::disk& disk, io::shard& home, node_id self,
-                 std::unique_ptr<log::batch_memory> memory,
-                 std::unique_ptr<log::partition_log> log);
+    metadata_log(io::disk& disk, io::shard& home);
 
-    std::expected<void, std::string> replay_from(offset first, const record_sink& each);
-    std::expected<offset, std::string> write(base::bytes batch);
-    std::expected<void, std::string> write_quorum_state();
+    io::disk_result<void> open_records(offset recovery_point);
+    void take_snapshot(const snapshot_id& id);
     void start_sync();
     void finish_sync(offset up_to, const io::disk_result<void>& outcome);
-    void fail(std::string reason);
 
     io::disk& disk_;
     io::shard& home_;
-    node_id self_;
-    std::unique_ptr<log::batch_memory> memory_;
+    log::batch_memory memory_;
     std::unique_ptr<log::partition_log> log_;
-    leader_epoch epoch_{0};
-    offset high_watermark_;
-    std::string failure_;  // why nothing can be committed any more
+    std::optional<snapshot_id> snapshot_;
+    quorum_state state_;
+    offset committed_at_open_;
+    std::string failure_;
     bool may_come_back_ = false;
-    bool syncing_ = false;
-    std::int64_t commits_ = 0;
-    io::duration commit_time_{};  // of all commits
-    io::condition progress_;
+    bool is_syncing_ = false;
+    std::function<void()> on_change_ = [] {};
+    io::condition synced_;
     io::blocking_thread sync_thread_;
 };
 

@@ -50,8 +50,8 @@ group_commit::group_commit(io::shard& home, io::disk& disk, std::uint32_t shard_
       done_(home),
       syncing_whole_(filesystem_of(disk)),
       emptying_whole_(filesystem_of(disk)),
-      sync_thread_(fmt::format("sync-{}", shard_index)),
-      emptying_thread_(fmt::format("empty-{}", shard_index)) {}
+      sync_thread_(home, fmt::format("sync-{}", shard_index)),
+      emptying_thread_(home, fmt::format("empty-{}", shard_index)) {}
 
 void group_commit::hurry(urgency how) {
     if (dirty_.empty()) return;
@@ -81,7 +81,7 @@ bool group_commit::gather_until_due() {
 // The logs' own files must get none of it meanwhile: that is what the other threads would do.
 bool group_commit::can_commit_now(std::span<const partition_ref> more) const {
     const bool others_write = syncing_ || is_emptying_ || is_writing_out_;
-    const bool is_ending = closing_ || leaves_journal_;
+    const bool is_ending = closing_ || leaves_journal_ || cuts_waiting_ > 0;
     // Only the round that runs may look at the journal.
     if (others_write || is_ending || !journal_ || !may_wait_for_disk()) return false;
     std::uint64_t bytes = more.size() * small_append_max;
@@ -106,8 +106,9 @@ void group_commit::post_home(std::move_only_function<void()> call) {
 }
 
 void group_commit::start_round(bool in_one_piece) {
-    hurried_ = false;
     gathering_.reset();
+    if (cuts_waiting_ > 0) return;
+    hurried_ = false;
     sync_round round{.in_one_piece = in_one_piece};
     bool is_whole = true;
     for (auto& each : dirty_) {
@@ -262,7 +263,7 @@ void group_commit::finish_emptying(const std::vector<sync_job>& jobs, const sync
 
 group_commit::sync_outcome group_commit::run_round(const sync_round& round) {
     sync_outcome outcome;
-    const auto begun = std::chrono::steady_clock::now();
+    const auto begun = sync_thread_.now();
     if (round.makes_journal) make_journal();
     const bool in_journal = round.in_journal || (round.makes_journal && has_room(journal_, round));
     if (in_journal && write_journal(round.jobs)) {
@@ -275,7 +276,7 @@ group_commit::sync_outcome group_commit::run_round(const sync_round& round) {
     } else {
         sync_files(syncing_whole_, round.jobs, outcome);
     }
-    const auto spent = std::chrono::steady_clock::now() - begun;
+    const auto spent = sync_thread_.now() - begun;
     outcome.nanoseconds = static_cast<std::uint64_t>(
         std::chrono::duration_cast<std::chrono::nanoseconds>(spent).count());
     return outcome;
@@ -374,6 +375,37 @@ void group_commit::finish_round(const sync_round& round, const sync_outcome& out
     if (outcome.in_journal) write_out_later();
     if (hurried_ && !gather_until_due()) start_round();
     done_.notify_all();
+}
+
+io::task<void> group_commit::cut(partition_ref what, std::function<void()> change) {
+    // Emptying half a journal takes long, so the rounds continue until it is done.
+    while (is_emptying_)
+        co_await done_.wait();
+    ++cuts_waiting_;
+    while (syncing_ || is_emptying_ || is_writing_out_)
+        co_await done_.wait();
+    if (!what->is_closed() && cancel_in_journal(what)) {
+        change();
+    } else if (!what->is_closed() && !is_offline(what)) {
+        const io::disk_error why{
+            .code = ECANCELED, .message = "the commit journal must be removed before a truncation"};
+        (void)settle({.target = what}, std::unexpected(why), false);
+    }
+    if (--cuts_waiting_ == 0 && hurried_) hurry();
+}
+
+// Recovery would otherwise restore the truncated batches from the journal (log/FORMAT.md).
+bool group_commit::cancel_in_journal(const partition_ref& what) {
+    if (is_journal_needed_ || leaves_journal_) return false;
+    if (has_journal_failed_ && !is_failed_journal_gone_) return false;
+    const sync_job job{.target = what, .work = what->log().take_sync_work()};
+    if (what->log().is_offline()) what->wake_if_failed();
+    if (what->log().is_offline() || !settle(job, job.work.carry_out(disk_), false)) return false;
+    journaled_.erase(what);
+    if (!journal_) return true;
+    if (!journal_->has_room(1, 0)) turn_over();
+    const std::vector<sync_job> cancellation = {{.target = what}};
+    return journal_ && journal_->has_room(1, 0) && write_journal(cancellation);
 }
 
 io::task<void> group_commit::finish() {

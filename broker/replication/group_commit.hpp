@@ -10,7 +10,6 @@
 #include <functional>
 #include <memory>
 #include <span>
-#include <unordered_set>
 #include <vector>
 
 #include "broker/io/blocking.hpp"
@@ -41,6 +40,7 @@ class group_commit {
     void use_journal(std::uint64_t bytes) {
         journal_bytes_ = bytes;
         leaves_journal_ = is_journal_needed_ = false;
+        is_failed_journal_gone_ = has_journal_failed_;
     }
     // The partition was appended to: it goes with whatever round comes next.
     void add(partition_ref what) { dirty_.push_back(std::move(what)); }
@@ -61,6 +61,12 @@ class group_commit {
     // Makes the logs' own files hold all that is durable, but for those that are offline, and uses
     // no journal from then on, until use_journal().
     io::task<void> leave_journal();
+    // Journals of an earlier run were kept, because not all their records could be restored.
+    void keep_earlier_journals() { is_journal_needed_ = true; }
+    // Runs `change`, which truncates the partition's log, while no sync is running and after the
+    // journal has forgotten the partition. If the journal cannot be written, the log goes offline
+    // instead, so that log_reopener removes the journal.
+    io::task<void> cut(partition_ref what, std::function<void()> change);
     // No journal has failed.
     bool may_remake_journal() const { return !has_journal_failed_; }
 
@@ -90,7 +96,6 @@ class group_commit {
     };
     using filesystem_ref = std::unique_ptr<io::filesystem>;
     using journal_ref = std::unique_ptr<log::commit_journal>;
-    using partition_set = std::unordered_set<partition_ref>;
 
     bool gather_until_due();
     void start_round(bool in_one_piece = false);
@@ -101,6 +106,7 @@ class group_commit {
     static bool has_room(const journal_ref& half, const sync_round& round);
     static void leave_directories(const std::vector<sync_job>& jobs);
     void finish_round(const sync_round& round, const sync_outcome& outcome);
+    bool cancel_in_journal(const partition_ref& what);
     void turn_over();
     bool is_only_in_journal() const;
     std::vector<sync_job> unsynced_jobs(const partition_set& of) const;
@@ -130,9 +136,11 @@ class group_commit {
     std::unique_ptr<io::timer> gathering_;  // null: the next round waits for nothing
     bool is_emptying_ = false;
     bool is_writing_out_ = false;
+    int cuts_waiting_ = 0;  // no round begins meanwhile
     bool closing_ = false;
     bool leaves_journal_ = false;
     bool has_journal_failed_ = false;
+    bool is_failed_journal_gone_ = false;
     std::uint64_t journal_bytes_ = 0;  // 0: none is to be made
     std::size_t small_syncs_ = 0;      // of files, before there was a journal
     // A node that has little to do needs none.

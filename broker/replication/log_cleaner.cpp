@@ -115,9 +115,10 @@ io::task<bool> log_cleaner::clean(partition_ref target) {
     log::cleaning::cleaning_pass pass(
         disk_, log.plan_cleaning(home_.wall_ms(), target->last_stable_offset()),
         options_.key_memory);
+    const auto cuts = log.cuts();
     auto at = outcome::goes_on;
     while (at == outcome::goes_on) {
-        auto stepping = step(*target, pass);
+        auto stepping = step(*target, pass, cuts);
         at = co_await std::move(stepping);
         auto pausing = slow_down(begun, pass.counts());
         co_await std::move(pausing);
@@ -147,7 +148,8 @@ io::task<void> log_cleaner::slow_down(io::time_point begun,
 }
 
 io::task<log_cleaner::outcome> log_cleaner::step(partition& target,
-                                                 log::cleaning::cleaning_pass& pass) {
+                                                 log::cleaning::cleaning_pass& pass,
+                                                 std::uint64_t cuts) {
     if (!may_go_on(target)) co_return outcome::failed;
     io::disk_result<cleaning_progress> progress;
     const auto begun = home_.now();
@@ -156,6 +158,8 @@ io::task<log_cleaner::outcome> log_cleaner::step(partition& target,
     co_await stepping;
     counters_.nanoseconds += static_cast<std::uint64_t>(
         std::chrono::duration_cast<std::chrono::nanoseconds>(home_.now() - begun).count());
+    // The segments of the plan may have other content after a truncation.
+    if (target.log().cuts() != cuts) co_return outcome::failed;
     if (!progress) give_up(target, progress.error());
     if (!progress || !may_go_on(target)) co_return outcome::failed;
     if (*progress == cleaning_progress::more) co_return outcome::goes_on;

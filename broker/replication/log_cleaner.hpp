@@ -70,7 +70,8 @@ class log_cleaner {
     enum class outcome : std::uint8_t { goes_on, done, failed };
     // One pass; true when it came to its end.
     io::task<bool> clean(partition_ref target);
-    io::task<outcome> step(partition& target, log::cleaning::cleaning_pass& pass);
+    io::task<outcome> step(partition& target, log::cleaning::cleaning_pass& pass,
+                           std::uint64_t cuts);
     io::task<void> slow_down(io::time_point begun, const log::cleaning::cleaning_counts& counts);
     void give_up(partition& target, const io::disk_error& why);
     bool may_go_on(const partition& target) const;

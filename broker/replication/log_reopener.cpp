@@ -17,8 +17,10 @@ constexpr auto try_anyway_after = std::chrono::seconds(30);
 
 }  // namespace
 
-void log_reopener::start(std::uint64_t journal_bytes) {
+void log_reopener::start(std::uint64_t journal_bytes, journal_keepers keepers) {
     journal_bytes_ = journal_bytes;
+    keepers_ = std::move(keepers);
+    if (keepers_ && replicas_.offline_partitions().empty()) remake_journal();
     begin_anew();
     if (!waiting(false).empty()) hold_back_last();
     tasks_.spawn(run());
@@ -78,7 +80,7 @@ bool log_reopener::is_due() {
 
 io::task<io::disk_result<log::journal_content>> log_reopener::read_journals() {
     io::disk_result<log::journal_content> content;
-    io::blocking_thread thread("journals");
+    io::blocking_thread thread(home_, "journals");
     auto read = [this, &content] { content = log::read_journals(disk_); };
     io::run_blocking reading(home_, thread, std::move(read));
     co_await reading;
@@ -125,12 +127,22 @@ io::task<std::size_t> log_reopener::reopen_each(std::vector<partition_ref> which
     co_return count;
 }
 
+// True when they are gone. The last shard removes them, before any shard has made a new one.
+bool log_reopener::release_earlier_journals() {
+    if (!keepers_) return true;
+    if (!std::exchange(has_released_, true)) --*keepers_;
+    if (int none = 0; keepers_->compare_exchange_strong(none, 1)) {
+        *keepers_ = log::remove_journals(disk_) ? -1 : 0;
+    }
+    return *keepers_ < 0;
+}
+
 void log_reopener::remake_journal() {
-    if (journal_bytes_ == 0 || !replicas_.may_remake_journal()) return;
+    if (!release_earlier_journals()) return;
     if (auto removed = replicas_.remove_journal(); !removed) {
         return base::log_warn("continuing without a commit journal: {}", removed.error().message);
     }
-    replicas_.use_journal(journal_bytes_);
+    replicas_.use_journal(replicas_.may_remake_journal() ? journal_bytes_ : 0);
 }
 
 }  // namespace weir::broker::replication

@@ -4,8 +4,10 @@
 // Owned by its shard.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -36,9 +38,12 @@ class log_reopener {
           woken_(home),
           tasks_(home) {}
 
+    // The number of shards that may still need the journals of an earlier run; -1 once those are
+    // removed. Shared by all shards.
+    using journal_keepers = std::shared_ptr<std::atomic<int>>;
     // Before anybody uses the last topic. `journal_bytes`: of the journal that is made once no log
-    // needs the one before; 0: none is.
-    void start(std::uint64_t journal_bytes);
+    // needs the one before; 0: none is. `keepers`: null if no earlier journals were kept.
+    void start(std::uint64_t journal_bytes, journal_keepers keepers = nullptr);
     // Comes back when nothing is being opened any more.
     io::task<void> stop();
 
@@ -53,11 +58,14 @@ class log_reopener {
     io::task<io::disk_result<log::journal_content>> read_journals();
     io::task<std::size_t> reopen_each(std::vector<partition_ref> which,
                                       const log::journal_content& journaled);
+    bool release_earlier_journals();
     void remake_journal();
 
     io::shard& home_;
     io::disk& disk_;
     replica_manager& replicas_;
+    journal_keepers keepers_;
+    bool has_released_ = false;
     reopener_options options_;
     std::uint64_t journal_bytes_ = 0;
     bool stopping_ = false;

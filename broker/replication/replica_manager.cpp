@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "base/log.hpp"
+#include "broker/replication/throttle.hpp"
 
 namespace weir::broker::replication {
 namespace {
@@ -14,6 +15,14 @@ namespace {
 constexpr std::size_t opened_in_a_turn = 16;
 
 }  // namespace
+
+std::optional<io::endpoint> address_of(const controller::metadata_image& image, node_id broker,
+                                       std::string_view listener) {
+    const auto* known = image.broker(broker);
+    const auto* endpoint = known ? known->endpoint(listener) : nullptr;
+    if (!endpoint) return std::nullopt;
+    return io::endpoint{.host = endpoint->host, .port = endpoint->port};
+}
 
 std::string directory_of(const std::string& topic, partition_index index) {
     return fmt::format("{}-{}", topic, index);
@@ -27,10 +36,11 @@ replica_manager::replica_manager(io::shard& home, io::disk& disk, replica_option
       options_(options),
       policy_(std::move(policy)),
       checkpoints_(std::move(checkpoints)),
-      image_(std::make_shared<controller::metadata_image>()),
-      went_offline_(home),
+      context_(home),
       commits_(home, disk, options.shard_index),
-      removal_thread_(fmt::format("remove-{}", options.shard_index)) {}
+      removal_thread_(home, fmt::format("remove-{}", options.shard_index)) {
+    context_.lag_ms_max = options.lag_ms_max;
+}
 
 std::uint32_t replica_manager::shard_of(const topic_id& topic, partition_index index) const {
     if (options_.shard_count == 1) return 0;
@@ -72,19 +82,25 @@ void replica_manager::use_journal(std::uint64_t bytes) {
     commits_.use_journal(options_.durable_commit ? bytes : 0);
 }
 
-void replica_manager::apply(controller::metadata_snapshot image,
+void replica_manager::apply(controller::metadata_snapshot next,
                             const controller::metadata_delta& delta) {
-    image_ = std::move(image);
+    const auto acted_as = acting_as();
+    context_.image = std::move(next);
     for (const auto& id : delta.removed_topics)
         remove_topic(id);
     for (const auto& id : delta.changed_topics) {
-        if (const auto* topic = image_->topic(id)) apply_topic(*topic);
+        if (const auto* topic = image().topic(id)) apply_topic(*topic);
+    }
+    if (acting_as() != acted_as) {
+        image().for_each_topic([this](const auto& topic) { apply_topic(*topic); });
+    } else if (delta.brokers_changed) {
+        for_each([](const partition_ref& each) { each->review(); });
     }
     for (const auto& name : delta.reconfigured_topics) {
-        if (const auto* topic = image_->topic(name)) reconfigure(*topic);
+        if (const auto* topic = image().topic(name)) reconfigure(*topic);
     }
     if (!delta.brokers_reconfigured) return;
-    image_->for_each_topic([this](const auto& topic) { reconfigure(*topic); });
+    image().for_each_topic([this](const auto& topic) { reconfigure(*topic); });
 }
 
 bool replica_manager::is_ours(const controller::topic_image& topic, partition_index index) const {
@@ -93,13 +109,58 @@ bool replica_manager::is_ours(const controller::topic_image& topic, partition_in
     return std::ranges::find(replicas, options_.self) != replicas.end();
 }
 
+node_id replica_manager::acting_as() const {
+    if (!options_.incarnation) return options_.self;
+    const auto* self = image().broker(options_.self);
+    return self && self->registration.incarnation_id == options_.incarnation ? self->id : no_node;
+}
+
 void replica_manager::apply_topic(const controller::topic_image& topic) {
+    const auto self = acting_as();
     for (std::size_t at = 0; at < topic.partitions.size(); ++at) {
         const partition_index index(static_cast<std::int32_t>(at));
-        if (!is_ours(topic, index)) continue;
-        if (!find(topic.id, index)) open_partition(*image_, topic, index);
-        if (auto open = find(topic.id, index)) open->become(options_.self, topic.partitions[at]);
+        const auto& state = topic.partitions[at];
+        if (is_ours(topic, index)) {
+            if (!find(topic.id, index)) open_partition(image(), topic, index);
+            find(topic.id, index)
+                ->become(is_retired_ && !state.is_only_on(self) ? no_node : self, state);
+        } else if (find(topic.id, index)) {
+            moved_away_.insert({.topic = topic.id, .index = index});
+            remove_replica(topics_[topic.id][at]);
+        }
     }
+}
+
+void replica_manager::retire() {
+    is_retired_ = true;
+    if (image().brokers().size() < 2) return;
+    image().for_each_topic([this](const auto& topic) { apply_topic(*topic); });
+}
+
+replica_policy replica_manager::policy_for(const topic_policy& policy,
+                                           partition_index index) const {
+    return {.min_insync_replicas = policy.min_insync_replicas,
+            .is_throttled_as_leader = lists_replica(policy.throttled_leaders, index, options_.self),
+            .is_throttled_as_follower =
+                lists_replica(policy.throttled_followers, index, options_.self)};
+}
+
+partition_ref replica_manager::make_partition(const controller::topic_image& topic,
+                                              const topic_policy& policy, partition_options options,
+                                              std::unique_ptr<log::partition_log> log) {
+    const auto at = static_cast<std::size_t>(options.index.value());
+    options.topic = topic.name;
+    options.id = topic.id;
+    options.durable_commit = options_.durable_commit;
+    options.policy = policy_for(policy, options.index);
+    if (topic.partitions[at].is_only_on(options_.self)) {
+        options.high_watermark.reset();
+        options.barred_epoch = no_leader_epoch;
+    }
+    auto& list = topics_[topic.id];
+    if (list.size() <= at) list.resize(at + 1);
+    list[at] = std::make_shared<partition>(std::move(options), std::move(log), home_, context_);
+    return list[at];
 }
 
 log::open_options replica_manager::options_at_start(const std::string& directory,
@@ -142,7 +203,14 @@ replica_manager::opened_log replica_manager::open_log(log::open_options options,
 void replica_manager::open_partition(const controller::metadata_image& image,
                                      const controller::topic_image& topic, partition_index index) {
     const auto policy = policy_(image, topic.name);
-    const auto options = options_at_start(directory_of(topic.name, index), policy.log);
+    const auto directory = directory_of(topic.name, index);
+    // The checkpoints describe the replica that was here at the start.
+    const bool is_first = !was_here_before({.topic = topic.id, .index = index});
+    const auto options = is_first ? options_at_start(directory, policy.log)
+                                  : log::open_options{.directory = directory, .config = policy.log};
+    const auto stored = checkpoints_->high_watermarks.find(directory);
+    const bool is_stored = is_first && stored != checkpoints_->high_watermarks.end();
+    const auto high_watermark = is_stored ? stored->second : offset(0);
     auto opened = open_log(options, topic, index, to_restore_.get());
     if (!opened) {
         // log_reopener tries it again when the reason may have passed.
@@ -151,18 +219,13 @@ void replica_manager::open_partition(const controller::metadata_image& image,
         restored_all_ = restored_all_ && !to_restore_;
         opened =
             log::partition_log::offline(disk_, batch_memory_, options, std::move(opened.error()));
-        went_offline_.notify_all();
+        went_offline().notify_all();
     }
-    partition_options settings{.topic = topic.name,
-                               .id = topic.id,
-                               .index = index,
-                               .durable_commit = options_.durable_commit,
-                               .min_insync_replicas = policy.min_insync_replicas,
-                               .went_offline = &went_offline_};
-    auto& list = topics_[topic.id];
-    const auto at = static_cast<std::size_t>(index.value());
-    if (list.size() <= at) list.resize(at + 1);
-    list[at] = std::make_shared<partition>(std::move(settings), std::move(*opened), home_);
+    const auto& log = **opened;
+    has_lost_records_ = has_lost_records_ || log.is_offline() ||
+                        log.end_offset() < std::max(options.recovery_point, high_watermark);
+    make_partition(topic, policy, {.index = index, .high_watermark = high_watermark},
+                   std::move(*opened));
 }
 
 std::vector<offline_partition> replica_manager::offline_partitions() const {
@@ -182,7 +245,7 @@ io::disk_result<void> replica_manager::remove_journal() {
 
 io::disk_result<void> replica_manager::reopen(const partition_ref& old,
                                               const log::journal_content& journaled) {
-    const auto* topic = image_->topic(old->id());
+    const auto* topic = image().topic(old->id());
     const auto index = old->index();
     if (!topic || find(old->id(), index) != old) return {};  // removed meanwhile
     auto opened = open_log(old->log().reopening(), *topic, index, &journaled);
@@ -198,18 +261,13 @@ io::disk_result<void> replica_manager::reopen(const partition_ref& old,
     // Nobody is shown what a crash could still take.
     const auto synced = log.sync_from(old->log().synced_offset());
     if (!synced) return synced;
-    partition_options settings{
-        .topic = old->topic(),
-        .id = old->id(),
-        .index = index,
-        .durable_commit = options_.durable_commit,
-        .min_insync_replicas = policy_(*image_, topic->name).min_insync_replicas,
-        .is_reopened = true,
-        .went_offline = &went_offline_};
-    auto made = std::make_shared<partition>(std::move(settings), std::move(*opened), home_);
-    const auto at = static_cast<std::size_t>(index.value());
-    made->become(options_.self, topic->partitions[at]);
-    topics_[old->id()][at] = std::move(made);
+    const auto made = make_partition(*topic, policy_(image(), topic->name),
+                                     {.index = index,
+                                      .high_watermark = old->high_watermark(),
+                                      .is_reopened = true,
+                                      .barred_epoch = old->leader_epoch()},
+                                     std::move(*opened));
+    made->become(acting_as(), *image().partition(topic->id, index));
     commits_.forget(old);
     to_flush_.erase(old);
     old->close();
@@ -220,21 +278,38 @@ void replica_manager::remove_topic(const topic_id& topic) {
     const auto found = topics_.find(topic);
     if (found == topics_.end()) return;
     for (auto& each : found->second) {
-        if (!each) continue;
-        commits_.forget(each);
-        to_flush_.erase(each);
-        each->close();
-        const auto from = each->log().directory();
-        const auto to = log::deleted_directory(from, topic);
-        if (auto renamed = disk_.rename(from, to)) {
-            remove_directory(to);
-        } else {
-            // It goes when its name is wanted again, or at the next start.
-            base::log_warn("{}", renamed.error().message);
-            unmoved_.push_back(topic);
-        }
+        if (each) remove_replica(each);
     }
     topics_.erase(found);
+    std::erase_if(moved_away_, [&topic](const auto& each) { return each.topic == topic; });
+}
+
+void replica_manager::remove_replica(partition_ref& replica) {
+    const auto gone = std::exchange(replica, nullptr);
+    commits_.forget(gone);
+    to_flush_.erase(gone);
+    gone->close();
+    const auto from = gone->log().directory();
+    const auto to = log::deleted_directory(from, gone->id());
+    if (auto renamed = disk_.rename(from, to)) {
+        remove_directory(to);
+    } else {
+        // It goes when its name is wanted again, or at the next start.
+        base::log_warn("{}", renamed.error().message);
+        unmoved_.push_back(gone->id());
+    }
+}
+
+io::task<bool> replica_manager::cut(partition_ref what, leader_epoch epoch, log_change change) {
+    bool is_cut = false;
+    auto if_following = [&] {
+        if (!what->follows(what->followed(), epoch) || what->followed() == no_node) return;
+        is_cut = change(what->log()).has_value();
+        what->log_was_cut();
+    };
+    auto cutting = commits_.cut(what, std::move(if_following));
+    co_await std::move(cutting);
+    co_return is_cut;
 }
 
 void replica_manager::remove_directory(const std::string& path) {
@@ -248,11 +323,11 @@ void replica_manager::remove_directory(const std::string& path) {
 void replica_manager::reconfigure(const controller::topic_image& topic) {
     const auto found = topics_.find(topic.id);
     if (found == topics_.end()) return;
-    const auto policy = policy_(*image_, topic.name);
+    const auto policy = policy_(image(), topic.name);
     for (auto& each : found->second) {
         if (!each) continue;
         each->log().set_config(policy.log);
-        each->set_min_insync_replicas(policy.min_insync_replicas);
+        each->set_policy(policy_for(policy, each->index()));
         if (!options_.durable_commit && each->log().needs_flush()) schedule_flush(each);
     }
 }
@@ -316,12 +391,16 @@ io::task<void> replica_manager::stop() {
 std::vector<replica_manager::checkpoint_row> replica_manager::checkpoint_rows() const {
     std::vector<checkpoint_row> rows;
     for_each([&rows](const partition_ref& each) {
-        rows.push_back({.topic = each->topic(),
-                        .index = each->index(),
-                        .recovery_point = each->log().synced_offset(),
-                        .log_start = each->log().start_offset(),
-                        .high_watermark = each->high_watermark(),
-                        .first_dirty = each->log().first_dirty()});
+        // Records above the high watermark may be truncated and replaced by unsynced ones.
+        const auto synced = each->log().synced_offset();
+        const bool may_be_cut = !each->is_sole_replica() && !each->log().is_offline();
+        rows.push_back(
+            {.topic = each->topic(),
+             .index = each->index(),
+             .recovery_point = may_be_cut ? std::min(synced, each->high_watermark()) : synced,
+             .log_start = each->log().start_offset(),
+             .high_watermark = each->high_watermark(),
+             .first_dirty = each->log().first_dirty()});
     });
     return rows;
 }

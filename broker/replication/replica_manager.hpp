@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -15,6 +16,7 @@
 #include "broker/controller/publisher.hpp"
 #include "broker/io/blocking.hpp"
 #include "broker/io/disk.hpp"
+#include "broker/io/network.hpp"
 #include "broker/io/task_group.hpp"
 #include "broker/log/commit_journal.hpp"
 #include "broker/log/topic_directory.hpp"
@@ -27,6 +29,8 @@ namespace weir::broker::replication {
 struct topic_policy {
     log::log_config log;
     std::int32_t min_insync_replicas = 1;
+    std::string throttled_leaders;  // as lists_replica() reads them
+    std::string throttled_followers;
 };
 using policy_source =
     std::function<topic_policy(const controller::metadata_image&, const std::string& topic)>;
@@ -35,6 +39,7 @@ using policy_source =
 struct recovered_checkpoints {
     std::map<std::string, offset> recovery_points;
     std::map<std::string, offset> log_starts;
+    std::map<std::string, offset> high_watermarks;
     std::map<std::string, offset> first_dirty;    // of logs that were ever compacted
     std::unordered_set<topic_id> removed_topics;  // by the metadata log
     bool clean = false;
@@ -51,6 +56,9 @@ struct replica_options {
     std::uint32_t shard_index = 0;
     std::uint32_t shard_count = 1;
     bool durable_commit = true;
+    // The replicas take roles only while the metadata has this registration of the broker.
+    std::optional<base::uuid> incarnation;
+    time_ms lag_ms_max = 30'000;
 };
 
 class replica_manager {
@@ -67,11 +75,14 @@ class replica_manager {
     void restore_from(std::shared_ptr<const log::journal_content> journaled);
     // Every partition that was opened has taken it: the journals may go.
     bool has_restored_all() const { return restored_all_; }
+    // A log that was opened lacks records that this node may have acknowledged.
+    bool has_lost_records() const { return has_lost_records_; }
+    void keep_earlier_journals() { commits_.keep_earlier_journals(); }
     // Forgets them, and may make a journal of this size from now on.
     void use_journal(std::uint64_t bytes);
 
     // Partitions that went offline (log_reopener.hpp has the whole of it). Notified with each.
-    io::condition& went_offline() { return went_offline_; }
+    io::condition& went_offline() { return context_.went_offline; }
     std::vector<offline_partition> offline_partitions() const;
     // As group_commit has them: before the journals are read.
     io::task<void> leave_journal() { return commits_.leave_journal(); }
@@ -82,9 +93,11 @@ class replica_manager {
     // partition with it in the place of `old`, which is closed. After a failure `old` stays.
     io::disk_result<void> reopen(const partition_ref& old, const log::journal_content& journaled);
     // Applies a committed image: the partitions that are this shard's come and go.
-    void apply(controller::metadata_snapshot image, const controller::metadata_delta& delta);
-    const controller::metadata_image& image() const { return *image_; }
-    controller::metadata_snapshot snapshot() const { return image_; }
+    void apply(controller::metadata_snapshot next, const controller::metadata_delta& delta);
+    const controller::metadata_image& image() const { return *context_.image; }
+    controller::metadata_snapshot snapshot() const { return context_.image; }
+    shard_context& context() { return context_; }
+    node_id self() const { return options_.self; }
 
     // The shard that owns a partition.
     std::uint32_t shard_of(const topic_id& topic, partition_index index) const;
@@ -110,10 +123,18 @@ class replica_manager {
         return commits_.can_commit_now(more);
     }
     void commit_now() { commits_.commit_now(); }
+    // Truncates a follower's log by `change`, unless it has stopped following in `epoch`. False if
+    // nothing was changed.
+    using log_change = std::function<io::disk_result<void>(log::partition_log&)>;
+    io::task<bool> cut(partition_ref what, leader_epoch epoch, log_change change);
+    // Whether the journal may have records of an earlier replica of this partition.
+    bool was_here_before(const partition_key& key) const { return moved_away_.contains(key); }
     // Retention and the like; called now and then.
     void housekeep();
     // Removes directories in the background.
     void remove_directory(const std::string& path);
+    // Before a stop: replicated partitions give up their roles, which ends all waits for followers.
+    void retire();
     // Syncs everything, closes the logs. Nothing is appended any more.
     io::task<void> stop();
 
@@ -136,6 +157,12 @@ class replica_manager {
     bool is_ours(const controller::topic_image& topic, partition_index index) const;
     void apply_topic(const controller::topic_image& topic);
     void remove_topic(const topic_id& topic);
+    void remove_replica(partition_ref& replica);
+    partition_ref make_partition(const controller::topic_image& topic, const topic_policy& policy,
+                                 partition_options options,
+                                 std::unique_ptr<log::partition_log> log);
+    replica_policy policy_for(const topic_policy& policy, partition_index index) const;
+    node_id acting_as() const;
     void open_partition(const controller::metadata_image& image,
                         const controller::topic_image& topic, partition_index index);
     log::open_options options_at_start(const std::string& directory, const log::log_config& config);
@@ -150,7 +177,7 @@ class replica_manager {
     replica_options options_;
     policy_source policy_;
     std::shared_ptr<const recovered_checkpoints> checkpoints_;
-    controller::metadata_snapshot image_;
+    shard_context context_;
     log::batch_memory batch_memory_;
     // By partition index; null where a partition is not of this shard.
     std::unordered_map<topic_id, std::vector<partition_ref>> topics_;
@@ -158,15 +185,20 @@ class replica_manager {
     bool closed_cleanly_ = false;
     std::shared_ptr<const log::journal_content> to_restore_;
     bool restored_all_ = true;
-    io::condition went_offline_;
+    bool has_lost_records_ = false;
+    bool is_retired_ = false;
+    std::set<partition_key> moved_away_;
     group_commit commits_;
     // Partitions with flush.ms and unsynced records. All are synced at the earliest deadline.
-    std::unordered_set<partition_ref> to_flush_;
+    partition_set to_flush_;
     io::time_point flush_at_ = io::time_point::max();
     std::unique_ptr<io::timer> flush_timer_;
     io::blocking_thread removal_thread_;
 };
 
+// Where another broker is reached on a listener.
+std::optional<io::endpoint> address_of(const controller::metadata_image& image, node_id broker,
+                                       std::string_view listener);
 // The directory of a partition's log: "orders-0".
 std::string directory_of(const std::string& topic, partition_index index);
 

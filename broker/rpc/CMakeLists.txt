@@ -1,1 +1,1 @@
-weir_library(weir_rpc channel.cpp LINK weir_protocol weir_io)
+weir_library(weir_rpc channel.cpp link.cpp LINK weir_protocol weir_io)

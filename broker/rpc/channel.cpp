@@ -59,7 +59,7 @@ io::task<rpc_result<std::unique_ptr<channel>>> channel::open(io::shard& on, io::
 }
 
 io::task<void> channel::stop() {
-    fail({.code = rpc_errc::closed, .message = "the channel is stopped"});
+    close();
     co_await work_.join();
     while (exchanges_ > 0)
         co_await idle_.wait();
@@ -191,7 +191,8 @@ io::task<rpc_result<base::bytes>> channel::read_frame() {
                         .message = fmt::format("invalid response size of {} bytes", size)};
         co_return std::unexpected(std::move(error));
     }
-    base::bytes frame;
+    auto frame = std::exchange(spare_, {});
+    frame.resize(std::min(frame.capacity(), static_cast<std::size_t>(size)));
     got = co_await fill(frame, static_cast<std::size_t>(size));
     if (!got) co_return std::unexpected(got.error());
     co_return frame;

@@ -101,6 +101,14 @@ class channel {
     const protocol::api_versions_response& served() const { return served_; }
     const io::endpoint& peer() const { return socket_->peer(); }
     bool is_closed() const { return closed_; }
+    // Fails what is under way with `closed`; stop() is still required.
+    void close() { fail({.code = rpc_errc::closed, .message = "the channel is stopped"}); }
+    // Completes when either side has closed the connection.
+    io::task<void> until_closed() { return work_.join(); }
+    // Hands back the frame of an answer, so that the next large response needs no new memory.
+    void recycle(base::bytes frame) {
+        if (frame.capacity() > spare_.capacity()) spare_ = std::move(frame);
+    }
     // Fails what is under way with `closed` and waits until every call has returned.
     io::task<void> stop();
 
@@ -145,6 +153,7 @@ class channel {
     io::condition write_turn_;
     bool closed_ = false;
     rpc_error failure_;
+    base::bytes spare_;
     io::task_group work_;
 };
 

@@ -10,15 +10,15 @@ checkpointer::checkpointer(io::shard& home, io::disk& disk, row_source rows)
       rows_(std::move(rows)),
       round_over_(home),
       tasks_(home),
-      thread_("checkpoint") {}
+      thread_(home, "checkpoint") {}
 
-void checkpointer::start(io::duration pause) {
-    pause_ = pause;
+void checkpointer::start(std::function<io::duration()> pause) {
+    pause_ = std::move(pause);
     schedule();
 }
 
 void checkpointer::schedule() {
-    timer_ = home_.call_at(home_.now() + pause_, [this] {
+    timer_ = home_.call_at(home_.now() + pause_(), [this] {
         ++asked_;
         if (!running_) tasks_.spawn(run_rounds());
         schedule();

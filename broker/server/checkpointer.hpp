@@ -22,8 +22,8 @@ class checkpointer {
 
     checkpointer(io::shard& home, io::disk& disk, row_source rows);
 
-    // Writes from now on, each time after `pause`.
-    void start(io::duration pause);
+    // Writes from now on, each time after the pause that `pause` returns.
+    void start(std::function<io::duration()> pause);
     // Done when rows that were read after the call are in the files; false when that failed.
     io::task<bool> write();
     // No more writes of its own accord; comes back when none is under way.
@@ -36,7 +36,7 @@ class checkpointer {
     io::shard& home_;
     io::disk& disk_;
     row_source rows_;
-    io::duration pause_{};
+    std::function<io::duration()> pause_;
     std::unique_ptr<io::timer> timer_;
     std::uint64_t asked_ = 0;      // calls of write()
     std::uint64_t done_ = 0;       // those whose round is over

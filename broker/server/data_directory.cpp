@@ -21,6 +21,7 @@ namespace {
 
 constexpr const char* meta_file = "meta.properties";
 constexpr const char* clean_marker = ".kafka_cleanshutdown";
+constexpr const char* epoch_file = "broker-epoch";
 constexpr const char* recovery_file = "recovery-point-offset-checkpoint";
 constexpr const char* start_file = "log-start-offset-checkpoint";
 constexpr const char* dirty_file = "cleaner-offset-checkpoint";
@@ -88,9 +89,16 @@ std::string kafka_at(int lock) {
 
 }  // namespace
 
-std::expected<identity, std::string> open_identity(io::disk& disk, const identity& wanted) {
+std::expected<identity, std::string> open_identity(io::disk& disk, const identity& wanted,
+                                                   bool may_invent) {
     const auto exists = disk.exists(meta_file);
     if (!exists) return std::unexpected(exists.error().message);
+    if (!*exists && wanted.cluster_id.empty() && !may_invent) {
+        return std::unexpected(fmt::format(
+            "{} is a new directory, and the nodes of a cluster need a common id; set CLUSTER_ID "
+            "(broker.cluster_id in TOML) to the same value on all of them, for example {}",
+            disk.root(), random_id()));
+    }
     if (!*exists) return format(disk, wanted);
     const auto content = io::read_file(disk, meta_file, 64UL * 1024);
     if (!content) return std::unexpected(content.error().message);
@@ -131,6 +139,7 @@ std::expected<replication::recovered_checkpoints, std::string> read_checkpoints(
     replication::recovered_checkpoints read;
     read_offsets(disk, recovery_file, read.recovery_points);
     read_offsets(disk, start_file, read.log_starts);
+    read_offsets(disk, high_watermark_file, read.high_watermarks);
     read_offsets(disk, dirty_file, read.first_dirty);
     const auto clean = disk.exists(clean_marker);
     if (!clean) return std::unexpected(clean.error().message);
@@ -174,6 +183,21 @@ io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkp
 
 io::disk_result<void> mark_clean_stop(io::disk& disk) {
     return io::replace_file(disk, clean_marker, base::as_bytes("{\"version\":0}"));
+}
+
+std::int64_t read_broker_epoch(io::disk& disk) {
+    const auto rows = log::read_checkpoint(disk, epoch_file, 1);
+    if (!rows || rows->size() != 1) return -1;
+    return log::parse_number(rows->front().front()).value_or(-1);
+}
+
+io::disk_result<void> write_broker_epoch(io::disk& disk, std::int64_t epoch) {
+    if (epoch >= 0) {
+        const auto text = log::format_checkpoint({{std::to_string(epoch)}});
+        return io::replace_file(disk, epoch_file, base::as_bytes(text));
+    }
+    if (auto removed = disk.remove(epoch_file); !removed) return removed;
+    return disk.sync_directory(".");
 }
 
 std::expected<directory_lock, std::string> directory_lock::take(const std::string& root,

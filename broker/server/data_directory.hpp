@@ -23,7 +23,9 @@ struct identity {
 
 // Reads meta.properties, or makes it for an empty directory (format). `wanted.cluster_id` may be
 // empty; what is set must agree with what is there.
-std::expected<identity, std::string> open_identity(io::disk& disk, const identity& wanted);
+// `may_invent`: a new directory gets a random cluster id if none is wanted.
+std::expected<identity, std::string> open_identity(io::disk& disk, const identity& wanted,
+                                                   bool may_invent = true);
 
 // What the last run wrote; takes the marker of a clean stop away (durably).
 std::expected<replication::recovered_checkpoints, std::string> read_checkpoints(io::disk& disk);
@@ -32,6 +34,11 @@ using checkpoint_row = replication::replica_manager::checkpoint_row;
 // Writes the checkpoint files.
 io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkpoint_row>& rows);
 io::disk_result<void> mark_clean_stop(io::disk& disk);
+
+// The broker epoch of the last run, if nothing that it acknowledged can have been lost; else -1.
+std::int64_t read_broker_epoch(io::disk& disk);
+// With -1, removes the file.
+io::disk_result<void> write_broker_epoch(io::disk& disk, std::int64_t epoch);
 
 // Who takes a directory, for the one that comes second.
 struct directory_user {

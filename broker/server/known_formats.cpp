@@ -102,6 +102,7 @@ constexpr auto in_root = std::to_array<kept_file>({
     {"log-start-offset-checkpoint", 0, on_first_line},
     {"cleaner-offset-checkpoint", 0, on_first_line},
     {"replication-offset-checkpoint", 0, on_first_line},
+    {"broker-epoch", 0, on_first_line},
     {"commit-journal-*", 1, in_journal},
 });
 constexpr auto in_partition = std::to_array<kept_file>({
@@ -160,11 +161,11 @@ std::expected<void, std::string> check_formats(io::disk& disk) {
     return {};
 }
 
-std::expected<void, std::string> check_metadata(io::disk& disk, node_id self) {
+std::expected<void, std::string> check_metadata(io::disk& disk, node_id self, bool is_alone) {
     const auto skip = [](const auto&) { return std::expected<void, std::string>(); };
     controller::metadata_replay records(skip);
     auto read = raft::read_metadata(disk, [&](auto value) { return records.take(value); });
-    if (read) read = records.check_end(self);
+    if (read) read = records.check_end(self, is_alone);
     if (read) return read;
     return std::unexpected(fmt::format("{}: {}. Nothing was changed", disk.root(), read.error()));
 }

@@ -14,6 +14,6 @@ namespace weir::broker::server {
 // version, is of the first one; damage is for those who read the file.
 std::expected<void, std::string> check_formats(io::disk& disk);
 // The error says what of the cluster's metadata node `self` cannot serve.
-std::expected<void, std::string> check_metadata(io::disk& disk, node_id self);
+std::expected<void, std::string> check_metadata(io::disk& disk, node_id self, bool is_alone = true);
 
 }  // namespace weir::broker::server

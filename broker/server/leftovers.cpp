@@ -14,14 +14,15 @@ namespace {
 constexpr std::string_view metadata_directory = "__cluster_metadata-0";
 constexpr std::string_view stray_suffix = "-stray";
 
-// Whether "orders-0" is a partition of a topic that exists.
-bool is_known(const std::string& directory, const controller::metadata_image& image) {
+// The topic and the state of the partition that a directory such as "orders-0" is named after.
+std::pair<const controller::topic_image*, const controller::partition_image*> named_by(
+    const std::string& directory, const controller::metadata_image& image) {
     const auto dash = directory.rfind('-');
-    if (dash == std::string::npos) return false;
+    if (dash == std::string::npos) return {};
     const auto* topic = image.topic(directory.substr(0, dash));
     const auto index = log::parse_number(std::string_view(directory).substr(dash + 1));
-    return topic && index && *index >= 0 &&
-           static_cast<std::size_t>(*index) < topic->partitions.size();
+    if (!topic || !index || *index < 0 || *index >= std::ssize(topic->partitions)) return {};
+    return {topic, &topic->partitions[static_cast<std::size_t>(*index)]};
 }
 
 // "<id>" in "orders-0.<id><suffix>"; empty for other names.
@@ -44,7 +45,8 @@ bool is_deleted(std::string_view directory) {
 }  // namespace
 
 std::vector<std::string> find_leftovers(io::disk& disk, const controller::metadata_image& image,
-                                        const std::unordered_set<topic_id>& removed) {
+                                        const std::unordered_set<topic_id>& removed,
+                                        const leftover_rules& rules) {
     std::vector<std::string> doomed;
     const auto entries = disk.list(".");
     if (!entries) {
@@ -53,7 +55,11 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
     }
     for (const auto& entry : *entries) {
         const auto& name = entry.name;
-        if (!entry.is_directory || name == metadata_directory || is_known(name, image)) continue;
+        if (!entry.is_directory || name == metadata_directory) continue;
+        const auto [topic, partition] = named_by(name, image);
+        const bool was_moved = partition && rules.self != no_node &&
+                               !controller::has_node(partition->replicas, rules.self);
+        if (topic && !was_moved && rules.knows_all_deletions) continue;
         if (is_deleted(name)) {
             doomed.push_back(name);
             continue;
@@ -63,8 +69,9 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
             continue;
         }
         const auto id = log::topic_id_in(disk, name);
-        if (!id) continue;
-        const bool was_removed = removed.contains(*id);
+        const bool is_same = topic && id == topic->id;
+        if (!id || (is_same && !was_moved)) continue;
+        const bool was_removed = is_same || removed.contains(*id);
         const auto to = was_removed ? log::deleted_directory(name, *id)
                                     : fmt::format("{}.{}{}", name, id->to_text(), stray_suffix);
         if (auto renamed = disk.rename(name, to); !renamed) {

@@ -12,10 +12,18 @@
 
 namespace weir::broker::server {
 
+struct leftover_rules {
+    node_id self = no_node;  // its replicas that were reassigned to other brokers are deleted
+    // False once a snapshot has replaced the oldest records. A directory with the name of a
+    // partition and another topic id is then put aside instead of keeping the partition offline.
+    bool knows_all_deletions = true;
+};
+
 // Gives the directories of topics that the metadata log has removed, renamed out of the way, to be
 // removed. Partitions of topics that it never knew are renamed to `<directory>.<id>-stray` and
 // kept; directories that are no partitions are left alone.
 std::vector<std::string> find_leftovers(io::disk& disk, const controller::metadata_image& image,
-                                        const std::unordered_set<topic_id>& removed);
+                                        const std::unordered_set<topic_id>& removed,
+                                        const leftover_rules& rules = {});
 
 }  // namespace weir::broker::server

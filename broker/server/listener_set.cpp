@@ -51,15 +51,17 @@ io::task<void> listener_set::stop() {
     co_await closing_.join();
 }
 
-void listener_set::advertise(std::span<const config::listener> advertised,
-                             controller::broker_image& into) const {
+std::vector<controller::endpoint_image> listener_set::advertise(
+    std::span<const config::listener> advertised) const {
+    std::vector<controller::endpoint_image> endpoints;
     for (const auto& each : open_) {
         const auto& name = each.configured.name;
         const auto found = std::ranges::find(advertised, name, &config::listener::name);
         if (found == advertised.end()) continue;
         const std::uint16_t port = found->port == 0 ? each.port : found->port;
-        into.endpoints.push_back({.listener = name, .host = found->host, .port = port});
+        endpoints.push_back({.listener = name, .host = found->host, .port = port});
     }
+    return endpoints;
 }
 
 }  // namespace weir::broker::server

@@ -39,9 +39,9 @@ class listener_set {
     io::task<void> stop();
 
     const entries& open() const { return open_; }
-    // Adds the advertised address of each open listener to a broker registration.
-    void advertise(std::span<const config::listener> advertised,
-                   controller::broker_image& into) const;
+    // The advertised address of each open listener.
+    std::vector<controller::endpoint_image> advertise(
+        std::span<const config::listener> advertised) const;
 
   private:
     server_maker make_;

@@ -53,7 +53,7 @@ struct partition_numbers {
     offset end;
     bool offline = false;
     bool is_leader = false;
-    std::int32_t min_insync_replicas = 1;
+    std::size_t min_insync_replicas = 1;
 };
 
 struct group_position {
@@ -74,6 +74,11 @@ struct shard_numbers {
     std::uint64_t evictions = 0;
     api::topic_meter traffic;
     double cpu_seconds = 0;
+    std::uint64_t isr_shrinks = 0;
+    std::uint64_t isr_expands = 0;
+    std::uint64_t replicated_in = 0;
+    std::uint64_t replicated_out = 0;
+    std::int64_t follower_lag = 0;
 };
 
 double thread_cpu_seconds() {
@@ -82,15 +87,20 @@ double thread_cpu_seconds() {
     return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
-shard_numbers read_shard(api::services& services, coordinator::group_service& groups,
-                         replication::log_cleaner* cleaner, const network::memory_budget& memory) {
+shard_numbers read_shard(shard_parts& part, const network::memory_budget& memory) {
+    auto& services = *part.services;
     shard_numbers read{.requests = services.requests.counts(),
                        .flushes = services.replicas.flush_stats(),
                        .request_memory = memory.taken(),
                        .evictions = memory.evictions(),
                        .traffic = services.traffic,
-                       .cpu_seconds = thread_cpu_seconds()};
-    if (cleaner) {
+                       .cpu_seconds = thread_cpu_seconds(),
+                       .isr_shrinks = part.replicas->context().isr_shrinks,
+                       .isr_expands = part.replicas->context().isr_expands,
+                       .replicated_in = part.replicator->bytes_in(),
+                       .replicated_out = services.replicated_bytes_out,
+                       .follower_lag = part.replicator->lag_max()};
+    if (const auto& cleaner = part.cleaner) {
         read.cleaning = cleaner->counters();
         read.dirty_ratio = cleaner->dirty_ratio_max();
     }
@@ -105,7 +115,7 @@ shard_numbers read_shard(api::services& services, coordinator::group_service& gr
                                    .is_leader = each->is_leader(),
                                    .min_insync_replicas = each->min_insync_replicas()});
     });
-    for (const auto& runtime : groups.all()) {
+    for (const auto& runtime : part.groups->all()) {
         for (const auto& group : runtime->core().list()) {
             const auto* offsets = runtime->core().offsets_of(group.id);
             for (const auto& [where, stored] : *offsets) {
@@ -145,7 +155,8 @@ void add_requests(page& to, const std::vector<shard_numbers>& shards) {
     }
 }
 
-void add_partitions(page& to, const std::vector<shard_numbers>& shards, bool metadata_log_offline) {
+void add_partitions(page& to, const std::vector<shard_numbers>& shards, bool metadata_log_offline,
+                    std::size_t leaderless) {
     std::map<coordinator::group::topic_partition, offset> ends;
     std::size_t count = 0;
     std::size_t offline = 0;
@@ -157,62 +168,101 @@ void add_partitions(page& to, const std::vector<shard_numbers>& shards, bool met
             to.add(metric::log_start, static_cast<double>(each.start.value()), labels);
             to.add(metric::log_end, static_cast<double>(each.end.value()), labels);
             to.add(metric::jmx_log_size, static_cast<double>(each.bytes), labels);
-            to.add(metric::oldest_offset, static_cast<double>(each.start.value()), labels);
-            to.add(metric::current_offset, static_cast<double>(each.end.value()), labels);
+            if (each.is_leader) {
+                to.add(metric::oldest_offset, static_cast<double>(each.start.value()), labels);
+                to.add(metric::current_offset, static_cast<double>(each.end.value()), labels);
+            }
             ends[{.topic = each.topic, .partition = each.index}] = each.end;
             ++count;
             offline += each.offline ? 1 : 0;
         }
     }
     to.add(metric::partitions, static_cast<double>(count));
-    to.add(metric::offline_partitions, static_cast<double>(offline));
+    to.add(metric::offline_partitions, static_cast<double>(offline + leaderless));
     to.add(metric::jmx_partitions, static_cast<double>(count));
-    to.add(metric::jmx_offline_partitions, static_cast<double>(offline));
+    to.add(metric::jmx_offline_partitions, static_cast<double>(offline + leaderless));
     to.add(metric::offline_replicas, static_cast<double>(offline));
     to.add(metric::offline_directories, offline > 0 || metadata_log_offline ? 1 : 0);
     to.add(metric::metadata_log_offline, metadata_log_offline ? 1 : 0);
     for (const auto& shard : shards) {
         for (const auto& each : shard.groups) {
+            metric_labels labels{{"consumergroup", each.group},
+                                 {"topic", each.where.topic},
+                                 {"partition", std::to_string(each.where.partition.value())}};
+            to.add(metric::group_offset, static_cast<double>(each.committed.value()), labels);
             const auto end = ends.find(each.where);
             if (end == ends.end()) continue;
             const auto lag = std::max<std::int64_t>(0, end->second - each.committed);
-            metric_labels labels{{"group", each.group},
-                                 {"topic", each.where.topic},
-                                 {"partition", std::to_string(each.where.partition.value())}};
-            to.add(metric::group_lag, static_cast<double>(lag), labels);
-            labels.front().first = "consumergroup";
             to.add(metric::exporter_group_lag, static_cast<double>(lag), labels);
-            to.add(metric::group_offset, static_cast<double>(each.committed.value()), labels);
+            labels.front().first = "group";
+            to.add(metric::group_lag, static_cast<double>(lag), labels);
         }
     }
 }
 
+// Only the leader reports a partition, so that sums over all nodes count it once.
 void add_replicas(page& to, const std::vector<shard_numbers>& shards,
                   const controller::metadata_image& image) {
-    double leaders = 0;
-    double under_replicated = 0;
+    std::map<metric, double> sums = {
+        {metric::leaders, 0},           {metric::under_replicated_count, 0},
+        {metric::at_min_isr_count, 0},  {metric::under_min_isr_count, 0},
+        {metric::reassigning_count, 0}, {metric::follower_lag, 0}};
     for (const auto& shard : shards) {
         for (const auto& each : shard.partitions) {
             const auto* topic = image.topic(each.topic);
             const auto* state = topic ? image.partition(topic->id, each.index) : nullptr;
-            if (!state || state->replicas.empty()) continue;
+            if (!state || state->replicas.empty() || !each.is_leader) continue;
             const metric_labels labels{{"topic", each.topic},
                                        {"partition", std::to_string(each.index.value())}};
-            const auto replicas = std::ssize(state->replicas);
-            const auto in_sync = std::ssize(state->isr);
+            const auto flag = [&](metric which, metric sum, bool is_set) {
+                to.add(which, is_set ? 1 : 0, labels);
+                sums[sum] += is_set ? 1 : 0;
+            };
+            const auto replicas = state->replicas.size();
+            const auto in_sync = state->isr.size();
             to.add(metric::replicas, static_cast<double>(replicas), labels);
             to.add(metric::jmx_replicas, static_cast<double>(replicas), labels);
             to.add(metric::in_sync_replicas, static_cast<double>(in_sync), labels);
-            to.add(metric::under_replicated, in_sync < replicas ? 1 : 0, labels);
-            to.add(metric::at_min_isr, in_sync == each.min_insync_replicas ? 1 : 0, labels);
-            to.add(metric::under_min_isr, in_sync < each.min_insync_replicas ? 1 : 0, labels);
             to.add(metric::preferred_leader, state->leader == state->replicas[0] ? 1 : 0, labels);
-            leaders += each.is_leader && !each.offline ? 1 : 0;
-            under_replicated += in_sync < replicas ? 1 : 0;
+            flag(metric::under_replicated, metric::under_replicated_count,
+                 in_sync + state->adding.size() < replicas);
+            flag(metric::at_min_isr, metric::at_min_isr_count, in_sync == each.min_insync_replicas);
+            flag(metric::under_min_isr, metric::under_min_isr_count,
+                 in_sync < each.min_insync_replicas);
+            sums[metric::leaders] += each.offline ? 0 : 1;
+            sums[metric::reassigning_count] += state->is_reassigning() ? 1 : 0;
         }
+        sums[metric::isr_shrinks] += static_cast<double>(shard.isr_shrinks);
+        sums[metric::isr_expands] += static_cast<double>(shard.isr_expands);
+        sums[metric::replicated_in] += static_cast<double>(shard.replicated_in);
+        sums[metric::replicated_out] += static_cast<double>(shard.replicated_out);
+        sums[metric::follower_lag] =
+            std::max(sums[metric::follower_lag], static_cast<double>(shard.follower_lag));
     }
-    to.add(metric::leaders, leaders);
-    to.add(metric::under_replicated_count, under_replicated);
+    for (const auto& [which, value] : sums)
+        to.add(which, value);
+}
+
+// Returns the number of partitions without a leader. As in Kafka, only the active controller
+// reports other values than 0.
+std::size_t add_cluster(page& to, const controller::metadata_image& image, bool is_active) {
+    double fenced = 0;
+    double displaced = 0;
+    std::size_t leaderless = 0;
+    for (const auto& [id, broker] : image.brokers())
+        fenced += broker.fenced ? 1 : 0;
+    image.for_each_topic([&](const auto& topic) {
+        for (const auto& each : topic->partitions) {
+            leaderless += each.leader == no_node ? 1 : 0;
+            displaced += !each.replicas.empty() && each.leader != each.replicas.front() ? 1 : 0;
+        }
+    });
+    to.add(metric::active_controller, is_active ? 1 : 0);
+    to.add(metric::active_brokers,
+           is_active ? static_cast<double>(image.brokers().size()) - fenced : 0);
+    to.add(metric::fenced_brokers, is_active ? fenced : 0);
+    to.add(metric::displaced_leaders, is_active ? displaced : 0);
+    return is_active ? leaderless : 0;
 }
 
 constexpr std::pair<metric, std::uint64_t api::topic_counts::*> topic_counters[] = {
@@ -241,18 +291,21 @@ void add_topics(page& to, const std::vector<shard_numbers>& shards,
     }
 }
 
-// This node is the only voter and has the only replica of each partition.
-void add_quorum(page& to, const raft::metadata_log& log, const controller::metadata_image& image) {
-    to.add(metric::raft_state, 1, {{"current_state", "leader"}});
-    to.add(metric::raft_leader, log.self().value());
-    to.add(metric::raft_vote, log.self().value());
-    to.add(metric::raft_epoch, log.epoch().value());
-    to.add(metric::raft_high_watermark, static_cast<double>(log.high_watermark().value()));
-    to.add(metric::raft_end, static_cast<double>(log.end_offset().value()));
+void add_quorum(page& to, quorum_member& member, const controller::metadata_image& image) {
+    const auto& quorum = member.quorum();
+    const auto* local = member.gateway().local();
+    const auto role = local ? raft::to_text(quorum.core().role()) : "observer";
+    to.add(metric::raft_state, 1, {{"current_state", std::string(role)}});
+    to.add(metric::raft_leader, quorum.leader().value());
+    to.add(metric::raft_vote, quorum.core().stored().voted.value());
+    to.add(metric::raft_epoch, quorum.epoch().value());
+    to.add(metric::raft_high_watermark, static_cast<double>(quorum.high_watermark().value()));
+    to.add(metric::raft_end, static_cast<double>(quorum.log().tip().end.value()));
     to.add(metric::raft_commit_time,
-           std::chrono::duration<double, std::milli>(log.commit_time_average()).count());
-    to.add(metric::active_controller, log.is_offline() ? 0 : 1);
-    to.add(metric::unclean_elections, 0);
+           std::chrono::duration<double, std::milli>(quorum.commit_time_average()).count());
+    const auto counts = local ? local->counts() : controller::controller_counts{};
+    to.add(metric::elections, static_cast<double>(counts.elections));
+    to.add(metric::unclean_elections, static_cast<double>(counts.unclean_elections));
     for (const auto& [id, each] : image.brokers()) {
         if (each.endpoints.empty()) continue;
         const auto& first = each.endpoints.front();
@@ -348,27 +401,30 @@ void add_process(page& to) {
 io::task<std::vector<metric_family>> gather_metrics(metrics_sources from) {
     page made;
     std::vector<shard_numbers> shards;
-    for (std::size_t index = 0; index < from.shards.size(); ++index) {
-        auto& services = *from.shards[index];
-        auto read = [&services, &groups = *services.shards[index].groups,
-                     cleaner = from.cleaners[index], &memory = *from.limits.memory[index]] {
-            return read_shard(services, groups, cleaner, memory);
+    const auto& parts = from.node.shards();
+    auto& home = parts.front()->home;
+    auto& member = from.node.member();
+    for (std::size_t index = 0; index < parts.size(); ++index) {
+        auto read = [&part = *parts[index], &memory = *from.limits.memory[index]] {
+            return read_shard(part, memory);
         };
         shards.push_back(
-            co_await io::submit<decltype(read)>(from.home, services.shard, std::move(read)));
+            co_await io::submit<decltype(read)>(home, parts[index]->home, std::move(read)));
         made.add(metric::shard_cpu, shards.back().cpu_seconds, {{"shard", std::to_string(index)}});
     }
     add_requests(made, shards);
-    const auto image = from.shards.front()->replicas.snapshot();
-    add_quorum(made, from.metadata_log, *image);
-    auto build = [&, is_offline = from.metadata_log.is_offline()] {
-        add_partitions(made, shards, is_offline);
+    const auto image = parts.front()->replicas->snapshot();
+    add_quorum(made, member, *image);
+    const auto* local = member.gateway().local();
+    auto build = [&, is_offline = member.log().is_offline(),
+                  is_active = local && local->is_active()] {
+        add_partitions(made, shards, is_offline, add_cluster(made, *image, is_active));
         add_replicas(made, shards, *image);
         add_topics(made, shards, *image);
-        add_disk(made, from.shards.front()->disk);
+        add_disk(made, parts.front()->services->disk);
         add_process(made);
     };
-    co_await io::run_blocking(from.home, from.builder, std::move(build));
+    co_await io::run_blocking(home, from.builder, std::move(build));
     add_flushes(made, shards);
     add_cleaning(made, shards);
     add_request_memory(made, shards);

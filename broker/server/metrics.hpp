@@ -7,19 +7,15 @@
 #include <vector>
 
 #include "base/metrics.hpp"
-#include "broker/api/services.hpp"
 #include "broker/network/server.hpp"
-#include "broker/replication/log_cleaner.hpp"
+#include "broker/server/engine.hpp"
 
 namespace weir::broker::server {
 
 struct metrics_sources {
-    io::shard& home;
-    const raft::metadata_log& metadata_log;  // on `home`
+    engine& node;
     const network::shared_limits& limits;
     io::blocking_thread& builder;  // makes the samples, so that a large page delays no request
-    std::vector<api::services*> shards;
-    std::vector<replication::log_cleaner*> cleaners;  // of the shards; null: none
     std::vector<network::server*> servers;
     std::vector<std::string> listeners;  // the names of the servers
 };

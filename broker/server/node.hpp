@@ -27,12 +27,14 @@ struct node_options {
     // directory. Both appear in the error of a second process that opens the directory.
     std::string program = "another broker";
     std::string directory_option = "log.dirs";
+    // Polled while start() waits for other nodes; start() fails when it returns true.
+    std::function<bool()> is_cancelled;
 };
 
 class node {
   public:
-    // Formats or recovers the data directory, and blocks until clients can connect. The error
-    // message says what to do.
+    // Formats or recovers the data directory, and blocks until clients can connect. In a cluster,
+    // that needs a majority of the voters. The error message says what to do.
     static std::expected<std::unique_ptr<node>, std::string> start(config::broker_config config,
                                                                    node_options options = {});
     // Stops.
@@ -40,7 +42,7 @@ class node {
     node(const node&) = delete;
     node& operator=(const node&) = delete;
 
-    // The port of the first listener for clients.
+    // The port of the first listener for clients; 0 on a node that is only a controller.
     std::uint16_t port() const;
     const std::string& cluster_id() const;
     // The port of /metrics; 0 when there is none.
@@ -51,7 +53,16 @@ class node {
     // Lists the logs that cannot be written and why; empty if there are none. Blocks like
     // metrics().
     std::string trouble() const;
-    // Finishes running requests, syncs and marks a clean shutdown. May be called more than once.
+    // Whether other nodes can be part of this node's cluster.
+    bool is_clustered() const;
+    // Offers to run the named jobs, instead of those named before. False if the controller has not
+    // stored that.
+    bool offer_jobs(std::vector<std::string> names);
+    // The offered jobs that this node has to run now. Each job belongs to one of the live brokers
+    // that offer it. A node that has lost contact with the controller has none.
+    std::vector<std::string> assigned_jobs() const;
+    // Hands over its partitions, finishes running requests, syncs and marks a clean shutdown. May
+    // be called more than once.
     void stop();
 
   private:

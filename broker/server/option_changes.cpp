@@ -1,11 +1,12 @@
 #include "broker/server/option_changes.hpp"
 
 #include "base/log.hpp"
+#include "broker/server/service_options.hpp"
 
 namespace weir::broker::server {
 namespace {
 
-void log_changes(const api::broker_change& done, const std::vector<config::problem>& warnings) {
+void log_changes(const api::config_update& done, const std::vector<config::problem>& warnings) {
     const auto* scope = done.resource.name.empty() ? "all brokers" : "this broker";
     for (const auto& each : done.changes) {
         if (!each.value) {
@@ -24,15 +25,10 @@ void log_changes(const api::broker_change& done, const std::vector<config::probl
 
 }  // namespace
 
-config::dynamic_values dynamic_values_of(const controller::metadata_image& image, node_id self) {
-    constexpr auto type = controller::resource_type::broker;
-    return {.broker = image.configs({.type = type, .name = std::to_string(self.value())}),
-            .cluster = image.configs({.type = type, .name = ""})};
-}
-
 std::expected<option_changes::checked_change, std::string> option_changes::check(
-    const api::broker_change& wanted) const {
-    const auto stored = dynamic_values_of(controller_.image(), node_id(startup_.node_id));
+    const api::config_update& wanted) const {
+    const auto stored =
+        dynamic_values_of(node_.member().loader().image(), node_id(startup_.node_id));
     config::dynamic_change change{.before = stored, .after = stored, .names = {}};
     auto& layer = wanted.resource.name.empty() ? change.after.cluster : change.after.broker;
     for (const auto& each : wanted.changes) {
@@ -54,26 +50,23 @@ std::expected<option_changes::checked_change, std::string> option_changes::check
     return checked;
 }
 
-io::task<error_code> option_changes::commit(const api::broker_change& wanted,
-                                            checked_change& checked) {
-    auto storing = controller_.change_configs(wanted.resource, wanted.changes);
-    const auto stored = co_await std::move(storing);
-    if (stored != error_code::none) co_return stored;
+io::task<controller::failure> option_changes::commit(const api::config_update& wanted,
+                                                     checked_change& checked) {
+    auto outcome = co_await api::store_configs(node_.member().gateway(), wanted);
+    if (outcome.code != error_code::none) co_return outcome;
     log_changes(wanted, checked.next.warnings);
-    if (!checked.changes_listeners) co_return error_code::none;
+    auto& lifecycle = node_.lifecycle();
+    co_await lifecycle.flush();
+    if (!checked.changes_listeners) co_return outcome;
     listeners_.retain(checked.next.config.listeners);
     listeners_.add(std::move(checked.bound));
-    const auto& brokers = controller_.image().brokers();
-    const auto registered = brokers.find(node_id(startup_.node_id));
-    if (registered == brokers.end()) co_return error_code::broker_not_available;
-    auto self = registered->second;
-    self.endpoints.clear();
-    listeners_.advertise(checked.next.config.advertised, self);
-    auto advertising = controller_.update_broker(std::move(self), incarnation_);
-    co_return co_await std::move(advertising);
+    auto profile = lifecycle.profile();
+    profile.endpoints = listeners_.advertise(checked.next.config.advertised);
+    outcome.code = co_await lifecycle.amend(std::move(profile));
+    co_return outcome;
 }
 
-io::task<controller::failure> option_changes::apply(api::broker_change wanted) {
+io::task<controller::failure> option_changes::apply(api::config_update wanted) {
     while (is_busy_)
         co_await idle_.wait();
     controller::failure outcome;
@@ -88,7 +81,7 @@ io::task<controller::failure> option_changes::apply(api::broker_change wanted) {
     } else if (!wanted.validate_only) {
         is_busy_ = true;
         auto committing = commit(wanted, *checked);
-        outcome.code = co_await std::move(committing);
+        outcome = co_await std::move(committing);
         is_busy_ = false;
         idle_.notify_all();
     }

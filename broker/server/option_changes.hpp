@@ -3,27 +3,20 @@
 // all other options when the change is published. Owned by the first shard.
 #pragma once
 
-#include "broker/api/services.hpp"
+#include "broker/server/engine.hpp"
 #include "broker/server/listener_set.hpp"
 #include "config/dynamic_config.hpp"
 
 namespace weir::broker::server {
 
-config::dynamic_values dynamic_values_of(const controller::metadata_image& image, node_id self);
-
 class option_changes {
   public:
-    option_changes(io::shard& home, const config::broker_config& startup,
-                   controller::controller& controller, listener_set& listeners,
-                   base::uuid incarnation)
-        : startup_(startup),
-          controller_(controller),
-          listeners_(listeners),
-          incarnation_(incarnation),
-          idle_(home) {}
+    option_changes(io::shard& home, const config::broker_config& startup, engine& node,
+                   listener_set& listeners)
+        : startup_(startup), node_(node), listeners_(listeners), idle_(home) {}
 
     // Completes when the change is durable and in effect. The code is none on success.
-    io::task<controller::failure> apply(api::broker_change wanted);
+    io::task<controller::failure> apply(api::config_update wanted);
     // Waits for the change in progress and rejects later ones.
     io::task<void> stop();
 
@@ -34,13 +27,12 @@ class option_changes {
         listener_set::entries bound;
     };
 
-    std::expected<checked_change, std::string> check(const api::broker_change& wanted) const;
-    io::task<error_code> commit(const api::broker_change& wanted, checked_change& checked);
+    std::expected<checked_change, std::string> check(const api::config_update& wanted) const;
+    io::task<controller::failure> commit(const api::config_update& wanted, checked_change& checked);
 
     const config::broker_config& startup_;
-    controller::controller& controller_;
+    engine& node_;
     listener_set& listeners_;
-    base::uuid incarnation_;
     bool is_busy_ = false;
     bool is_stopping_ = false;
     io::condition idle_;

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "config/group_config.hpp"
+#include "config/topic_config.hpp"
 
 namespace weir::broker::server {
 namespace {
@@ -81,6 +82,58 @@ replication::cleaner_options cleaning_options(const config::broker_config& confi
                 std::chrono::milliseconds(std::min(config.log_cleaner_backoff_ms, backoff_ms_max)),
             .key_memory = memory / shards,
             .bytes_per_second_max = config.log_cleaner_io_max_bytes_per_second};
+}
+
+raft::quorum_settings quorum_options(const config::broker_config& config, const identity& self) {
+    const auto& cluster = config.cluster;
+    raft::quorum_settings settings{
+        .self = self.node,
+        .cluster_id = self.cluster_id,
+        .directory_id = base::uuid::from_text(self.directory_id).value_or(base::uuid()),
+        .listener_name = cluster.voters.empty() ? "" : cluster.voters.begin()->second.name,
+        .election_timeout_ms = cluster.election_timeout_ms,
+        .fetch_timeout_ms = cluster.fetch_timeout_ms,
+        .request_timeout_ms = cluster.request_timeout_ms,
+        .retry_backoff_ms = cluster.retry_backoff_ms};
+    for (const auto& [id, address] : cluster.voters)
+        settings.voters[node_id(id)] = {.host = address.host, .port = address.port};
+    return settings;
+}
+
+controller::controller_settings controller_options(const config::broker_config& config,
+                                                   const identity& self) {
+    const auto& cluster = config.cluster;
+    constexpr std::int64_t interval_seconds_max = 365LL * 86'400;  // more could overflow the clock
+    return {.rules = {.self = self.node,
+                      .num_partitions = config.num_partitions,
+                      .default_replication_factor = config.default_replication_factor,
+                      .delete_topics = config.delete_topic_enable,
+                      .check_topic_config = config::check_topic_config,
+                      .cluster_id = self.cluster_id,
+                      .min_insync_replicas = config.min_insync_replicas,
+                      .unclean_leader_election = cluster.unclean_leader_election_enable,
+                      .session_timeout_ms = cluster.session_timeout_ms,
+                      .expects_replicas = config.has_other_voters() || !cluster.is_broker},
+            .inter_broker_listener = cluster.inter_broker_listener,
+            .rebalances_leaders = cluster.auto_leader_rebalance_enable,
+            .review_interval = std::chrono::seconds(
+                std::min(cluster.leader_check_interval_seconds, interval_seconds_max))};
+}
+
+replication::fetcher_options follower_options(const config::broker_config& config) {
+    const auto& cluster = config.cluster;
+    return {.listener = cluster.inter_broker_listener,
+            .wait_ms_max = cluster.replica_fetch_wait_max_ms,
+            .partition_bytes_max = cluster.replica_fetch_max_bytes,
+            .response_bytes_max = cluster.replica_fetch_response_max_bytes,
+            .backoff_ms_max = cluster.replica_fetch_backoff_ms,
+            .timeout = std::chrono::milliseconds(cluster.replica_socket_timeout_ms)};
+}
+
+config::dynamic_values dynamic_values_of(const controller::metadata_image& image, node_id self) {
+    constexpr auto type = controller::resource_type::broker;
+    return {.broker = image.configs({.type = type, .name = std::to_string(self.value())}),
+            .cluster = image.configs({.type = type, .name = ""})};
 }
 
 }  // namespace weir::broker::server

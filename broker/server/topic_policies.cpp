@@ -68,6 +68,8 @@ replication::topic_policy policy_of(const config::broker_config& config,
         .codec = chosen,
         .compression_level = level_of(settings, chosen)};
     policy.min_insync_replicas = static_cast<std::int32_t>(settings.number("min.insync.replicas"));
+    policy.throttled_leaders = settings.text("leader.replication.throttled.replicas");
+    policy.throttled_followers = settings.text("follower.replication.throttled.replicas");
     return policy;
 }
 

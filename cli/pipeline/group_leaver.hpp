@@ -15,4 +15,7 @@ namespace weir::cli {
 connect::worker::leave_function make_group_leaver(
     std::string bootstrap, const std::vector<std::pair<std::string, std::string>>& settings);
 
+// For the cluster of the embedded broker.
+connect::worker::clear_function make_group_clearer(std::string bootstrap);
+
 }  // namespace weir::cli

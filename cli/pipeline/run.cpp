@@ -44,9 +44,14 @@ std::expected<std::unique_ptr<broker::node>, std::string> start_broker(
         return nullptr;
     }
     auto written = *of.broker;
-    auto node = broker::node::start(
-        weir::config::make_broker_config(written),
-        {.on_ready = {}, .program = program, .directory_option = directory_option});
+    auto config = weir::config::make_broker_config(written);
+    if (!config.cluster.is_broker) {
+        return std::unexpected("a pipeline needs a broker; start this controller with weir broker");
+    }
+    auto node = broker::node::start(std::move(config), {.on_ready = {},
+                                                        .program = program,
+                                                        .directory_option = directory_option,
+                                                        .is_cancelled = is_stop_pending});
     if (node) base::log_info("the broker is ready: clients connect to port {}", (*node)->port());
     return node;
 }
@@ -87,6 +92,7 @@ int run(const std::string& path, const sigset_t& blocked) {
     }
     if (*lock) (*lock)->sign();
     auto node = start_broker(read.result, program);
+    if (!node && is_stop_pending()) return exit_ok;
     if (!node) {
         base::log_error("{}", node.error());
         return exit_failed;

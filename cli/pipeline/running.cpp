@@ -71,6 +71,14 @@ std::string worker_id_of(const connect::pipeline::pipeline& of) {
     return fmt::format("{:08x}", base::crc32c(base::as_bytes(name)));
 }
 
+// Brokers that are down or still starting count too.
+std::int32_t replication_for(weir::config::settings written) {
+    const auto config = weir::config::make_broker_config(written);
+    const auto voters =
+        static_cast<std::int32_t>(config.is_voter() ? config.cluster.voters.size() : 1);
+    return std::max<std::int32_t>(config.default_replication_factor, std::min(voters, 3));
+}
+
 }  // namespace
 
 std::filesystem::path worker_directory(const connect::pipeline::pipeline& of) {
@@ -94,8 +102,7 @@ std::expected<std::unique_ptr<running_pipeline>, std::string> running_pipeline::
     if (auto started = made->start_worker(); !started) return std::unexpected(started.error());
     if (auto started = made->start_pages(); !started) return std::unexpected(started.error());
     made->forget_absent();
-    for (const auto& each : made->current_.what.components)
-        made->start_component(each);
+    made->start_components();
     return made;
 }
 
@@ -111,6 +118,10 @@ std::expected<void, std::string> running_pipeline::start_worker() {
     options.transforms = transforms::smt::make_chain;
     options.streams = transforms::streams::make_sql_transform;
     if (node_ == nullptr) options.worker_id = worker_id_of(of);
+    if (node_ != nullptr && node_->is_clustered()) {
+        options.clear_group = make_group_clearer(options.bootstrap);
+        options.replication_min = replication_for(*of.broker);
+    }
     options.data_dir = worker_directory(of);
     options.resolve = [from = secret_sources(directory_of(loader_.path()))](
                           const std::string& written) -> std::optional<std::string> {
@@ -155,6 +166,38 @@ const weir_connector* running_pipeline::connector_of(component_kind kind,
                                                       : connect::plugin::connector_kind::sink,
                                                   type);
     return found == nullptr ? nullptr : found->table;
+}
+
+std::vector<std::string> running_pipeline::keys() const {
+    std::vector<std::string> all;
+    all.reserve(current_.what.components.size());
+    for (const auto& each : current_.what.components)
+        all.push_back(name_of(each));
+    return all;
+}
+
+std::optional<component> running_pipeline::component_named(const std::string& key) const {
+    const std::lock_guard lock(mutex_);
+    const auto& all = current_.what.components;
+    const auto found = std::ranges::find(all, key, name_of);
+    return found == all.end() ? std::nullopt : std::optional(*found);
+}
+
+void running_pipeline::start_components() {
+    if (node_ == nullptr || !node_->is_clustered()) {
+        for (const auto& each : current_.what.components)
+            start_component(each);
+        return;
+    }
+    const auto start = [this](const std::string& key) {
+        if (const auto what = component_named(key)) start_component(*what);
+    };
+    const auto stop = [this](const std::string& key) {
+        base::log_info("{}: stopping here: it is no longer assigned to this node", key);
+        if (const auto what = component_named(key)) (void)worker_->forget(id_of(*what));
+    };
+    placer_ = std::make_unique<component_placer>(
+        *node_, keys(), component_placer::actions{.start = start, .stop = stop});
 }
 
 void running_pipeline::start_component(const component& what) {
@@ -273,23 +316,37 @@ void running_pipeline::reload() {
         base::log_info("reload: {}", each.text());
     const auto before = current_.what;
     take(std::move(read));
-    apply(changes, before);
+    if (placer_) {
+        placer_->change(keys(),
+                        [&](std::set<std::string>& here) { apply(changes, before, &here); });
+    } else {
+        apply(changes, before, nullptr);
+    }
     base::log_info("reload: done");
 }
 
 void running_pipeline::apply(const connect::pipeline::difference& changes,
-                             const connect::pipeline::pipeline& before) {
+                             const connect::pipeline::pipeline& before,
+                             std::set<std::string>* placed_here) {
     for (const auto& each : changes.components) {
         const auto* was = find_in(before.components, each.of, each.name);
         const auto* now = find_in(current_.what.components, each.of, each.name);
         const bool another = was != nullptr && now != nullptr && was->type != now->type;
-        if (each.kind == change_kind::removed || another) remove_component(*was);
-        if (each.kind == change_kind::added || another) start_component(*now);
-        if (each.kind == change_kind::changed && !another) update_component(*now);
+        const auto key = connect::stores::component_key(each.of, each.name);
+        const bool is_here = placed_here == nullptr || placed_here->contains(key);
+        if (each.kind == change_kind::removed || another) {
+            remove_component(*was);
+            if (placed_here != nullptr) placed_here->erase(key);
+        }
+        // The placer starts what is new.
+        if ((each.kind == change_kind::added || another) && placed_here == nullptr)
+            start_component(*now);
+        if (each.kind == change_kind::changed && !another && is_here) update_component(*now);
     }
 }
 
 void running_pipeline::stop() {
+    placer_.reset();
     if (server_) server_->stop(std::chrono::milliseconds(1000));
     server_.reset();
     if (worker_) worker_->stop_all();

@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "broker/server/node.hpp"
+#include "cli/pipeline/component_placer.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "connect/http/runtime.hpp"
 #include "connect/http/server.hpp"
@@ -44,6 +45,9 @@ class running_pipeline {
     running_pipeline(connect::pipeline::reading read, broker::node* node, pipeline_loader& loader);
     std::expected<void, std::string> start_worker();
     std::expected<void, std::string> start_pages();
+    void start_components();
+    std::vector<std::string> keys() const;
+    std::optional<connect::pipeline::component> component_named(const std::string& key) const;
     void start_component(const connect::pipeline::component& what);
     void update_component(const connect::pipeline::component& what);
     void remove_component(const connect::pipeline::component& what);
@@ -51,7 +55,7 @@ class running_pipeline {
     void forget(const connect::pipeline::component& gone,
                 const connect::stores::absent_component& found);
     void apply(const connect::pipeline::difference& changes,
-               const connect::pipeline::pipeline& before);
+               const connect::pipeline::pipeline& before, std::set<std::string>* placed_here);
     void take(connect::pipeline::reading read);
     const weir_connector* connector_of(connect::pipeline::component_kind kind,
                                        const std::string& type) const;
@@ -72,6 +76,7 @@ class running_pipeline {
     current_pipeline current_;  // under mutex_
     std::unique_ptr<connect::worker::worker> worker_;
     std::unique_ptr<connect::http::server> server_;
+    std::unique_ptr<component_placer> placer_;  // null: this node runs all components
 };
 
 }  // namespace weir::cli

@@ -15,8 +15,7 @@ namespace weir::connect::worker {
 
 class dead_letter_writer {
   public:
-    explicit dead_letter_writer(const task_setup& setup)
-        : setup_(setup), topics_(setup.options->request_timeout) {}
+    explicit dead_letter_writer(const task_setup& setup) : setup_(setup), topics_(*setup.options) {}
     ~dead_letter_writer() {
         if (producer_ && setup_.control->is_given_up()) producer_->abandon();
     }

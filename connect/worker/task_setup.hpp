@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <mutex>
 
 #include "connect/kafka/client.hpp"
 #include "connect/pipeline/pipeline.hpp"
@@ -21,6 +22,7 @@ struct task_setup {
     std::shared_ptr<stores::member_store> members;  // of sinks; may be null
     std::shared_ptr<task_metrics> metrics;
     std::shared_ptr<run_control> control;
+    std::shared_ptr<std::once_flag> takeover;  // shared by the tasks of a component
 };
 
 // "source.applog-0": in log lines, client ids and thread names.

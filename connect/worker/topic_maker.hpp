@@ -8,12 +8,14 @@
 #include <string>
 
 #include "connect/kafka/producer.hpp"
+#include "connect/worker/worker_options.hpp"
 
 namespace weir::connect::worker {
 
 class topic_maker {
   public:
-    explicit topic_maker(kafka::milliseconds timeout) : timeout_(timeout) {}
+    explicit topic_maker(const worker_options& options)
+        : timeout_(options.request_timeout), replication_min_(options.replication_min) {}
 
     // Replicated as the cluster can: on three brokers, or on as many as there are. A topic that is
     // there stays as it is. A cluster that lets us create nothing but has the topic is fine.
@@ -21,7 +23,7 @@ class topic_maker {
         if (known_.contains(topic.name)) return {};
         const auto brokers = with.broker_count(timeout_);
         if (!brokers) return std::unexpected(brokers.error());
-        topic.replication = std::clamp(*brokers, 1, 3);
+        topic.replication = std::max(replication_min_, std::clamp(*brokers, 1, 3));
         const auto made = with.create_topic(topic, timeout_);
         if (!made) {
             const auto there = with.topic(topic.name, timeout_);
@@ -39,6 +41,7 @@ class topic_maker {
 
   private:
     kafka::milliseconds timeout_;
+    std::int32_t replication_min_;
     std::map<std::string, kafka::topic_rules, std::less<>> known_;
 };
 

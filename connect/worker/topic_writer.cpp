@@ -51,7 +51,7 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
     const auto fatal = producer_ ? producer_->fatal_error() : std::nullopt;
     // A transform shares its id with nobody: it is fenced only when a transaction has timed out.
     const bool is_source = setup_.component->kind == pipeline::component_kind::source;
-    if (is_source && (error.fenced || (fatal && fatal->fenced))) {
+    if (is_source && !setup_.options->clear_group && (error.fenced || (fatal && fatal->fenced))) {
         return cannot_heal(
             "another worker runs this source; it started later and fenced this one (" + error.text +
             ")");

@@ -27,8 +27,7 @@ class topic_writer {
         std::optional<kafka::topic_spec> required_topic = {};
     };
 
-    explicit topic_writer(const task_setup& setup)
-        : setup_(setup), topics_(setup.options->request_timeout) {}
+    explicit topic_writer(const task_setup& setup) : setup_(setup), topics_(*setup.options) {}
     ~topic_writer();
     topic_writer(const topic_writer&) = delete;
     topic_writer& operator=(const topic_writer&) = delete;

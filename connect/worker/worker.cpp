@@ -159,7 +159,20 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         task->thread = std::thread(body);
     }
 
+    // The members of a worker that has died would keep their partitions until their sessions end.
+    static void take_over_group(const task_setup& setup) {
+        const auto& clear = setup.options->clear_group;
+        if (!clear || setup.component->kind == pipeline::component_kind::source) return;
+        std::call_once(*setup.takeover, [&] {
+            if (const auto cleared = clear(group_of(setup)); !cleared) {
+                base::log_info("{}: the members of another node may delay this task: {}",
+                               task_name(setup), cleared.error().text);
+            }
+        });
+    }
+
     static run_end run_task(const std::weak_ptr<state>& from, const task_setup& setup) {
+        take_over_group(setup);
         if (setup.component->kind == pipeline::component_kind::transform)
             return run_transform(setup);
         {
@@ -285,6 +298,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         entry.component = std::make_shared<const pipeline::component>(std::move(what));
         entry.connector = connector;
         const auto count = source ? 1 : std::clamp(entry.component->tasks, 1, 1000);
+        const auto takeover = std::make_shared<std::once_flag>();
         for (std::int32_t task = 0; task < count; ++task) {
             entry.tasks.push_back(std::make_shared<supervised_task>(
                 task_setup{.options = options,
@@ -293,7 +307,8 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
                            .task = task,
                            .members = members,
                            .metrics = std::make_shared<task_metrics>(),
-                           .control = {}}));
+                           .control = {},
+                           .takeover = takeover}));
         }
         for (const auto& each : entry.tasks)
             step(each, core::event::run_asked{steady_ms()});

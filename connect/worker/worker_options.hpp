@@ -23,6 +23,9 @@ using milliseconds = std::chrono::milliseconds;
 using leave_function =
     std::function<kafka::client_result<void>(const std::string& group, const std::string& member)>;
 
+// Takes all members out of a group, after a moment for those that are leaving by themselves.
+using clear_function = std::function<kafka::client_result<void>(const std::string& group)>;
+
 // For each topic what tells it from others that had its name: 32 bits of its id; 0: unknown.
 using topic_id_function =
     std::function<std::vector<std::uint32_t>(const std::vector<std::string>& topics)>;
@@ -37,6 +40,11 @@ struct worker_options {
     kafka::reader_factory make_reader;
     // Empty: sinks wait for the sessions of a crashed process.
     leave_function leave_group;
+    // Set if each component is assigned to one of several workers at a time. It then takes its
+    // group from the previous worker when it starts, and a source that is fenced restarts.
+    clear_function clear_group;
+    // The topics that the worker creates have at least this many replicas.
+    std::int32_t replication_min = 1;
     // Empty: the ids of topics are unknown to sinks.
     topic_id_function topic_ids;
     // The worker's own file is there; components have theirs from their settings.

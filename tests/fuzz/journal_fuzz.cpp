@@ -7,7 +7,7 @@
 #include "broker/log/partition_log.hpp"
 #include "broker/protocol/batch_builder.hpp"
 #include "tests/fuzz/target.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 namespace weir::fuzz {
 namespace {

@@ -11,7 +11,7 @@
 #include "broker/protocol/batch_builder.hpp"
 #include "tests/fuzz/batch_repair.hpp"
 #include "tests/fuzz/target.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 namespace weir::fuzz {
 namespace {

@@ -6,6 +6,7 @@
 #include "tests/fuzz/memory.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/golden/text_codes.hpp"
+#include "tests/support/joining.hpp"
 
 namespace weir::fuzz {
 namespace {
@@ -43,8 +44,10 @@ void decide(controller_core& core) {
     }
     (void)core.create_topics(create);
     (void)core.create_partitions(more);
-    (void)core.register_broker({.id = node_id(1)}, topic_id{.high = 1, .low = 1});
-    (void)core.allocate_producer_ids(node_id(1));
+    (void)test::join(core, {.id = 1, .epoch = 0});
+    (void)core.allocate_producer_ids({.broker_id = node_id(1), .broker_epoch = 0});
+    (void)core.review_leaders(true);
+    (void)core.fence(node_id(1), 0);
     (void)core.delete_topics(removal);
     ask(core.image());
 }
@@ -95,7 +98,7 @@ metadata_records decided() {
         all.insert(all.end(), more.begin(), more.end());
     };
     add(core.initial_features());
-    add(core.register_broker({.id = node_id(1), .epoch = 3}, topic_id{.high = 1, .low = 1}));
+    add(test::join(core, {.id = 1, .epoch = 3}));
     protocol::create_topics_request create;
     for (const auto* name : {"a", "b.c"}) {
         auto& wanted = create.topics.emplace_back();
@@ -114,8 +117,8 @@ metadata_records decided() {
     more.topics.back().assignments.reset();
     add(core.create_partitions(more).records);
     add(core.change_configs({.name = "a"}, {{.name = "retention.ms", .value = std::nullopt}}));
-    add(core.register_broker({.id = node_id(1), .epoch = 9}, topic_id{.high = 1, .low = 2}));
-    add(core.allocate_producer_ids(node_id(1)).records);
+    add(test::join(core, {.id = 1, .epoch = 9}));
+    add(core.allocate_producer_ids({.broker_id = node_id(1), .broker_epoch = 9}).records);
     protocol::delete_topics_request removal;
     removal.topic_names = {"b.c"};
     add(core.delete_topics(removal).records);

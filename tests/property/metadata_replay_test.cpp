@@ -6,6 +6,7 @@
 
 #include "base/prng.hpp"
 #include "broker/controller/core/controller_core.hpp"
+#include "tests/support/joining.hpp"
 
 namespace weir::broker::controller {
 namespace {
@@ -69,8 +70,7 @@ class life {
             case 7:
                 return change_feature();
             default:
-                return random_.below(3) == 0 ? register_broker()
-                                             : core_.allocate_producer_ids(any_node()).records;
+                return random_.below(3) == 0 ? register_broker() : allocate_producer_ids();
         }
     }
     const controller_core& core() const { return core_; }
@@ -156,10 +156,15 @@ class life {
         return change({.type = resource_type::broker, .name = fmt::format("{}", any_node())});
     }
     metadata_records register_broker() {
-        broker_image broker{.id = any_node(), .epoch = ++epoch_};
-        broker.endpoints.push_back({.listener = "PLAINTEXT", .host = "h", .port = 9092});
-        if (random_.below(2) == 0) broker.rack = "r";
-        return core_.register_broker(broker, {.high = random_.next(), .low = 1});
+        test::joiner who{.id = any_node().value(), .epoch = ++epoch_};
+        if (random_.below(2) == 0) who.rack = "r";
+        return test::join(core_, who);
+    }
+    metadata_records allocate_producer_ids() {
+        const auto* broker = core_.image().broker(any_node());
+        if (!broker) return {};
+        return core_.allocate_producer_ids({.broker_id = broker->id, .broker_epoch = broker->epoch})
+            .records;
     }
 
     base::prng random_;

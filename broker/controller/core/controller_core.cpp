@@ -1,9 +1,39 @@
 #include "broker/controller/core/controller_core.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <limits>
 
 namespace weir::broker::controller {
+namespace {
+
+constexpr const char* min_isr_name = "min.insync.replicas";
+constexpr const char* unclean_name = "unclean.leader.election.enable";
+
+config_resource all_brokers() {
+    return {.type = resource_type::broker};
+}
+
+metadata_record record_of_config(const config_resource& resource, const config_change& change) {
+    return protocol::config_record{.resource_type = static_cast<std::int8_t>(resource.type),
+                                   .resource_name = resource.name,
+                                   .name = change.name,
+                                   .value = change.value};
+}
+
+// With an ELR, the minimum is the same for all brokers.
+failure check_min_isr(const config_resource& resource, const std::vector<config_change>& changes) {
+    const auto found = std::ranges::find(changes, min_isr_name, &config_change::name);
+    if (resource.type != resource_type::broker || found == changes.end()) return {};
+    if (resource.name.empty() == found->value.has_value()) return {};
+    return {.code = error_code::invalid_config,
+            .message =
+                resource.name.empty()
+                    ? "Cluster-level min.insync.replicas cannot be removed while ELR is enabled."
+                    : "Broker-level min.insync.replicas cannot be altered while ELR is enabled."};
+}
+
+}  // namespace
 
 controller_core::controller_core(controller_options options, std::uint64_t seed)
     : options_(std::move(options)), ids_(seed) {}
@@ -16,9 +46,93 @@ std::expected<void, std::string> controller_core::replay(const metadata_record& 
     return {};
 }
 
+void controller_core::activate(const metadata_image& committed, std::int64_t now_ms) {
+    image_ = committed;
+    now_ms_ = now_ms;
+    sessions_.clear();
+    for (const auto& [id, broker] : image_.brokers()) {
+        if (!broker.fenced) sessions_[id].heard_at_ms = now_ms;
+    }
+}
+
 void controller_core::apply(const metadata_records& records) {
     for (const auto& record : records)
         image_.apply(record);
+}
+
+void controller_core::add(metadata_record record, metadata_records& into) {
+    image_.apply(record);
+    into.push_back(std::move(record));
+}
+
+bool controller_core::is_active(node_id node) const {
+    const auto* broker = image_.broker(node);
+    return broker && broker->is_active();
+}
+
+change_rules controller_core::rules_of(const std::string& topic) const {
+    change_rules rules{.min_insync_replicas = options_.min_insync_replicas,
+                       .allows_unclean = options_.unclean_leader_election};
+    for (const auto* values : {&image_.configs(all_brokers()), &image_.configs({.name = topic})}) {
+        if (const auto found = values->find(min_isr_name); found != values->end()) {
+            const auto text = std::string_view(found->second)
+                                  .substr(std::min(found->second.size(),
+                                                   found->second.find_first_not_of(" \t+")));
+            (void)std::from_chars(text.data(), text.data() + text.size(),
+                                  rules.min_insync_replicas);
+        }
+        if (const auto found = values->find(unclean_name); found != values->end()) {
+            rules.allows_unclean = found->second.find_first_of("tT") != std::string::npos;
+        }
+    }
+    return rules;
+}
+
+// False if the edit changes nothing.
+bool controller_core::change(const topic_id& topic, partition_index index,
+                             const partition_edit& edit, metadata_records& into) {
+    const auto& current = *image_.partition(topic, index);
+    auto wanted = current;
+    auto rules = rules_of(image_.topic(topic)->name);
+    edit(wanted, rules);
+    auto record = change_partition(image_, current, std::move(wanted), rules);
+    if (!record) return false;
+    record->topic_id = topic;
+    record->partition_id = index;
+    elections_.all += record->leader > no_node && record->leader != current.leader ? 1 : 0;
+    elections_.unclean += record->leader_recovery_state > 0 ? 1 : 0;
+    add(std::move(*record), into);
+    return true;
+}
+
+void controller_core::change_each(const std::function<bool(const partition_image&)>& is_affected,
+                                  const partition_edit& edit, metadata_records& into) {
+    std::vector<std::pair<topic_id, partition_index>> affected;
+    image_.for_each_topic([&](const auto& topic) {
+        for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
+            if (!is_affected(topic->partitions[at])) continue;
+            affected.emplace_back(topic->id, partition_index(static_cast<std::int32_t>(at)));
+        }
+    });
+    std::ranges::sort(affected);
+    for (const auto& [topic, index] : affected)
+        change(topic, index, edit, into);
+}
+
+// The ELR is safe only if the controller and all leaders use the same minimum.
+void controller_core::unify_min_isr(metadata_records& into) {
+    if (image_.feature_level(elr_feature) == 0) return;
+    if (!image_.configs(all_brokers()).contains(min_isr_name)) {
+        add(record_of_config(
+                all_brokers(),
+                {.name = min_isr_name, .value = std::to_string(options_.min_insync_replicas)}),
+            into);
+    }
+    for (const auto& name : image_.configured(resource_type::broker)) {
+        const config_resource broker{.type = resource_type::broker, .name = name};
+        if (name.empty() || !image_.configs(broker).contains(min_isr_name)) continue;
+        add(record_of_config(broker, {.name = min_isr_name}), into);
+    }
 }
 
 topic_id controller_core::next_topic_id() {
@@ -34,82 +148,62 @@ metadata_records controller_core::change_configs(const config_resource& resource
                                                  const std::vector<config_change>& changes) {
     metadata_records records;
     for (const auto& change : changes) {
-        protocol::config_record record;
-        record.resource_type = static_cast<std::int8_t>(resource.type);
-        record.resource_name = resource.name;
-        record.name = change.name;
-        record.value = change.value;
-        records.emplace_back(std::move(record));
+        add(record_of_config(resource, change), records);
+        if (change.name != min_isr_name || image_.feature_level(elr_feature) == 0) continue;
+        // Under a lower minimum the high watermark moves on without the members of the ELR.
+        const bool is_topic = resource.type == resource_type::topic;
+        add(protocol::clear_elr_record{.topic_name = is_topic ? resource.name : ""}, records);
     }
-    apply(records);
     return records;
 }
 
-metadata_records controller_core::update_broker(const broker_image& broker,
-                                                base::uuid incarnation) {
-    protocol::register_broker_record record;
-    record.broker_id = broker.id;
-    record.incarnation_id = incarnation;
-    record.broker_epoch = broker.epoch;
-    for (const auto& endpoint : broker.endpoints) {
-        protocol::register_broker_record::broker_endpoint each;
-        each.name = endpoint.listener;
-        each.host = endpoint.host;
-        each.port = endpoint.port;
-        each.security_protocol = endpoint.security_protocol;
-        record.end_points.push_back(std::move(each));
-    }
-    record.rack = broker.rack;
-    record.fenced = false;
-    metadata_records records;
-    records.emplace_back(std::move(record));
-    apply(records);
-    return records;
-}
-
-metadata_records controller_core::register_broker(const broker_image& broker,
-                                                  base::uuid incarnation) {
-    auto records = update_broker(broker, incarnation);
-    // A new life of the broker is a new leader epoch of what it leads alone: clients and followers
-    // must be able to tell records of before and after (KIP-320).
-    std::vector<std::shared_ptr<const topic_image>> topics = image_.sorted_topics();
-    for (const auto& topic : topics) {
-        for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
-            const auto& partition = topic->partitions[index];
-            const std::vector<node_id> alone{broker.id};
-            // Kafka takes the last replica out of the ISR when it stops (KIP-966).
-            const bool is_last = partition.isr.empty() && partition.replicas == alone;
-            if (partition.isr != alone && !is_last) continue;
-            protocol::partition_change_record change;
-            if (is_last) {
-                change.isr = alone;
-                change.eligible_leader_replicas.emplace();
-            }
-            change.topic_id = topic->id;
-            change.partition_id = partition_index(static_cast<std::int32_t>(index));
-            change.leader = broker.id;
-            records.emplace_back(std::move(change));
+// The API handler has validated the values, and has turned every operation into SET or DELETE.
+plan<protocol::incremental_alter_configs_response> controller_core::incremental_alter_configs(
+    const protocol::incremental_alter_configs_request& request) {
+    plan<protocol::incremental_alter_configs_response> out;
+    for (const auto& wanted : request.resources) {
+        const config_resource resource{.type = static_cast<resource_type>(wanted.resource_type),
+                                       .name = wanted.resource_name};
+        std::vector<config_change> changes;
+        changes.reserve(wanted.configs.size());
+        for (const auto& each : wanted.configs)
+            changes.push_back({.name = each.name, .value = each.value});
+        auto refusal =
+            image_.feature_level(elr_feature) > 0 ? check_min_isr(resource, changes) : failure{};
+        if (resource.type == resource_type::topic && !image_.topic(resource.name)) {
+            refusal = {.code = error_code::unknown_topic_or_partition,
+                       .message = "The topic '" + resource.name + "' does not exist."};
         }
+        auto& answer = out.response.responses.emplace_back();
+        answer.resource_type = wanted.resource_type;
+        answer.resource_name = wanted.resource_name;
+        set_failure(answer, refusal);
+        if (refusal.code != error_code::none || request.validate_only) continue;
+        std::ranges::move(change_configs(resource, changes), std::back_inserter(out.records));
     }
-    apply(records);
-    return records;
+    return out;
 }
 
-controller_core::producer_id_block controller_core::allocate_producer_ids(node_id broker) {
+// KIP-730.
+plan<protocol::allocate_producer_ids_response> controller_core::allocate_producer_ids(
+    const protocol::allocate_producer_ids_request& request) {
     constexpr std::int32_t block_size = 1000;
     constexpr producer_id last{std::numeric_limits<std::int64_t>::max() - block_size};
-    if (image_.next_producer_id() > last) {
-        return {.records = {}, .first = no_producer_id, .error = error_code::unknown_server_error};
+    plan<protocol::allocate_producer_ids_response> out;
+    if (!has_epoch(request.broker_id, request.broker_epoch)) {
+        out.response.error_code = error_code::stale_broker_epoch;
+    } else if (image_.next_producer_id() > last) {
+        out.response.error_code = error_code::unknown_server_error;
+    } else {
+        out.response.producer_id_start = image_.next_producer_id();
+        out.response.producer_id_len = block_size;
+        add(protocol::producer_ids_record{.broker_id = request.broker_id,
+                                          .broker_epoch = request.broker_epoch,
+                                          .next_producer_id =
+                                              image_.next_producer_id() + block_size},
+            out.records);
     }
-    producer_id_block block{.first = image_.next_producer_id(), .count = block_size};
-    protocol::producer_ids_record record;
-    record.broker_id = broker;
-    const auto found = image_.brokers().find(broker);
-    record.broker_epoch = found == image_.brokers().end() ? -1 : found->second.epoch;
-    record.next_producer_id = block.first + block_size;
-    block.records.emplace_back(record);
-    apply(block.records);
-    return block;
+    return out;
 }
 
 }  // namespace weir::broker::controller

@@ -22,66 +22,47 @@ bool is_needed(const partition_image& partition, election type) {
     return partition.replicas.empty() || partition.leader != partition.replicas.front();
 }
 
-bool contains(const std::vector<node_id>& nodes, node_id node) {
-    return std::ranges::find(nodes, node) != nodes.end();
-}
-
 }  // namespace
 
-bool controller_core::is_alive(node_id node) const {
-    const auto found = image_.brokers().find(node);
-    return found != image_.brokers().end() && !found->second.fenced;
-}
-
-// The replica that shall lead: the preferred one when it is in sync; without a leader any of the
-// ISR, and at last any replica, which loses what only the others have.
-std::expected<node_id, failure> controller_core::next_leader(const partition_image& partition,
-                                                             bool unclean) const {
-    const auto& replicas = partition.replicas;
-    if (!unclean) {
-        const bool ready = !replicas.empty() && is_alive(replicas.front()) &&
-                           contains(partition.isr, replicas.front());
-        if (ready) return replicas.front();
-        return std::unexpected(failure{.code = error_code::preferred_leader_not_available,
-                                       .message = "The preferred leader was not available."});
-    }
-    for (const auto* from : {&partition.isr, &replicas}) {
-        const auto found =
-            std::ranges::find_if(*from, [this](auto node) { return is_alive(node); });
-        if (found != from->end()) return *found;
-    }
-    return std::unexpected(
-        failure{.code = error_code::eligible_leaders_not_available,
-                .message = "Eligible topic partition leaders are not available."});
-}
-
-std::expected<metadata_record, failure> controller_core::elect(const std::string& name,
-                                                               partition_index index,
-                                                               bool unclean) const {
+failure controller_core::elect(const std::string& name, partition_index index, bool unclean,
+                               metadata_records& into) {
     const auto* topic = image_.topic(name);
     if (!topic) {
-        return std::unexpected(failure{.code = error_code::unknown_topic_or_partition,
-                                       .message = fmt::format("No such topic as {}", name)});
+        return {.code = error_code::unknown_topic_or_partition,
+                .message = fmt::format("No such topic as {}", name)};
     }
-    const auto* partition = image_.partition(topic->id, index);
+    const auto id = topic->id;
+    const auto* partition = image_.partition(id, index);
     if (!partition) {
-        return std::unexpected(
-            failure{.code = error_code::unknown_topic_or_partition,
-                    .message = fmt::format("No such partition as {}-{}", name, index)});
+        return {.code = error_code::unknown_topic_or_partition,
+                .message = fmt::format("No such partition as {}-{}", name, index)};
     }
-    if (!is_needed(*partition, unclean ? election::unclean : election::preferred)) {
-        return std::unexpected(
-            failure{.code = error_code::election_not_needed,
-                    .message = "Leader election not needed for topic partition."});
+    const auto type = unclean ? election::unclean : election::preferred;
+    if (!is_needed(*partition, type)) {
+        return {.code = error_code::election_not_needed,
+                .message = "Leader election not needed for topic partition."};
     }
-    const auto leader = next_leader(*partition, unclean);
-    if (!leader) return std::unexpected(leader.error());
-    protocol::partition_change_record record;
-    record.topic_id = topic->id;
-    record.partition_id = index;
-    record.leader = *leader;
-    if (!contains(partition->isr, *leader)) record.isr = std::vector<node_id>{*leader};
-    return record;
+    const auto edit = [unclean](partition_image&, change_rules& rules) {
+        rules.prefers_first = !unclean;
+        rules.allows_unclean = unclean;
+    };
+    change(id, index, edit, into);
+    if (!is_needed(*image_.partition(id, index), type)) return {};
+    if (unclean) {
+        return {.code = error_code::eligible_leaders_not_available,
+                .message = "Eligible topic partition leaders are not available."};
+    }
+    return {.code = error_code::preferred_leader_not_available,
+            .message = "The preferred leader was not available."};
+}
+
+metadata_records controller_core::review_leaders(bool prefers_first) {
+    metadata_records records;
+    const auto type = prefers_first ? election::preferred : election::unclean;
+    change_each([type](const partition_image& each) { return is_needed(each, type); },
+                [=](partition_image&, change_rules& rules) { rules.prefers_first = prefers_first; },
+                records);
+    return records;
 }
 
 plan<protocol::elect_leaders_response> controller_core::elect_leaders(
@@ -91,19 +72,14 @@ plan<protocol::elect_leaders_response> controller_core::elect_leaders(
     const bool known = is_known(request.election_type);
     const bool unclean = static_cast<election>(request.election_type) == election::unclean;
     const auto add = [&](result_type& result, partition_index index, bool tell_unneeded) {
-        const auto record =
-            known ? elect(result.topic, index, unclean)
-                  : std::unexpected(failure{
-                        .code = error_code::invalid_request,
-                        .message = fmt::format("Unknown election type {}", request.election_type)});
-        const auto error = record ? error_code::none : record.error().code;
-        if (record) out.records.push_back(*record);
-        if (error == error_code::election_not_needed && !tell_unneeded) return;
+        const auto outcome = known ? elect(result.topic, index, unclean, out.records)
+                                   : failure{.code = error_code::invalid_request,
+                                             .message = fmt::format("Unknown election type {}",
+                                                                    request.election_type)};
+        if (outcome.code == error_code::election_not_needed && !tell_unneeded) return;
         auto& told = result.partition_result.emplace_back();
         told.partition_id = index;
-        told.error_code = error;
-        told.error_message.reset();
-        if (!record) told.error_message = record.error().message;
+        set_failure(told, outcome);
     };
     if (request.topic_partitions && request.topic_partitions->empty()) return out;
     if (!known) out.response.error_code = error_code::invalid_request;
@@ -127,7 +103,6 @@ plan<protocol::elect_leaders_response> controller_core::elect_leaders(
             }
         }
     }
-    apply(out.records);
     return out;
 }
 

@@ -58,6 +58,17 @@ std::expected<void, std::string> check_metadata_version(std::int16_t current,
                  "information."));
 }
 
+// A registration of an earlier release lists no features.
+std::expected<void, std::string> check_brokers(const metadata_image& image,
+                                               const feature_update& wanted) {
+    for (const auto& [id, broker] : image.brokers()) {
+        const auto& listed = broker.registration.features;
+        if (listed.empty() || supports_level(listed, wanted.name, wanted.level)) continue;
+        return invalid(wanted, fmt::format("Broker {} does not support this feature.", id));
+    }
+    return {};
+}
+
 metadata_record record_of_feature(std::string name, std::int16_t level) {
     protocol::feature_level_record record;
     record.name = std::move(name);
@@ -87,6 +98,13 @@ std::expected<void, std::string> check_feature_update(const metadata_image& imag
     if (!find_feature(wanted.name)) {
         return invalid(wanted, fmt::format("Feature {} not found.", wanted.name));
     }
+    if (auto checked = check_brokers(image, wanted); !checked) return checked;
+    const bool lacks_records = image.feature_level(metadata_version_feature) < level_with_elr;
+    if (wanted.name == elr_feature && wanted.level > 0 && lacks_records) {
+        return invalid(wanted, fmt::format("{} could not be set to 1 because it depends on "
+                                           "metadata.version level {}",
+                                           elr_feature, level_with_elr));
+    }
     if (wanted.name == metadata_version_feature) return check_metadata_version(current, wanted);
     return {};
 }
@@ -94,11 +112,14 @@ std::expected<void, std::string> check_feature_update(const metadata_image& imag
 metadata_records controller_core::initial_features() {
     metadata_records records;
     for (const auto& feature : served_features()) {
-        if (feature.initial_level > 0) {
-            records.push_back(record_of_feature(feature.name, feature.initial_level));
-        }
+        const bool is_idle = feature.name == elr_feature && !options_.expects_replicas;
+        if (feature.initial_level == 0 || is_idle) continue;
+        // Kafka reads the other records only after metadata.version.
+        const auto at = feature.name == metadata_version_feature ? records.begin() : records.end();
+        records.insert(at, record_of_feature(feature.name, feature.initial_level));
     }
     apply(records);
+    unify_min_isr(records);
     return records;
 }
 
@@ -139,6 +160,7 @@ plan<protocol::update_features_response> controller_core::update_features(
     }
     if (request.validate_only) return out;
     apply(records);
+    unify_min_isr(records);
     out.records = std::move(records);
     return out;
 }

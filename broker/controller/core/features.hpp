@@ -26,17 +26,38 @@ struct feature_range {
 };
 
 inline constexpr std::string_view metadata_version_feature = "metadata.version";
+inline constexpr std::string_view elr_feature = "eligible.leader.replicas.version";
 
-// metadata.version 30 is Kafka's 4.3-IV0. Features whose APIs are not served are not listed.
+// All features that a cluster of this node may have. metadata.version 30 is Kafka's 4.3-IV0.
 // kraft.version stays at 0: the voters of the quorum are those of the configuration.
-inline std::span<const feature_range> served_features() {
+inline std::span<const feature_range> known_features() {
     static constexpr feature_range features[] = {
+        {"eligible.leader.replicas.version", 0, 1, 1},
         {"group.version", 0, 1, 1},
         {"kraft.version", 0, 0, 0},
         {"metadata.version", 7, 30, 30},
         {"transaction.version", 0, 2, 2},
+        // Kafka's brokers may use these two beside Weir's; their APIs are not served.
+        {"share.version", 0, 1, 0},
+        {"streams.version", 0, 1, 0},
     };
     return features;
+}
+
+// Those that clients are shown and may change.
+inline std::span<const feature_range> served_features() {
+    return known_features().first(known_features().size() - 2);
+}
+
+// Whether the feature ranges of a registration include a level. An absent feature has level 0.
+template <class Ranges>
+bool supports_level(const Ranges& listed, std::string_view name, std::int16_t level) {
+    for (const auto& each : listed) {
+        if (each.name == name) {
+            return level >= each.min_supported_version && level <= each.max_supported_version;
+        }
+    }
+    return level == 0;
 }
 
 // How a level is changed; the numbers are those of UpdateFeatures.

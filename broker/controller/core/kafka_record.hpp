@@ -10,13 +10,11 @@
 #include "broker/protocol/records/abort_transaction_record.hpp"
 #include "broker/protocol/records/access_control_entry_record.hpp"
 #include "broker/protocol/records/begin_transaction_record.hpp"
-#include "broker/protocol/records/clear_elr_record.hpp"
 #include "broker/protocol/records/client_quota_record.hpp"
 #include "broker/protocol/records/delegation_token_record.hpp"
 #include "broker/protocol/records/end_transaction_record.hpp"
 #include "broker/protocol/records/fence_broker_record.hpp"
 #include "broker/protocol/records/no_op_record.hpp"
-#include "broker/protocol/records/register_controller_record.hpp"
 #include "broker/protocol/records/remove_access_control_entry_record.hpp"
 #include "broker/protocol/records/remove_delegation_token_record.hpp"
 #include "broker/protocol/records/remove_user_scram_credential_record.hpp"
@@ -28,8 +26,7 @@ namespace weir::broker::controller {
 
 using kafka_record = std::variant<
     protocol::no_op_record, protocol::begin_transaction_record, protocol::end_transaction_record,
-    protocol::abort_transaction_record, protocol::register_controller_record,
-    protocol::clear_elr_record, protocol::access_control_entry_record,
+    protocol::abort_transaction_record, protocol::access_control_entry_record,
     protocol::remove_access_control_entry_record, protocol::user_scram_credential_record,
     protocol::remove_user_scram_credential_record, protocol::delegation_token_record,
     protocol::remove_delegation_token_record, protocol::client_quota_record,

@@ -61,6 +61,16 @@ std::vector<std::shared_ptr<const topic_image>> metadata_image::sorted_topics() 
     return all;
 }
 
+const endpoint_image* broker_image::endpoint(std::string_view listener) const {
+    const auto found = std::ranges::find(endpoints, listener, &endpoint_image::listener);
+    return found == endpoints.end() ? nullptr : &*found;
+}
+
+const broker_image* metadata_image::broker(node_id id) const {
+    const auto found = brokers_.find(id);
+    return found == brokers_.end() ? nullptr : &found->second;
+}
+
 const config_values& metadata_image::configs(const config_resource& resource) const {
     static const config_values none;
     if (resource.type == resource_type::topic) {
@@ -94,6 +104,8 @@ void metadata_image::apply_one(const protocol::register_broker_record& record) {
     }
     broker.rack = record.rack;
     broker.fenced = record.fenced;
+    broker.is_stopping = record.in_controlled_shutdown;
+    broker.registration = record;
     brokers_.insert_or_assign(record.broker_id, std::move(broker));
 }
 
@@ -104,8 +116,42 @@ void metadata_image::apply_one(const protocol::unregister_broker_record& record)
 void metadata_image::apply_one(const protocol::broker_registration_change_record& record) {
     const auto found = brokers_.find(record.broker_id);
     if (found == brokers_.end()) return;
-    if (record.fenced > 0) found->second.fenced = true;
-    if (record.fenced < 0) found->second.fenced = false;
+    auto& [id, broker] = *found;
+    auto& stored = broker.registration;
+    if (record.fenced != 0) stored.fenced = broker.fenced = record.fenced > 0;
+    if (record.in_controlled_shutdown > 0)
+        stored.in_controlled_shutdown = broker.is_stopping = true;
+    if (!record.log_dirs.empty()) stored.log_dirs = record.log_dirs;
+    if (record.cordoned_log_dirs) stored.cordoned_log_dirs = record.cordoned_log_dirs;
+}
+
+void metadata_image::apply_one(const protocol::register_controller_record& record) {
+    controllers_.insert_or_assign(record.controller_id, record);
+}
+
+// An empty name stands for all topics.
+void metadata_image::apply_one(const protocol::clear_elr_record& record) {
+    std::vector<topic_id> affected;
+    const auto note = [&affected](const topic_image* each) {
+        const auto has_elr = [](const partition_image& partition) {
+            return !partition.elr.empty() || !partition.last_known_elr.empty();
+        };
+        if (each && std::ranges::any_of(each->partitions, has_elr)) affected.push_back(each->id);
+    };
+    if (record.topic_name.empty()) {
+        for_each_topic([&note](const auto& each) { note(each.get()); });
+    } else {
+        note(topic(record.topic_name));
+    }
+    // Kafka applies this as a change of each partition that has such replicas.
+    for (const auto& id : affected) {
+        for (auto& partition : edit_topic(id)->partitions) {
+            if (partition.elr.empty() && partition.last_known_elr.empty()) continue;
+            partition.elr.clear();
+            partition.last_known_elr.clear();
+            partition.partition_epoch = base::wrapping_add(partition.partition_epoch, 1);
+        }
+    }
 }
 
 void metadata_image::apply_one(const protocol::topic_record& record) {
@@ -140,7 +186,13 @@ void metadata_image::apply_one(const protocol::partition_record& record) {
                                 .isr = record.isr,
                                 .leader = record.leader,
                                 .leader_epoch = record.leader_epoch,
-                                .partition_epoch = record.partition_epoch};
+                                .partition_epoch = record.partition_epoch,
+                                .is_recovering = record.leader_recovery_state != 0,
+                                .adding = record.adding_replicas,
+                                .removing = record.removing_replicas,
+                                .elr = record.eligible_leader_replicas.value_or(node_list()),
+                                .last_known_elr = record.last_known_elr.value_or(node_list()),
+                                .directories = record.directories};
 }
 
 void metadata_image::apply_one(const protocol::partition_change_record& record) {
@@ -150,6 +202,12 @@ void metadata_image::apply_one(const protocol::partition_change_record& record) 
                        ->partitions[static_cast<std::size_t>(record.partition_id.value())];
     if (record.isr) target.isr = *record.isr;
     if (record.replicas) target.replicas = *record.replicas;
+    if (record.adding_replicas) target.adding = *record.adding_replicas;
+    if (record.removing_replicas) target.removing = *record.removing_replicas;
+    if (record.eligible_leader_replicas) target.elr = *record.eligible_leader_replicas;
+    if (record.last_known_elr) target.last_known_elr = *record.last_known_elr;
+    if (record.directories) target.directories = *record.directories;
+    if (record.leader_recovery_state >= 0) target.is_recovering = record.leader_recovery_state != 0;
     if (record.leader != leader_unchanged) {
         target.leader = record.leader;
         target.leader_epoch = leader_epoch(base::wrapping_add(target.leader_epoch.value(), 1));

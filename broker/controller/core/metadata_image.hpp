@@ -3,6 +3,7 @@
 // Pure. `metadata_image::apply` is the only thing that changes an image, record by record.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -17,12 +18,36 @@
 
 namespace weir::broker::controller {
 
+using node_list = std::vector<node_id>;
+
+inline bool has_node(const node_list& nodes, node_id node) {
+    return std::ranges::find(nodes, node) != nodes.end();
+}
+
 struct partition_image {
-    std::vector<node_id> replicas;
-    std::vector<node_id> isr;
+    node_list replicas;
+    node_list isr;
     node_id leader = no_node;
-    broker::leader_epoch leader_epoch{0};
+    weir::broker::leader_epoch leader_epoch{0};
     std::int32_t partition_epoch = 0;
+    bool is_recovering = false;  // the leader was elected uncleanly and has not confirmed it
+    node_list adding;            // replicas of a reassignment (KIP-455)
+    node_list removing;
+    node_list elr;  // not in the ISR, but with all committed records (KIP-966)
+    node_list last_known_elr;
+    std::vector<base::uuid> directories;  // by replica; empty if none is known
+
+    bool is_reassigning() const { return !adding.empty() || !removing.empty(); }
+    // min.insync.replicas counts as at most the number of replicas. Those that are being added do
+    // not count, so that raising the replication factor does not block writes.
+    std::size_t min_isr(std::int32_t configured) const {
+        const auto settled = replicas.size() - std::min(adding.size(), replicas.size());
+        return std::min(static_cast<std::size_t>(std::max(1, configured)),
+                        std::max<std::size_t>(1, settled));
+    }
+    // Whether a sync on this node alone commits the partition's records. The short forms of a
+    // transaction depend on it (coordinator/README.md).
+    bool is_only_on(node_id node) const { return replicas.size() == 1 && replicas[0] == node; }
 };
 
 struct topic_image {
@@ -46,6 +71,13 @@ struct broker_image {
     std::vector<endpoint_image> endpoints;
     std::optional<std::string> rack;
     bool fenced = false;
+    bool is_stopping = false;                       // in controlled shutdown
+    protocol::register_broker_record registration;  // with all later changes
+
+    // It may lead partitions and be in an ISR.
+    bool is_active() const { return !fenced && !is_stopping; }
+    // Null if it has no such listener.
+    const endpoint_image* endpoint(std::string_view listener) const;
 };
 
 // What a configuration belongs to; numbers as in Kafka's ConfigResource.Type.
@@ -93,6 +125,10 @@ class metadata_image {
     }
 
     const std::map<node_id, broker_image>& brokers() const { return brokers_; }
+    const broker_image* broker(node_id id) const;
+    const std::map<node_id, protocol::register_controller_record>& controllers() const {
+        return controllers_;
+    }
     // The overrides set on a resource; empty when there are none.
     const config_values& configs(const config_resource& resource) const;
     // The names of resources other than topics that have overrides.
@@ -101,6 +137,8 @@ class metadata_image {
     // 0 when the feature is not finalized.
     std::int16_t feature_level(std::string_view name) const;
     producer_id next_producer_id() const { return next_producer_id_; }
+    // Records that build this image from nothing, for a snapshot.
+    std::vector<metadata_record> to_records() const;
 
   private:
     void apply_one(const protocol::register_broker_record& record);
@@ -113,6 +151,8 @@ class metadata_image {
     void apply_one(const protocol::config_record& record);
     void apply_one(const protocol::feature_level_record& record);
     void apply_one(const protocol::producer_ids_record& record);
+    void apply_one(const protocol::register_controller_record& record);
+    void apply_one(const protocol::clear_elr_record& record);
 
     // The topic, to be changed: copied first when a published image shares it; null when unknown.
     topic_image* edit_topic(const topic_id& id);
@@ -122,10 +162,14 @@ class metadata_image {
     cow_map<std::string, topic_id> ids_by_metric_name_;  // only names that hold '.' or '_'
     std::size_t partition_count_ = 0;
     std::map<node_id, broker_image> brokers_;
+    std::map<node_id, protocol::register_controller_record> controllers_;
     cow_map<std::string, std::shared_ptr<const config_values>> topic_configs_;
     std::map<config_resource, config_values> other_configs_;
     std::map<std::string, std::int16_t, std::less<>> features_;
     producer_id next_producer_id_{0};
 };
+
+protocol::partition_record to_record(const topic_id& topic, std::size_t index,
+                                     const partition_image& partition);
 
 }  // namespace weir::broker::controller

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "broker/controller/core/features.hpp"
@@ -11,16 +10,24 @@
 namespace weir::broker::controller {
 namespace {
 
-// Features of Kafka that change nothing in what is served here.
-constexpr std::array<std::string_view, 3> idle_features = {"eligible.leader.replicas.version",
-                                                           "share.version", "streams.version"};
-constexpr std::int16_t idle_level_max = 1;
-
 std::int16_t level_max(std::string_view feature) {
-    const auto served = served_features();
-    const auto found = std::ranges::find(served, feature, &feature_range::name);
-    if (found != served.end()) return found->max_level;
-    return std::ranges::find(idle_features, feature) == idle_features.end() ? 0 : idle_level_max;
+    for (const auto& each : known_features()) {
+        if (each.name == feature) return each.max_level;
+    }
+    return 0;
+}
+
+metadata_record fencing_record(node_id broker, std::int64_t epoch, std::int8_t fenced) {
+    return protocol::broker_registration_change_record{
+        .broker_id = broker, .broker_epoch = epoch, .fenced = fenced};
+}
+
+std::string quota_name(const protocol::client_quota_record& record) {
+    std::set<std::string> parts;
+    for (const auto& each : record.entity) {
+        parts.insert(each.entity_type + (each.entity_name ? "=" + *each.entity_name : ""));
+    }
+    return fmt::format("{} {}", record.key, fmt::join(parts, "\n"));
 }
 
 std::string credential(const std::string& user, std::int8_t mechanism) {
@@ -32,10 +39,13 @@ std::string credential(const std::string& user, std::int8_t mechanism) {
 std::expected<void, std::string> metadata_replay::take(base::bytes_view value) {
     auto record = decode_any_record(value);
     if (!record) return std::unexpected(record.error());
-    if (const auto* kafka = std::get_if<kafka_record>(&*record)) return take_kafka(*kafka);
-    auto& ours = std::get<metadata_record>(*record);
-    if (!transaction_) return pass(ours);
-    transaction_->push_back(std::move(ours));
+    if (const auto* kafka = std::get_if<kafka_record>(&*record)) return take_kafka(*kafka, value);
+    return take_ours(std::move(std::get<metadata_record>(*record)));
+}
+
+std::expected<void, std::string> metadata_replay::take_ours(metadata_record record) {
+    if (!transaction_) return pass(record);
+    transaction_->push_back(std::move(record));
     return {};
 }
 
@@ -64,24 +74,42 @@ std::expected<void, std::string> metadata_replay::note(
                     record.name, record.feature_level, newest));
 }
 
-std::expected<void, std::string> metadata_replay::take_kafka(const kafka_record& record) {
+std::expected<void, std::string> metadata_replay::take_kafka(const kafka_record& record,
+                                                             base::bytes_view value) {
     using namespace protocol;
     if (std::holds_alternative<begin_transaction_record>(record)) transaction_.emplace();
     if (std::holds_alternative<abort_transaction_record>(record)) transaction_.reset();
     if (std::holds_alternative<end_transaction_record>(record)) return end_transaction();
     if (const auto* added = std::get_if<access_control_entry_record>(&record))
-        guards_.insert(added->id.to_text());
+        guards_[added->id.to_text()] = base::to_bytes(value);
     if (const auto* removed = std::get_if<remove_access_control_entry_record>(&record))
         guards_.erase(removed->id.to_text());
     if (const auto* added = std::get_if<user_scram_credential_record>(&record))
-        guards_.insert(credential(added->name, added->mechanism));
+        guards_[credential(added->name, added->mechanism)] = base::to_bytes(value);
     if (const auto* removed = std::get_if<remove_user_scram_credential_record>(&record))
         guards_.erase(credential(removed->name, removed->mechanism));
     if (const auto* added = std::get_if<delegation_token_record>(&record))
-        guards_.insert("token " + added->token_id);
+        guards_["token " + added->token_id] = base::to_bytes(value);
     if (const auto* removed = std::get_if<remove_delegation_token_record>(&record))
         guards_.erase("token " + removed->token_id);
+    if (const auto* quota = std::get_if<client_quota_record>(&record)) {
+        quotas_[quota_name(*quota)] = base::to_bytes(value);
+        if (quota->remove) quotas_.erase(quota_name(*quota));
+    }
+    if (const auto* fenced = std::get_if<fence_broker_record>(&record))
+        return take_ours(fencing_record(fenced->id, fenced->epoch, 1));
+    if (const auto* unfenced = std::get_if<unfence_broker_record>(&record))
+        return take_ours(fencing_record(unfenced->id, unfenced->epoch, -1));
     return {};
+}
+
+std::vector<base::bytes> metadata_replay::foreign_values() const {
+    std::vector<base::bytes> values;
+    for (const auto* kind : {&quotas_, &guards_}) {
+        for (const auto& [name, value] : *kind)
+            values.push_back(value);
+    }
+    return values;
 }
 
 std::expected<void, std::string> metadata_replay::end_transaction() {
@@ -93,17 +121,18 @@ std::expected<void, std::string> metadata_replay::end_transaction() {
     return {};
 }
 
-std::expected<void, std::string> metadata_replay::check_end(node_id self) const {
-    if (transaction_) {
+std::expected<void, std::string> metadata_replay::check_end(node_id self, bool is_alone) const {
+    if (transaction_ && is_alone) {
         return std::unexpected(
             "Kafka's controller has not finished a metadata change; start Kafka again and stop it "
             "cleanly");
     }
-    const bool is_alone = std::ranges::all_of(brokers_, [self](auto each) { return each == self; });
-    if (!is_alone) {
+    const bool has_others = std::ranges::any_of(brokers_, [self](auto id) { return id != self; });
+    if (is_alone && has_others) {
         return std::unexpected(fmt::format(
-            "the directory belongs to a Kafka cluster with the brokers {}, but Weir supports only "
-            "one broker; reassign all partitions to node {} and unregister the other brokers",
+            "the directory belongs to a cluster with the brokers {}, but the others cannot reach "
+            "this node; set controller.quorum.voters and a controller listener, or reassign all "
+            "partitions to node {} and unregister the other brokers",
             fmt::join(brokers_, ", "), self));
     }
     if (with_several_directories_.contains(self)) {

@@ -5,6 +5,7 @@
 
 #include <expected>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -23,15 +24,20 @@ class metadata_replay {
 
     // The next value; the error says what is wrong with it: damage, or a later release's.
     std::expected<void, std::string> take(base::bytes_view value);
-    // After the last value: why node `self` cannot serve alone what the log describes.
-    std::expected<void, std::string> check_end(node_id self) const;
+    // After the last value: why node `self` cannot serve what the log describes. `is_alone`: no
+    // other node can reach it.
+    std::expected<void, std::string> check_end(node_id self, bool is_alone = true) const;
+    bool is_in_transaction() const { return transaction_.has_value(); }
+    // The values that Weir does not use but must keep in a snapshot: ACLs, credentials, quotas.
+    std::vector<base::bytes> foreign_values() const;
 
   private:
     using outcome = std::expected<void, std::string>;
 
     outcome pass(const metadata_record& record);
     outcome note(const protocol::feature_level_record& record);
-    outcome take_kafka(const kafka_record& record);
+    outcome take_kafka(const kafka_record& record, base::bytes_view value);
+    outcome take_ours(metadata_record record);
     outcome end_transaction();
 
     record_sink each_;
@@ -39,7 +45,8 @@ class metadata_replay {
     std::set<node_id> brokers_;
     std::set<node_id> with_several_directories_;
     // What protects the cluster: access control entries, credentials, tokens.
-    std::set<std::string> guards_;
+    std::map<std::string, base::bytes> guards_;
+    std::map<std::string, base::bytes> quotas_;
 };
 
 }  // namespace weir::broker::controller

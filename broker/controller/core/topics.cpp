@@ -5,6 +5,7 @@
 #include <set>
 
 #include "broker/controller/core/controller_core.hpp"
+#include "broker/controller/core/placement.hpp"
 
 namespace weir::broker::controller {
 namespace {
@@ -20,19 +21,6 @@ std::unexpected<failure> refuse(error_code code, std::string message) {
 std::string without_dots(std::string name) {
     std::ranges::replace(name, '.', '_');
     return name;
-}
-
-protocol::partition_record record_of_partition(const topic_id& topic, std::size_t index,
-                                               const std::vector<node_id>& replicas) {
-    protocol::partition_record record;
-    record.topic_id = topic;
-    record.partition_id = partition_index(static_cast<std::int32_t>(index));
-    record.replicas = replicas;
-    record.isr = replicas;
-    record.leader = replicas.front();
-    record.leader_epoch = leader_epoch(0);
-    record.partition_epoch = 0;
-    return record;
 }
 
 }  // namespace
@@ -92,41 +80,57 @@ std::expected<void, failure> controller_core::check_replicas(
     return {};
 }
 
-// Partition p starts at broker p (round robin over the live brokers), its other replicas follow.
-std::expected<controller_core::placement, failure> controller_core::spread(
-    std::int32_t from, std::int32_t to, std::int16_t factor) const {
-    std::vector<node_id> live;
+std::expected<void, failure> controller_core::check_first_replicas(
+    const node_list& replicas) const {
+    if (auto checked = check_replicas(replicas); !checked) return checked;
+    if (std::ranges::any_of(replicas, [this](node_id each) { return is_active(each); })) return {};
+    return refuse(error_code::invalid_replica_assignment,
+                  "All brokers specified in the manual partition assignment are fenced or in "
+                  "controlled shutdown.");
+}
+
+metadata_record controller_core::first_state(const topic_id& topic, std::size_t index,
+                                             const node_list& replicas) const {
+    partition_image partition{
+        .replicas = replicas, .isr = replicas, .directories = directories_for(image_, replicas)};
+    std::erase_if(partition.isr, [this](node_id each) { return !is_active(each); });
+    partition.leader = partition.isr.front();
+    return to_record(topic, index, partition);
+}
+
+std::expected<controller_core::assignment, failure> controller_core::spread(
+    std::int32_t count, std::int16_t factor) const {
+    std::vector<const broker_image*> usable;
     for (const auto& [id, broker] : image_.brokers()) {
-        const bool is_cordoned = is_cordoned_ && id == options_.self;
-        if (!broker.fenced && !is_cordoned) live.push_back(id);
+        const auto known = sessions_.find(id);
+        const bool is_cordoned = known != sessions_.end() && known->second.is_cordoned;
+        // A broker that was stopped cleanly counts like any other fenced one.
+        if (!is_cordoned && (broker.fenced || !broker.is_stopping)) usable.push_back(&broker);
     }
-    if (live.empty()) {
+    const placement brokers(usable);
+    if (!brokers.has_leaders()) {
         return refuse(error_code::invalid_replication_factor,
                       fmt::format("Unable to replicate the partition {} time(s): All brokers are "
                                   "currently fenced, or have all their log directories cordoned.",
                                   factor));
     }
-    if (static_cast<std::size_t>(factor) > live.size()) {
+    if (static_cast<std::size_t>(factor) > brokers.broker_count()) {
         return refuse(error_code::invalid_replication_factor,
                       fmt::format("Unable to replicate the partition {} time(s): The target "
                                   "replication factor of {} cannot be reached because only {} "
                                   "broker(s) are registered or some brokers have all their log "
                                   "directories cordoned.",
-                                  factor, factor, live.size()));
+                                  factor, factor, brokers.broker_count()));
     }
-    placement placed;
-    for (std::int32_t index = from; index < to; ++index) {
-        std::vector<node_id> replicas;
-        replicas.reserve(factor);
-        for (std::int16_t copy = 0; copy < factor; ++copy) {
-            replicas.push_back(live[static_cast<std::size_t>(index + copy) % live.size()]);
-        }
-        placed.push_back(std::move(replicas));
+    assignment placed;
+    while (std::ssize(placed) < count) {
+        placed.push_back(brokers.place(image_.partition_count() + placed.size(),
+                                       static_cast<std::size_t>(factor)));
     }
     return placed;
 }
 
-std::expected<controller_core::placement, failure> controller_core::place_as_assigned(
+std::expected<controller_core::assignment, failure> controller_core::place_as_assigned(
     const creatable_topic& wanted) const {
     if (wanted.replication_factor != -1 || wanted.num_partitions != -1) {
         return refuse(
@@ -135,23 +139,23 @@ std::expected<controller_core::placement, failure> controller_core::place_as_ass
                         "to -1.",
                         wanted.replication_factor != -1 ? "replication factor" : "numPartitions"));
     }
-    placement placed(wanted.assignments.size());
-    for (const auto& assignment : wanted.assignments) {
-        const auto index = assignment.partition_index.value();
+    assignment placed(wanted.assignments.size());
+    for (const auto& each : wanted.assignments) {
+        const auto index = each.partition_index.value();
         const bool in_range = index >= 0 && static_cast<std::size_t>(index) < placed.size();
         if (!in_range || !placed[static_cast<std::size_t>(index)].empty()) {
             return refuse(error_code::invalid_replica_assignment,
                           "partitions should be a consecutive 0-based integer sequence");
         }
-        if (auto checked = check_replicas(assignment.broker_ids); !checked) {
+        if (auto checked = check_first_replicas(each.broker_ids); !checked) {
             return std::unexpected(checked.error());
         }
-        placed[static_cast<std::size_t>(index)] = assignment.broker_ids;
+        placed[static_cast<std::size_t>(index)] = each.broker_ids;
     }
     return placed;
 }
 
-std::expected<controller_core::placement, failure> controller_core::place_topic(
+std::expected<controller_core::assignment, failure> controller_core::place_topic(
     const creatable_topic& wanted) const {
     if (!wanted.assignments.empty()) return place_as_assigned(wanted);
     if (wanted.replication_factor < -1 || wanted.replication_factor == 0) {
@@ -166,7 +170,7 @@ std::expected<controller_core::placement, failure> controller_core::place_topic(
         wanted.num_partitions == -1 ? options_.num_partitions : wanted.num_partitions;
     const auto factor = wanted.replication_factor == -1 ? options_.default_replication_factor
                                                         : wanted.replication_factor;
-    return spread(0, partitions, factor);
+    return spread(partitions, factor);
 }
 
 std::expected<metadata_records, failure> controller_core::plan_topic(
@@ -199,7 +203,7 @@ std::expected<metadata_records, failure> controller_core::plan_topic(
         records.emplace_back(std::move(record));
     }
     for (std::size_t index = 0; index < placed->size(); ++index) {
-        records.emplace_back(record_of_partition(topic.topic_id, index, (*placed)[index]));
+        records.emplace_back(first_state(topic.topic_id, index, (*placed)[index]));
     }
     return records;
 }
@@ -329,7 +333,7 @@ plan<protocol::delete_topics_response> controller_core::delete_topics(
     return out;
 }
 
-std::expected<controller_core::placement, failure> controller_core::place_more(
+std::expected<controller_core::assignment, failure> controller_core::place_more(
     const more_partitions& wanted) const {
     const auto* topic = image_.topic(wanted.name);
     if (!topic) return refuse(error_code::unknown_topic_or_partition, "");
@@ -350,21 +354,22 @@ std::expected<controller_core::placement, failure> controller_core::place_more(
     }
     const auto more = wanted.count - current;
     // As many replicas as the first partition has; a stored one may have none.
-    const auto replicas = std::max<std::size_t>(1, topic->partitions.front().replicas.size());
+    const auto& first = topic->partitions.front();
+    const auto replicas = std::max<std::size_t>(1, without(first.replicas, first.removing).size());
     const auto factor = static_cast<std::int16_t>(replicas);
-    if (!wanted.assignments) return spread(current, wanted.count, factor);
+    if (!wanted.assignments) return spread(more, factor);
     if (wanted.assignments->size() != static_cast<std::size_t>(more)) {
         return refuse(error_code::invalid_replica_assignment,
                       fmt::format("Attempted to add {} additional partition(s), but only {} "
                                   "assignment(s) were specified.",
                                   more, wanted.assignments->size()));
     }
-    placement placed;
-    for (const auto& assignment : *wanted.assignments) {
-        if (auto checked = check_replicas(assignment.broker_ids); !checked) {
+    assignment placed;
+    for (const auto& each : *wanted.assignments) {
+        if (auto checked = check_first_replicas(each.broker_ids); !checked) {
             return std::unexpected(checked.error());
         }
-        placed.push_back(assignment.broker_ids);
+        placed.push_back(each.broker_ids);
     }
     return placed;
 }
@@ -392,8 +397,8 @@ plan<protocol::create_partitions_response> controller_core::create_partitions(
             const auto* topic = image_.topic(wanted.name);
             metadata_records records;
             for (std::size_t index = 0; index < placed->size(); ++index) {
-                records.emplace_back(record_of_partition(
-                    topic->id, topic->partitions.size() + index, (*placed)[index]));
+                records.emplace_back(
+                    first_state(topic->id, topic->partitions.size() + index, (*placed)[index]));
             }
             apply(records);
             out.records.insert(out.records.end(), records.begin(), records.end());

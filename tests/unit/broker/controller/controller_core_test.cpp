@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/joining.hpp"
+
 namespace weir::broker::controller {
 namespace {
 
@@ -22,7 +24,7 @@ class controllers : public testing::Test {
                      return "Invalid";
                  }},
                 7) {
-        core_.register_broker({.id = node_id(1), .epoch = 0}, {.high = 1, .low = 1});
+        test::join(core_, {.id = 1, .epoch = 0});
     }
 
     static create_topics_request::creatable_topic topic(const std::string& name,
@@ -216,7 +218,7 @@ TEST_F(controllers, a_broker_that_comes_back_leads_what_it_alone_has) {
         if (index == 1) partition.replicas.push_back(node_id(2));
         ASSERT_TRUE(core_.replay(partition).has_value());
     }
-    core_.register_broker({.id = node_id(1), .epoch = 1}, {.high = 1, .low = 3});
+    test::join(core_, {.id = 1, .epoch = 1});
     const auto& partitions = core_.image().topic("left")->partitions;
     EXPECT_EQ(partitions[0].leader, node_id(1));
     EXPECT_EQ(partitions[0].isr, std::vector{node_id(1)});
@@ -253,24 +255,30 @@ TEST_F(controllers, a_deleted_topic_is_gone_with_its_configs) {
 TEST_F(controllers, a_broker_that_comes_back_leads_in_a_later_epoch) {
     create({topic("a", 1)});
     EXPECT_EQ(core_.image().topic("a")->partitions[0].leader_epoch, leader_epoch(0));
-    core_.register_broker({.id = node_id(1), .epoch = 9}, {.high = 1, .low = 2});
-    EXPECT_EQ(core_.image().topic("a")->partitions[0].leader_epoch, leader_epoch(1));
+    test::join(core_, {.id = 1, .epoch = 9});
+    // One epoch without a leader while it is fenced, as in Kafka.
+    EXPECT_EQ(core_.image().topic("a")->partitions[0].leader, node_id(1));
+    EXPECT_EQ(core_.image().topic("a")->partitions[0].leader_epoch, leader_epoch(2));
     EXPECT_EQ(core_.image().brokers().at(node_id(1)).epoch, 9);
 }
 
 TEST_F(controllers, blocks_of_producer_ids_do_not_overlap) {
-    const auto first = core_.allocate_producer_ids(node_id(1));
-    const auto second = core_.allocate_producer_ids(node_id(1));
-    EXPECT_EQ(second.first, first.first + first.count);
-    EXPECT_EQ(core_.image().next_producer_id(), second.first + second.count);
+    const auto first = core_.allocate_producer_ids({.broker_id = node_id(1), .broker_epoch = 0});
+    const auto second = core_.allocate_producer_ids({.broker_id = node_id(1), .broker_epoch = 0});
+    const auto end_of = [](const auto& block) {
+        return block.response.producer_id_start + block.response.producer_id_len;
+    };
+    EXPECT_GT(first.response.producer_id_len, 0);
+    EXPECT_EQ(second.response.producer_id_start, end_of(first));
+    EXPECT_EQ(core_.image().next_producer_id(), end_of(second));
 }
 
 TEST_F(controllers, producer_ids_may_run_out) {
     protocol::producer_ids_record record;
     record.next_producer_id = producer_id(std::numeric_limits<std::int64_t>::max() - 999);
     ASSERT_TRUE(core_.replay(record).has_value());
-    const auto block = core_.allocate_producer_ids(node_id(1));
-    EXPECT_EQ(block.error, error_code::unknown_server_error);
+    const auto block = core_.allocate_producer_ids({.broker_id = node_id(1), .broker_epoch = 0});
+    EXPECT_EQ(block.response.error_code, error_code::unknown_server_error);
     EXPECT_TRUE(block.records.empty());
 }
 

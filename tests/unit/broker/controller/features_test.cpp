@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/joining.hpp"
+
 #include "broker/controller/core/controller_core.hpp"
 
 namespace weir::broker::controller {
@@ -110,8 +112,8 @@ TEST_F(features, all_of_a_request_or_none) {
 class elections : public testing::Test {
   protected:
     elections() : core_({}, 1) {
-        core_.register_broker({.id = node_id(1), .epoch = 0}, {.high = 1, .low = 1});
-        core_.register_broker({.id = node_id(2), .epoch = 0}, {.high = 1, .low = 2});
+        test::join(core_, {.id = 1, .epoch = 0});
+        test::join(core_, {.id = 2, .epoch = 0});
         protocol::create_topics_request request;
         auto& topic = request.topics.emplace_back();
         topic.name = "t";

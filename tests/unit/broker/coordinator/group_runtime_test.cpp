@@ -10,8 +10,8 @@
 #include <latch>
 
 #include "base/log.hpp"
+#include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
 
 namespace weir::broker::coordinator {
 namespace {
@@ -74,7 +74,12 @@ class group_runtimes : public testing::Test {
         const auto* found = runtime_->core().offset_of("g", {.topic = "t", .partition = {}});
         return found ? found->at.value() : -1;
     }
-    error_code load() { return runtime_->load(); }
+    error_code load() {
+        auto loaded = runtime_->load_some();
+        while (loaded == false)
+            loaded = runtime_->load_some();
+        return loaded.error_or(error_code::none);
+    }
 
     test::manual_shard shard_;
     test::fault_disk disk_;

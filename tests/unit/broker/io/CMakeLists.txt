@@ -1,4 +1,3 @@
 weir_test(io_test task_test.cpp condition_test.cpp task_group_test.cpp shard_test.cpp
   blocking_test.cpp posix_disk_test.cpp write_behind_test.cpp filesystem_kind_test.cpp
-  ${PROJECT_SOURCE_DIR}/tests/unit/broker/log/fault_disk.cpp
   LINK weir_test_support weir_io_asio)

@@ -8,7 +8,7 @@
 #include <functional>
 
 #include "base/prng.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 namespace weir::broker::io {
 namespace {

@@ -7,8 +7,8 @@
 #include "base/log.hpp"
 #include "broker/protocol/batch_builder.hpp"
 #include "broker/raft/metadata_log.hpp"
+#include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
 
 namespace weir::broker::raft {
 namespace {
@@ -68,27 +68,24 @@ TEST_F(metadata_files, are_the_same_once_the_log_is_open) {
     put("00000000000000000002.log", 2, {"c", "d", "e"});
     put("00000000000000000004-0000000001.checkpoint", 0, {"a to d"});
     test::manual_shard shard;
-    auto log = metadata_log::open(disk_, shard, node_id(1), offset(0));
+    auto log = metadata_log::open(disk_, shard, offset(0));
     ASSERT_TRUE(log.has_value()) << log.error();
     texts replayed;
-    ASSERT_TRUE((*log)
-                    ->replay([&replayed](base::bytes_view value) {
-                        replayed.emplace_back(base::as_text(value));
-                        return std::expected<void, std::string>();
-                    })
-                    .has_value());
+    const auto keep = [&replayed](base::bytes_view value) {
+        replayed.emplace_back(base::as_text(value));
+        return std::expected<void, std::string>();
+    };
+    ASSERT_EQ((*log)->replay_snapshot(keep), offset(4));
+    ASSERT_EQ((*log)->replay(offset(4), offset(5), keep), offset(5));
     EXPECT_EQ(replayed, (texts{"a to d", "e"}));
 }
 
 TEST_F(metadata_files, without_their_beginning_are_refused) {
     put("00000000000000000002.log", 2, {"c"});
     test::manual_shard shard;
-    auto log = metadata_log::open(disk_, shard, node_id(1), offset(0));
-    ASSERT_TRUE(log.has_value());
-    const auto replayed =
-        (*log)->replay([](base::bytes_view) { return std::expected<void, std::string>(); });
-    ASSERT_FALSE(replayed.has_value());
-    EXPECT_NE(replayed.error().find("begins at offset 2"), std::string::npos);
+    const auto log = metadata_log::open(disk_, shard, offset(0));
+    ASSERT_FALSE(log.has_value());
+    EXPECT_NE(log.error().find("begins at offset 2"), std::string::npos);
 }
 
 TEST_F(metadata_files, end_at_damage_and_damaged_snapshots_are_refused) {

@@ -1,6 +1,6 @@
 // Goal: what the metadata log says is committed survives a crash, each start is a new epoch, and
-// after a failed write or sync nothing is committed any more. Method: a log on the fault disk,
-// driven on a manual shard, crashed and opened again.
+// after a failed write or sync nothing is committed any more. Method: the log of a single voter
+// on the fault disk, driven on a manual shard, crashed and opened again.
 #include "broker/raft/metadata_log.hpp"
 
 #include <gtest/gtest.h>
@@ -8,8 +8,9 @@
 #include <cerrno>
 
 #include "base/log.hpp"
+#include "broker/raft/quorum.hpp"
+#include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
 
 namespace weir::broker::raft {
 namespace {
@@ -20,37 +21,69 @@ class metadata_logs : public testing::Test {
   protected:
     metadata_logs() { base::configure_log({.level = base::log_level::off}); }
 
-    // Opens the log, replays it and leads; gives what was replayed.
-    std::vector<std::string> start(offset recovery_point = offset(0)) {
+    ~metadata_logs() override { close(); }
+
+    void close() {
+        quorum_.reset();
+        if (log_) log_->on_change([] {});
+        if (log_) shard_.run_until([this] { return !log_->is_syncing(); });
         log_.reset();
-        auto opened = metadata_log::open(disk_, shard_, node_id(1), recovery_point);
-        EXPECT_TRUE(opened.has_value()) << opened.error();
+    }
+    void open(offset recovery_point = offset(0)) {
+        close();
+        auto opened = metadata_log::open(disk_, shard_, recovery_point);
+        ASSERT_TRUE(opened.has_value()) << opened.error();
         log_ = std::move(*opened);
+    }
+    void lead() {
+        quorum_.emplace(shard_, *log_,
+                        quorum_settings{.self = node_id(1), .voters = {{node_id(1), {}}}}, 1);
+    }
+    std::vector<std::string> replayed() {
         std::vector<std::string> values;
-        const auto replayed = log_->replay([&](base::bytes_view value) {
+        const auto keep = [&](base::bytes_view value) {
             values.emplace_back(base::as_text(value));
             return std::expected<void, std::string>{};
-        });
-        EXPECT_TRUE(replayed.has_value());
-        EXPECT_TRUE(log_->become_leader().has_value());
+        };
+        const auto end = log_->tip().end;
+        if (end > offset(0)) EXPECT_EQ(log_->replay(offset(0), end, keep), end);
         return values;
     }
-    using outcome = std::expected<committed, std::string>;
-    io::task<outcome> append(const std::vector<std::string>& values) {
+    // Opens the log and leads; gives what is in it.
+    std::vector<std::string> start() {
+        open();
+        lead();
+        EXPECT_TRUE(quorum_->is_leader());
+        EXPECT_TRUE(await(log_->tip().end).has_value());
+        return replayed();
+    }
+    using outcome = std::expected<offset, append_errc>;
+    outcome append(const std::vector<std::string>& values) {
         std::vector<base::bytes> copies;
         copies.reserve(values.size());
         for (const auto& each : values)
             copies.push_back(base::to_bytes(std::string_view(each)));
-        return log_->append(std::move(copies));
+        return quorum_->append(quorum_->epoch(), copies);
+    }
+    outcome await(offset end) {
+        EXPECT_TRUE(shard_.run_until(
+            [&] { return log_->is_offline() || quorum_->high_watermark() >= end; }));
+        if (quorum_->high_watermark() < end) return std::unexpected(append_errc::offline);
+        return end;
     }
     outcome committed_now(const std::vector<std::string>& values) {
-        auto result = shard_.result_of(append(values));
-        return result ? std::move(*result) : outcome(std::unexpected("no answer"));
+        return append(values).and_then([this](offset end) { return await(end); });
+    }
+    // The quorum tries to reopen an offline log every second.
+    bool comes_back() {
+        shard_.advance(std::chrono::seconds(1));
+        return !log_->is_offline() && await(log_->tip().end).has_value();
     }
 
     test::manual_shard shard_;
     test::fault_disk disk_;
     std::unique_ptr<metadata_log> log_;
+    std::optional<quorum> quorum_;
 };
 
 TEST_F(metadata_logs, what_is_committed_survives_a_crash) {
@@ -58,21 +91,21 @@ TEST_F(metadata_logs, what_is_committed_survives_a_crash) {
     ASSERT_TRUE(committed_now({"a", "b"}).has_value());
     const auto last = committed_now({"c"});
     ASSERT_TRUE(last.has_value());
-    EXPECT_EQ(last->epoch, log_->epoch());
-    EXPECT_EQ(log_->high_watermark(), last->last_offset + 1);
-    log_.reset();
+    EXPECT_EQ(log_->tip().last_epoch, quorum_->epoch());
+    EXPECT_EQ(quorum_->high_watermark(), *last);
+    close();
     disk_.crash_hard();
     EXPECT_EQ(start(), (std::vector<std::string>{"a", "b", "c"}));
 }
 
 TEST_F(metadata_logs, each_start_is_a_new_epoch_that_is_on_disk_before_anything_else) {
     start();
-    EXPECT_EQ(log_->epoch(), leader_epoch(1));
+    EXPECT_EQ(quorum_->epoch(), leader_epoch(1));
     for (int epoch = 2; epoch < 5; ++epoch) {
-        log_.reset();
+        close();
         disk_.crash_hard();
         start();
-        EXPECT_EQ(log_->epoch(), leader_epoch(epoch));
+        EXPECT_EQ(quorum_->epoch(), leader_epoch(epoch));
         const auto state = disk_.content_of("__cluster_metadata-0/quorum-state");
         EXPECT_NE(base::as_text(state).find("\"leaderEpoch\":" + std::to_string(epoch)),
                   std::string_view::npos);
@@ -85,12 +118,12 @@ TEST_F(metadata_logs, values_of_one_append_are_there_together_or_not_at_all) {
     const auto before = disk_.size_of(first_segment);
     ASSERT_TRUE(committed_now({"b", "c", "d"}).has_value());
     const auto whole = disk_.content_of(first_segment);
-    log_.reset();
+    close();
     for (auto size = before; size < whole.size(); ++size) {
         disk_.put(first_segment,
                   {whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(size)});
         EXPECT_EQ(start(), std::vector<std::string>{"a"}) << size;
-        log_.reset();
+        close();
     }
 }
 
@@ -98,21 +131,11 @@ TEST_F(metadata_logs, appends_are_committed_in_their_order_by_as_few_syncs_as_th
     start();
     std::atomic<int> syncs = 0;
     disk_.on_sync([&](const std::string&) { ++syncs; });
-    std::vector<std::optional<outcome>> outcomes(20);
-    std::vector<std::shared_ptr<bool>> done;
-    const auto keep = [](io::task<outcome> work, std::optional<outcome>& into) -> io::task<void> {
-        into.emplace(co_await std::move(work));
-    };
-    for (int index = 0; index < 20; ++index) {
-        auto& into = outcomes[static_cast<std::size_t>(index)];
-        // Not run yet: all of them are written before the first sync is done.
-        done.push_back(shard_.spawn(keep(append({std::to_string(index)}), into)));
-    }
-    ASSERT_TRUE(shard_.run_until([&] { return *done.back(); }));
+    // The shard does not run: all of them are written before the first sync is done.
     for (int index = 0; index < 20; ++index)
-        EXPECT_EQ(outcomes[static_cast<std::size_t>(index)]->value().last_offset,
-                  offset(index + 1));
-    EXPECT_LE(syncs, 20);
+        EXPECT_EQ(append({std::to_string(index)}), offset(index + 2));
+    ASSERT_TRUE(await(offset(21)).has_value());
+    EXPECT_LE(syncs, 2);
     disk_.on_sync({});
 }
 
@@ -123,11 +146,11 @@ TEST_F(metadata_logs, after_a_failed_sync_nothing_is_committed_any_more) {
     const auto failed = committed_now({"b"});
     ASSERT_FALSE(failed.has_value());
     EXPECT_TRUE(log_->is_offline());
-    EXPECT_EQ(log_->failure(), failed.error());
+    EXPECT_EQ(append({"x"}).error(), append_errc::offline);
     // The next sync would succeed, and prove nothing.
     disk_.fail_syncs(0);
     EXPECT_FALSE(committed_now({"c"}).has_value());
-    log_.reset();
+    close();
     disk_.crash_hard();
     EXPECT_EQ(start(), std::vector<std::string>{"a"});
     EXPECT_TRUE(committed_now({"d"}).has_value());
@@ -144,22 +167,16 @@ TEST_F(metadata_logs, a_failed_write_takes_it_offline) {
 TEST_F(metadata_logs, what_a_full_disk_refused_can_be_written_when_there_is_room) {
     start();
     ASSERT_TRUE(committed_now({"a"}).has_value());
-    const auto epoch = log_->epoch();
+    const auto epoch = quorum_->epoch();
     disk_.fail_writes(ENOSPC);
     EXPECT_FALSE(committed_now({"b"}).has_value());
-    ASSERT_TRUE(log_->may_come_back());
-    const auto nothing = [](base::bytes_view) -> std::expected<void, std::string> {
-        return std::unexpected("nothing is there");
-    };
-    EXPECT_FALSE(log_->come_back(nothing).has_value());
-    EXPECT_TRUE(log_->is_offline());
+    EXPECT_FALSE(comes_back());
     disk_.fail_writes(0);
-    ASSERT_TRUE(log_->may_come_back());
-    EXPECT_TRUE(log_->come_back(nothing).has_value());
-    EXPECT_FALSE(log_->is_offline());
-    EXPECT_GT(log_->epoch(), epoch);
+    EXPECT_TRUE(comes_back());
+    EXPECT_EQ(replayed(), std::vector<std::string>{"a"});
+    EXPECT_GT(quorum_->epoch(), epoch);
     ASSERT_TRUE(committed_now({"c"}).has_value());
-    log_.reset();
+    close();
     disk_.crash_hard();
     EXPECT_EQ(start(), (std::vector<std::string>{"a", "c"}));
 }
@@ -173,15 +190,10 @@ TEST_F(metadata_logs, what_is_there_after_all_is_told_when_it_comes_back) {
     disk_.fail_syncs(0);
     // As if the disk had it: a failed sync says nothing of that.
     disk_.put(first_segment, disk_.content_of(first_segment));
-    std::vector<std::string> found;
-    ASSERT_TRUE(log_->come_back([&found](base::bytes_view value) {
-                        found.emplace_back(base::as_text(value));
-                        return std::expected<void, std::string>{};
-                    })
-                    .has_value());
-    EXPECT_EQ(found, std::vector<std::string>{"b"});
+    ASSERT_TRUE(comes_back());
+    EXPECT_EQ(replayed(), (std::vector<std::string>{"a", "b"}));
     ASSERT_TRUE(committed_now({"c"}).has_value());
-    log_.reset();
+    close();
     disk_.crash_hard();
     EXPECT_EQ(start(), (std::vector<std::string>{"a", "b", "c"}));
 }
@@ -190,7 +202,8 @@ TEST_F(metadata_logs, a_disk_that_has_failed_keeps_it_offline) {
     start();
     disk_.fail_syncs(EIO);
     EXPECT_FALSE(committed_now({"a"}).has_value());
-    EXPECT_FALSE(log_->may_come_back());
+    disk_.fail_syncs(0);
+    EXPECT_FALSE(comes_back());
 }
 
 // The file of a log that was idle is opened anew for its next sync.
@@ -203,20 +216,26 @@ TEST_F(metadata_logs, a_file_that_cannot_be_opened_takes_it_offline) {
 }
 
 TEST_F(metadata_logs, it_does_not_lead_when_its_epoch_cannot_be_stored) {
-    auto opened = metadata_log::open(disk_, shard_, node_id(1), offset(0));
-    ASSERT_TRUE(opened.has_value());
+    open();
     disk_.fail_syncs(EIO);
-    EXPECT_FALSE((*opened)->become_leader().has_value());
+    lead();
+    EXPECT_FALSE(quorum_->is_leader());
+    EXPECT_EQ(log_->tip().end, offset(0));
+}
+
+TEST_F(metadata_logs, an_append_of_another_epoch_is_refused) {
+    start();
+    EXPECT_EQ(quorum_->append(quorum_->epoch() - 1, {}).error(), append_errc::not_leader);
 }
 
 TEST_F(metadata_logs, damage_below_the_recovery_point_is_refused_with_the_file) {
     start();
     ASSERT_TRUE(committed_now({"a"}).has_value());
     ASSERT_TRUE(committed_now({"b"}).has_value());
-    const auto end = log_->high_watermark();
-    log_.reset();
+    const auto end = quorum_->high_watermark();
+    close();
     disk_.rot(first_segment, disk_.size_of(first_segment) - 3);
-    const auto opened = metadata_log::open(disk_, shard_, node_id(1), end);
+    const auto opened = metadata_log::open(disk_, shard_, end);
     ASSERT_FALSE(opened.has_value());
     EXPECT_NE(opened.error().find(first_segment), std::string::npos) << opened.error();
 }
@@ -224,12 +243,12 @@ TEST_F(metadata_logs, damage_below_the_recovery_point_is_refused_with_the_file) 
 TEST_F(metadata_logs, bytes_that_rot_between_opening_and_replay_end_the_replay) {
     start();
     ASSERT_TRUE(committed_now({"a"}).has_value());
-    log_.reset();
-    auto opened = metadata_log::open(disk_, shard_, node_id(1), offset(0));
+    close();
+    auto opened = metadata_log::open(disk_, shard_, offset(0));
     ASSERT_TRUE(opened.has_value());
     disk_.rot(first_segment, disk_.size_of(first_segment) - 3);
-    const auto replayed =
-        (*opened)->replay([](base::bytes_view) { return std::expected<void, std::string>{}; });
+    const auto replayed = (*opened)->replay(
+        offset(0), offset(2), [](base::bytes_view) { return std::expected<void, std::string>{}; });
     ASSERT_FALSE(replayed.has_value());
     EXPECT_NE(replayed.error().find("__cluster_metadata-0"), std::string::npos);
 }
@@ -237,11 +256,11 @@ TEST_F(metadata_logs, bytes_that_rot_between_opening_and_replay_end_the_replay) 
 TEST_F(metadata_logs, the_replay_stops_at_the_first_value_that_is_refused) {
     start();
     ASSERT_TRUE(committed_now({"a", "b"}).has_value());
-    log_.reset();
-    auto opened = metadata_log::open(disk_, shard_, node_id(1), offset(0));
+    close();
+    auto opened = metadata_log::open(disk_, shard_, offset(0));
     int seen = 0;
-    const auto replayed =
-        (*opened)->replay([&seen](base::bytes_view) -> std::expected<void, std::string> {
+    const auto replayed = (*opened)->replay(
+        offset(0), offset(3), [&seen](base::bytes_view) -> std::expected<void, std::string> {
             ++seen;
             return std::unexpected("not this one");
         });
@@ -251,11 +270,11 @@ TEST_F(metadata_logs, the_replay_stops_at_the_first_value_that_is_refused) {
 
 TEST_F(metadata_logs, stopping_waits_for_the_sync_under_way) {
     start();
-    const auto appending = shard_.spawn([](io::task<outcome> work) -> io::task<void> {
-        (void)co_await std::move(work);
-    }(append({"a"})));
+    const auto end = append({"a"});
+    quorum_->stop();
     const auto stopped = shard_.spawn(log_->stop());
-    ASSERT_TRUE(shard_.run_until([&] { return *stopped && *appending; }));
+    ASSERT_TRUE(shard_.run_until([&] { return *stopped; }));
+    EXPECT_EQ(log_->tip().durable, end);
 }
 
 }  // namespace

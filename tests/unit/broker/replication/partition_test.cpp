@@ -7,8 +7,8 @@
 
 #include "base/log.hpp"
 #include "broker/protocol/batch_builder.hpp"
+#include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
 
 namespace weir::broker::replication {
 namespace {
@@ -32,10 +32,13 @@ class partitions : public testing::Test {
 
     std::unique_ptr<partition> make(bool durable) {
         auto log = log::partition_log::open(disk_, memory_, {.directory = "t-0"});
-        auto made = std::make_unique<partition>(
-            partition_options{.topic = "t", .durable_commit = durable}, std::move(*log), shard_);
-        made->become(node_id(1),
-                     {.isr = {node_id(1)}, .leader = node_id(1), .leader_epoch = leader_epoch(5)});
+        auto made =
+            std::make_unique<partition>(partition_options{.topic = "t", .durable_commit = durable},
+                                        std::move(*log), shard_, context_);
+        made->become(node_id(1), {.replicas = {node_id(1)},
+                                  .isr = {node_id(1)},
+                                  .leader = node_id(1),
+                                  .leader_epoch = leader_epoch(5)});
         return made;
     }
     static void append(partition& to, int count) {
@@ -48,6 +51,7 @@ class partitions : public testing::Test {
     }
 
     test::manual_shard shard_;
+    shard_context context_{shard_};
     test::fault_disk disk_;
     log::batch_memory memory_;
 };
@@ -106,33 +110,36 @@ TEST_F(partitions, who_waits_is_woken_when_its_records_are_committed) {
     auto one = make(true);
     append(*one, 1);
     append(*one, 1);
-    std::optional<bool> first;
-    std::optional<bool> second;
-    const auto keep = [](io::task<bool> work, std::optional<bool>& into) -> io::task<void> {
+    std::optional<error_code> first;
+    std::optional<error_code> second;
+    const auto keep = [](io::task<error_code> work,
+                         std::optional<error_code>& into) -> io::task<void> {
         into = co_await std::move(work);
     };
-    shard_.spawn(keep(one->wait_committed(offset(1), shard_.now() + 1s), first));
-    shard_.spawn(keep(one->wait_committed(offset(2), shard_.now() + 1s), second));
+    shard_.spawn(keep(one->wait_committed(one->point_at(offset(1)), shard_.now() + 1s), first));
+    shard_.spawn(keep(one->wait_committed(one->point_at(offset(2)), shard_.now() + 1s), second));
     one->flushed(offset(1));
     shard_.run();
-    EXPECT_EQ(first, true);
+    EXPECT_EQ(first, error_code::none);
     EXPECT_FALSE(second.has_value());
     shard_.advance(1s);
-    EXPECT_EQ(second, false);
-    EXPECT_EQ(shard_.result_of(one->wait_committed(offset(1), shard_.now())), true);
+    EXPECT_EQ(second, error_code::request_timed_out);
+    EXPECT_EQ(shard_.result_of(one->wait_committed(one->point_at(offset(1)), shard_.now())),
+              error_code::none);
 }
 
 TEST_F(partitions, a_failed_sync_wakes_everybody_and_is_never_forgotten) {
     auto one = make(true);
     append(*one, 1);
-    std::optional<bool> waited;
-    const auto keep = [](io::task<bool> work, std::optional<bool>& into) -> io::task<void> {
+    std::optional<error_code> waited;
+    const auto keep = [](io::task<error_code> work,
+                         std::optional<error_code>& into) -> io::task<void> {
         into = co_await std::move(work);
     };
-    shard_.spawn(keep(one->wait_committed(offset(1), shard_.now() + 1s), waited));
+    shard_.spawn(keep(one->wait_committed(one->point_at(offset(1)), shard_.now() + 1s), waited));
     one->flush_failed({.code = 5, .message = "sync failed"});
     shard_.run();
-    EXPECT_EQ(waited, false);
+    EXPECT_EQ(waited, error_code::kafka_storage_error);
     one->flushed(offset(1));
     EXPECT_EQ(one->high_watermark(), offset(0));
     auto batch = batch_of(1);

@@ -11,8 +11,8 @@
 
 #include "base/log.hpp"
 #include "broker/protocol/batch_builder.hpp"
+#include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
 
 namespace weir::broker::replication {
 namespace {

@@ -1,5 +1,4 @@
 weir_test(server_test data_directory_test.cpp health_test.cpp known_formats_test.cpp node_test.cpp
-  ${PROJECT_SOURCE_DIR}/tests/unit/broker/log/fault_disk.cpp
-  LINK weir_server)
+  LINK weir_server weir_fault_disk)
 weir_test(transaction_recovery_test transaction_recovery_test.cpp
   LINK weir_server weir_client)

@@ -11,7 +11,7 @@
 #include <filesystem>
 
 #include "base/log.hpp"
-#include "tests/unit/broker/log/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 namespace weir::broker::server {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/broker/log/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 namespace weir::broker::server {
 namespace {

@@ -1,4 +1,4 @@
-#include "tests/unit/broker/log/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -38,10 +38,11 @@ struct fault_disk::content {
     void write_back() {
         synced.resize(now.size());
         // In runs: each round of a journal comes through here.
-        for (auto at = dirty.find('\1', dirty_begin); at < dirty_end;) {
-            const auto end = std::min(dirty.find('\0', at), dirty_end);
+        const auto marks = std::string_view(dirty).substr(0, dirty_end);
+        for (auto at = marks.find('\1', dirty_begin); at < dirty_end;) {
+            const auto end = std::min(marks.find('\0', at), dirty_end);
             std::memcpy(&synced[at], &now[at], end - at);
-            at = dirty.find('\1', end);
+            at = marks.find('\1', end);
         }
         forget_dirty();
     }
@@ -120,6 +121,7 @@ class fault_disk::open_file : public broker::io::file {
     disk_result<void> reserve(std::uint64_t size) override { return truncate(size); }
     void drop_cached(std::uint64_t position) override {
         const std::lock_guard held(disk_.mutex_);
+        if (data_->now == data_->synced) return;
         for (auto at = position; at < data_->now.size(); ++at) {
             if (!data_->dirty[at]) data_->now[at] = data_->on_disk(at);
         }

@@ -26,7 +26,7 @@ class fault_disk : public broker::io::disk {
     // Loses what was not synced since; a random part of unsynced bytes of each file survives, as
     // the kernel may have written it. Open files must be gone.
     void crash(base::prng& random);
-    // The same, and nothing that was not synced survives.
+    // The same as crash(), and nothing that was not synced survives.
     void crash_hard();
     // From now on every write (sync) fails with this errno; 0 ends it.
     void fail_writes(int code) { fail("write", code); }

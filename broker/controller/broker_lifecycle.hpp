@@ -1,0 +1,89 @@
+// broker_lifecycle: a broker's side of registration, heartbeats and controlled shutdown (KIP-631).
+// Owned by the quorum's shard; every call runs there.
+#pragma once
+
+#include "broker/controller/controller_gateway.hpp"
+
+namespace weir::broker::controller {
+
+// What a node says about itself when it registers.
+struct node_profile {
+    node_id id;
+    std::string cluster_id;
+    base::uuid incarnation;
+    base::uuid directory;
+    std::optional<std::string> rack;
+    std::vector<endpoint_image> endpoints;
+    // Names that other nodes can look up in the metadata (has_label).
+    std::vector<std::string> labels;
+    // The epoch of the previous process, if all that it acknowledged is still on the disk.
+    std::int64_t previous_epoch = -1;
+};
+
+bool has_label(const broker_image& broker, std::string_view label);
+// Registers a voter, as Kafka's controllers and tools expect. False if it is to be tried again.
+io::task<bool> register_controller(controller_gateway& gateway, node_profile profile);
+
+struct lifecycle_hooks {
+    // Runs before the broker takes any role in a new broker epoch.
+    std::function<void(std::int64_t epoch)> on_registered;
+    // Whether the broker has replicas that cannot work, so that others have to take over.
+    std::function<io::task<bool>()> is_unfit;
+};
+
+class broker_lifecycle {
+  public:
+    broker_lifecycle(controller_gateway& gateway, metadata_loader& loader, io::shard& home,
+                     io::duration heartbeat_interval, lifecycle_hooks hooks);
+
+    void start(node_profile profile);
+    // The published image has this process, and the controller has heard that.
+    bool has_joined() const;
+    // Why the controller will never accept this process; empty if there is no such reason.
+    const std::string& rejection() const { return rejection_; }
+    const node_profile& profile() const { return profile_; }
+    // When the last heartbeat that was answered was sent.
+    io::time_point confirmed_at() const { return confirmed_at_; }
+
+    // Stores other endpoints or labels. Leader epochs are kept.
+    io::task<error_code> amend(node_profile profile);
+    void set_cordoned(bool is_cordoned);
+    // Sends the next heartbeat now.
+    void wake();
+    // Completes when the controller has heard all that was set before, or after a timeout.
+    io::task<void> flush();
+    // Has the controller move the leaderships to other brokers.
+    io::task<void> leave();
+    // Also closes the gateway, to end the call in progress.
+    io::task<void> stop();
+
+  private:
+    io::task<void> run();
+    io::task<error_code> send_registration();
+    io::task<void> send_heartbeat();
+    io::task<void> pause(io::duration time);
+    const broker_image* own_entry() const;
+    bool is_heartbeat_due() const;
+
+    controller_gateway& gateway_;
+    metadata_loader& loader_;
+    io::shard& home_;
+    io::duration interval_;
+    lifecycle_hooks hooks_;
+    node_profile profile_;
+    std::int64_t epoch_ = -1;
+    std::string rejection_;
+    offset reported_ = no_offset;  // the metadata offset in the last heartbeat
+    io::time_point confirmed_at_;
+    std::uint64_t wakes_ = 0;
+    std::uint64_t wakes_sent_ = 0;
+    std::uint64_t wakes_confirmed_ = 0;
+    bool is_cordoned_ = false;
+    bool is_unfit_ = false;
+    bool is_leaving_ = false;
+    bool has_left_ = false;
+    bool is_stopping_ = false;
+    io::task_group tasks_;
+};
+
+}  // namespace weir::broker::controller

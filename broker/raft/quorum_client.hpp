@@ -1,0 +1,43 @@
+// quorum_client: sends this node's requests to the voters. Each voter has two connections, because
+// a Fetch that the leader holds would delay a Vote behind it. Owned by the quorum's shard.
+#pragma once
+
+#include "broker/raft/quorum.hpp"
+#include "broker/rpc/link.hpp"
+
+namespace weir::broker::raft {
+
+class quorum_client {
+  public:
+    quorum_client(quorum& of, const rpc::dialer& dialer)
+        : quorum_(of), elections_(dialer), fetches_(dialer), tasks_(of.home()) {}
+
+    void start();
+    io::task<void> stop();
+    // Why the last request to each voter failed, for messages; empty if none did.
+    std::string problems() const;
+
+  private:
+    io::task<void> send_messages(node_id peer);
+    io::task<std::optional<verdict>> send(node_id peer, message what);
+    template <class Response, class Request>
+    io::task<std::optional<verdict>> exchange(node_id peer, Request request);
+    io::task<void> fetch_from(node_id peer);
+    io::task<bool> fetch_once(node_id peer);
+    io::task<bool> download(node_id peer, snapshot_id id);
+    bool truncate(log::epoch_end leaders);
+    bool accept(node_id peer, leader_epoch asked_in, const verdict& answer);
+    void note_failure(node_id peer, const rpc::rpc_error& error);
+    bool check(node_id peer, error_code error);
+    rpc::call_options call_options() const;
+    io::task<void> back_off();
+
+    quorum& quorum_;
+    rpc::links elections_;
+    rpc::links fetches_;
+    std::map<node_id, std::string> problems_;
+    bool is_stopping_ = false;
+    io::task_group tasks_;
+};
+
+}  // namespace weir::broker::raft

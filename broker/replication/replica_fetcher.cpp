@@ -1,0 +1,299 @@
+#include "broker/replication/replica_fetcher.hpp"
+
+#include <algorithm>
+#include <cerrno>
+
+#include "base/log.hpp"
+#include "broker/protocol/messages/fetch_request.hpp"
+#include "broker/protocol/messages/fetch_response.hpp"
+#include "broker/protocol/messages/list_offsets_request.hpp"
+#include "broker/protocol/messages/list_offsets_response.hpp"
+
+namespace weir::broker::replication {
+namespace {
+
+// From this version on, a Fetch has the follower's broker epoch (KIP-903).
+constexpr std::int16_t first_version_with_epoch = 15;
+constexpr std::int64_t latest_offset = -1;
+constexpr std::int64_t earliest_offset = -2;
+// A leader that fails is normally replaced before this.
+constexpr auto report_after = std::chrono::seconds(10);
+
+}  // namespace
+
+replica_fetcher::replica_fetcher(const rpc::dialer& dialer, replica_manager& replicas,
+                                 node_id leader, const fetcher_options& options, throttle& limit)
+    : home_(dialer.home),
+      replicas_(replicas),
+      leader_(leader),
+      options_(options),
+      throttle_(limit),
+      link_(dialer),
+      changed_(home_),
+      tasks_(home_) {
+    tasks_.spawn(run());
+}
+
+void replica_fetcher::add(const partition_ref& what) {
+    added_.push_back({.replica = what,
+                      .epoch = what->leader_epoch(),
+                      .core = follower_core(options_.backoff_ms_max)});
+    // The leader may hold the running Fetch for half a second, and writes wait for this replica.
+    if (std::exchange(is_fetching_, false)) link_.reset();
+    changed_.notify_all();
+}
+
+io::task<void> replica_fetcher::stop() {
+    is_stopping_ = true;
+    changed_.notify_all();
+    co_await link_.stop();
+    co_await tasks_.join();
+}
+
+std::int64_t replica_fetcher::lag_max() const {
+    std::int64_t most = 0;
+    for (const auto& [key, each] : partitions_)
+        most = std::max(most, each.lag);
+    return most;
+}
+
+void replica_fetcher::take_added() {
+    for (auto& each : std::exchange(added_, {})) {
+        // As the leader, it may have appended records that nobody was waiting for.
+        if (!each.replica->is_durable()) replicas_.appended(each.replica);
+        const auto key = each.replica->key();
+        partitions_.insert_or_assign(key, std::move(each));
+    }
+    std::erase_if(partitions_, [this](const auto& each) {
+        return !each.second.replica->follows(leader_, each.second.epoch);
+    });
+}
+
+io::task<void> replica_fetcher::run() {
+    while (!is_stopping_) {
+        take_added();
+        for (auto& [key, each] : partitions_) {
+            if (!each.replica->is_durable()) co_await each.replica->wait_durable();
+        }
+        if (!added_.empty() || is_stopping_) continue;
+        protocol::fetch_request request;
+        const auto next_due = fill(request);
+        if (!request.topics.empty()) {
+            co_await fetch(std::move(request));
+        } else if (partitions_.empty()) {
+            link_.reset();
+            failing_since_.reset();
+            co_await changed_.wait();
+        } else {
+            (void)co_await changed_.wait_until(next_due);
+        }
+    }
+}
+
+bool replica_fetcher::is_throttled(const partition& replica) const {
+    if (!replica.policy().is_throttled_as_follower) return false;
+    const auto* state = replicas_.image().partition(replica.id(), replica.index());
+    return state && !controller::has_node(state->isr, replicas_.self());
+}
+
+// Returns when the partitions that were left out are due.
+io::time_point replica_fetcher::fill(protocol::fetch_request& request) {
+    const auto now = home_.now();
+    auto next_due = now + std::chrono::milliseconds(std::max(1, options_.wait_ms_max));
+    if (partitions_.empty()) return next_due;
+    // The first partitions get the bytes of a full response, so each has its turn at the front.
+    auto at =
+        std::next(partitions_.begin(), static_cast<std::ptrdiff_t>(rounds_++ % partitions_.size()));
+    for (auto left = partitions_.size(); left > 0; --left, ++at) {
+        if (at == partitions_.end()) at = partitions_.begin();
+        auto& [key, each] = *at;
+        const auto& replica = *each.replica;
+        each.asked_from = no_offset;
+        auto due = io::from_ms(each.core.due_ms());
+        if (is_throttled(replica)) due = std::max(due, throttle_.free_at());
+        if (due > now) next_due = std::min(next_due, due);
+        if (due > now || !replica.follows(leader_, each.epoch) || !replica.is_durable()) continue;
+        if (request.topics.empty() || request.topics.back().topic_id != key.topic) {
+            request.topics.emplace_back().topic_id = key.topic;
+        }
+        each.asked_from = replica.log().end_offset();
+        request.topics.back().partitions.push_back(
+            {.partition = key.index,
+             .current_leader_epoch = each.epoch,
+             .fetch_offset = each.asked_from,
+             .last_fetched_epoch = replica.log().epochs().latest(),
+             .log_start_offset = replica.log().start_offset(),
+             .partition_max_bytes = options_.partition_bytes_max});
+    }
+    const auto* self = replicas_.image().broker(replicas_.self());
+    request.replica_state = {.replica_id = replicas_.self(),
+                             .replica_epoch = self ? self->epoch : -1};
+    request.max_wait_ms = static_cast<std::int32_t>(
+        std::chrono::ceil<std::chrono::milliseconds>(next_due - now).count());
+    request.min_bytes = 1;
+    request.max_bytes = options_.response_bytes_max;
+    return next_due;
+}
+
+std::optional<io::endpoint> replica_fetcher::address() const {
+    return address_of(replicas_.image(), leader_, options_.listener);
+}
+
+void replica_fetcher::report(const std::string& problem) {
+    if (!failing_since_) failing_since_ = home_.now();
+    if (home_.now() - *failing_since_ < report_after || std::exchange(has_reported_, true)) return;
+    base::log_warn("cannot replicate {} partitions from broker {} for {} s: {}", partitions_.size(),
+                   leader_, report_after.count(), problem);
+}
+
+io::task<void> replica_fetcher::fetch(protocol::fetch_request request) {
+    const auto to = address();
+    rpc::rpc_result<rpc::answer<protocol::fetch_response>> response = std::unexpected(
+        rpc::rpc_error{.message = to ? "" : "it has no listener named " + options_.listener});
+    is_fetching_ = true;
+    if (to) {
+        auto calling =
+            link_.call<protocol::fetch_response>(*to, request,
+                                                 {.deadline = home_.now() + options_.timeout,
+                                                  .versions = {.min = first_version_with_epoch}});
+        response = co_await std::move(calling);
+    }
+    const bool was_interrupted = !std::exchange(is_fetching_, false);
+    if (!response || response->body.error_code != error_code::none) {
+        if (was_interrupted || is_stopping_) co_return;
+        report(response ? fmt::format("{}", response->body.error_code) : response.error().message);
+        for (auto& [key, each] : partitions_)
+            each.core.on_failure(now_ms());
+        co_return;
+    }
+    failing_since_.reset();
+    has_reported_ = false;
+    const auto repairs = take(response->body);
+    link_.recycle(std::move(response->frame));
+    for (const auto& each : repairs)
+        co_await carry_out(each);
+}
+
+std::vector<replica_fetcher::repair> replica_fetcher::take(
+    const protocol::fetch_response& response) {
+    std::vector<repair> repairs;
+    for (const auto& topic : response.responses) {
+        for (const auto& answer : topic.partitions) {
+            const partition_key key{.topic = topic.topic_id, .index = answer.partition_index};
+            const auto found = partitions_.find(key);
+            if (found == partitions_.end()) continue;
+            auto& each = found->second;
+            const auto asked_from = std::exchange(each.asked_from, no_offset);
+            const bool is_current = each.replica->follows(leader_, each.epoch) &&
+                                    each.replica->log().end_offset() == asked_from;
+            if (!is_current) continue;
+            const log::epoch_end diverging{.epoch = answer.diverging_epoch.epoch,
+                                           .end = answer.diverging_epoch.end_offset};
+            const auto step =
+                each.core.on_response(answer.error_code, diverging.end != no_offset, now_ms());
+            if (step == follower_step::wait) continue;
+            if (step != follower_step::append) {
+                repairs.push_back({.key = key, .step = step, .diverging = diverging});
+            } else if (const auto needed = append(each, answer.records.memory)) {
+                repairs.push_back(*needed);
+            } else {
+                each.replica->follow_offsets(answer.high_watermark, answer.log_start_offset);
+                each.lag = answer.high_watermark - each.replica->log().end_offset();
+            }
+        }
+    }
+    return repairs;
+}
+
+std::optional<replica_fetcher::repair> replica_fetcher::append(followed& to,
+                                                               base::bytes_view batches) {
+    auto& replica = *to.replica;
+    if (batches.empty()) {
+        to.core.on_progress();
+        return std::nullopt;
+    }
+    repair needed{.key = replica.key(), .step = follower_step::truncate};
+    if (replica.log().cuts() == 0 && replicas_.was_here_before(needed.key)) {
+        needed.restart_at = replica.log().start_offset();
+        return needed;
+    }
+    const auto done = replica.append_from_leader(batches);
+    if (!done) return std::nullopt;
+    if (done->bytes > 0) replicas_.appended(to.replica);
+    bytes_in_ += done->bytes;
+    if (is_throttled(replica)) throttle_.record(done->bytes, home_.now());
+    done->bytes > 0 ? to.core.on_progress() : to.core.on_failure(now_ms());
+    if (done->why != log::replicated::stop::begins_below) return std::nullopt;
+    // The leader's log start lies inside a batch, and this log was restarted there.
+    needed.restart_at = protocol::batch_view::unchecked(batches).base_offset();
+    return needed;
+}
+
+io::task<void> replica_fetcher::carry_out(repair what) {
+    auto& of = partitions_.at(what.key);
+    const auto& log = of.replica->log();
+    bool is_done = false;
+    if (what.step == follower_step::reposition) {
+        is_done = co_await reposition(of);
+    } else if (what.restart_at != no_offset) {
+        is_done = co_await cut(of, what.restart_at, what.restart_at <= log.start_offset());
+    } else if (const auto end = log.epochs().common_end(what.diverging, log.end_offset());
+               end < log.end_offset()) {
+        is_done = co_await cut(of, end, false);
+    }
+    if (!is_done) of.core.on_failure(now_ms());
+}
+
+io::task<bool> replica_fetcher::reposition(followed& of) {
+    const auto start = co_await ask_offset(of, earliest_offset);
+    if (start > of.replica->log().end_offset()) co_return co_await cut(of, start, true);
+    const auto end = co_await ask_offset(of, latest_offset);
+    if (end < offset(0) || end >= of.replica->log().end_offset()) co_return false;
+    co_return co_await cut(of, end, false);
+}
+
+// no_offset if the leader does not answer.
+io::task<offset> replica_fetcher::ask_offset(const followed& of, std::int64_t which) {
+    const auto to = address();
+    if (!to) co_return no_offset;
+    protocol::list_offsets_request request;
+    request.replica_id = replicas_.self();
+    request.topics.emplace_back().name = of.replica->topic();
+    request.topics.front().partitions.push_back({.partition_index = of.replica->index(),
+                                                 .current_leader_epoch = of.epoch,
+                                                 .timestamp = which});
+    auto calling = link_.call<protocol::list_offsets_response>(
+        *to, request, {.deadline = home_.now() + options_.timeout});
+    const auto response = co_await std::move(calling);
+    if (!response || response->body.topics.empty()) co_return no_offset;
+    const auto& answers = response->body.topics.front().partitions;
+    const bool is_good = !answers.empty() && answers.front().error_code == error_code::none;
+    co_return is_good ? answers.front().offset : no_offset;
+}
+
+io::task<bool> replica_fetcher::cut(const followed& of, offset at, bool restarts) {
+    const auto& replica = of.replica;
+    const auto end = replica->log().end_offset();
+    const auto committed = replica->high_watermark();
+    auto cutting = replicas_.cut(replica, of.epoch, [at, restarts](log::partition_log& log) {
+        return restarts ? log.restart_at(at) : log.truncate_to(at);
+    });
+    if (at < offset(0) || !co_await std::move(cutting)) co_return false;
+    const auto& directory = replica->log().directory();
+    if (!restarts && at >= committed) {
+        base::log_info(
+            "{}: removed the uncommitted offsets {} to {}, which broker {} does not have",
+            directory, at, end - 1, leader_);
+        co_return true;
+    }
+    if (!restarts) {
+        base::log_warn("{}: removed the committed offsets {} to {}, which broker {} does not have",
+                       directory, at, committed - 1, leader_);
+    }
+    // The checkpoints must not vouch for offsets that are now written again.
+    if (co_await options_.save_checkpoints()) co_return true;
+    replica->flush_failed({.code = ECANCELED, .message = "the checkpoint files cannot be written"});
+    co_return false;
+}
+
+}  // namespace weir::broker::replication

@@ -1,0 +1,106 @@
+#include "broker/rpc/link.hpp"
+
+#include <algorithm>
+
+namespace weir::broker::rpc {
+namespace {
+
+// An attempt to connect cannot be cancelled, so this also limits how long stop() waits.
+constexpr auto open_time_max = std::chrono::seconds(2);
+
+std::unexpected<rpc_error> interrupted() {
+    return std::unexpected(
+        rpc_error{.code = rpc_errc::closed, .message = "the call was cancelled"});
+}
+
+}  // namespace
+
+io::task<rpc_result<std::shared_ptr<channel>>> link::open(io::endpoint where,
+                                                          io::time_point deadline) {
+    if (where != where_) {
+        reset();
+        where_ = std::move(where);
+    }
+    const auto resets = resets_;
+    for (bool has_tried = false; !is_closed_ && resets_ == resets;) {
+        if (channel_ && !channel_->is_closed()) co_return channel_;
+        if (is_opening_) {
+            co_await changed_.wait();
+        } else if (has_tried) {
+            co_return std::unexpected(failure_);
+        } else {
+            tasks_.spawn(run_connection(std::min(deadline, by_.home.now() + open_time_max)));
+        }
+        has_tried = true;
+    }
+    co_return interrupted();
+}
+
+io::task<void> link::run_connection(io::time_point deadline) {
+    is_opening_ = true;
+    const auto resets = resets_;
+    channel_options options{.client_id = by_.client_id};
+    auto opening = channel::open(by_.home, by_.network, where_, std::move(options), deadline);
+    auto opened = co_await std::move(opening);
+    const bool is_wanted = resets_ == resets;
+    if (is_wanted) {
+        is_opening_ = false;
+        failure_ = opened ? rpc_error{.message = "the connection was closed"} : opened.error();
+        changed_.notify_all();
+    }
+    if (!opened) co_return;
+    const std::shared_ptr<channel> mine = std::move(*opened);
+    if (is_wanted) {
+        channel_ = mine;
+        co_await mine->until_closed();
+    }
+    co_await mine->stop();
+    if (channel_ == mine) channel_.reset();
+}
+
+void link::recycle(base::bytes frame) {
+    if (channel_) channel_->recycle(std::move(frame));
+}
+
+void link::reset() {
+    ++resets_;
+    is_opening_ = false;
+    if (channel_) channel_->close();
+    changed_.notify_all();
+}
+
+void link::close() {
+    is_closed_ = true;
+    reset();
+}
+
+io::task<void> link::stop() {
+    close();
+    co_await tasks_.join();
+}
+
+link& links::to(node_id node) {
+    const auto [found, is_made] = links_.try_emplace(node, by_);
+    if (is_made && is_closed_) found->second.close();
+    return found->second;
+}
+
+void links::reset_all_but(node_id node) {
+    for (auto& [id, each] : links_) {
+        if (id != node) each.reset();
+    }
+}
+
+void links::close() {
+    is_closed_ = true;
+    for (auto& [id, each] : links_)
+        each.close();
+}
+
+io::task<void> links::stop() {
+    close();
+    for (auto& [id, each] : links_)
+        co_await each.stop();
+}
+
+}  // namespace weir::broker::rpc

@@ -1,0 +1,35 @@
+#include "broker/server/jobs.hpp"
+
+#include "base/crc32c.hpp"
+
+namespace weir::broker::server {
+namespace {
+
+const controller::broker_image* holder_of(const std::string& job,
+                                          const controller::metadata_image& image) {
+    const std::uint64_t hash = base::crc32c(base::as_bytes(job));
+    const controller::broker_image* best = nullptr;
+    std::uint64_t best_weight = 0;
+    for (const auto& [id, broker] : image.brokers()) {
+        if (!broker.is_active() || !controller::has_label(broker, job)) continue;
+        const auto weight = base::prng(hash << 32 | static_cast<std::uint32_t>(id.value())).next();
+        if (best && weight <= best_weight) continue;
+        best = &broker;
+        best_weight = weight;
+    }
+    return best;
+}
+
+}  // namespace
+
+std::vector<std::string> jobs_of(const controller::node_profile& self,
+                                 const controller::metadata_image& image) {
+    auto jobs = self.labels;
+    std::erase_if(jobs, [&](const std::string& job) {
+        const auto* holder = holder_of(job, image);
+        return !holder || holder->registration.incarnation_id != self.incarnation;
+    });
+    return jobs;
+}
+
+}  // namespace weir::broker::server

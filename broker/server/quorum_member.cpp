@@ -1,0 +1,66 @@
+#include "broker/server/quorum_member.hpp"
+
+#include "broker/server/service_options.hpp"
+
+namespace weir::broker::server {
+
+std::expected<std::unique_ptr<quorum_member>, std::string> quorum_member::open(
+    const rpc::dialer& dialer, io::disk& disk, const config::broker_config& config,
+    const identity& self, offset recovery_point, base::prng& random) {
+    auto log = raft::metadata_log::open(disk, dialer.home, recovery_point);
+    if (!log) return std::unexpected(log.error());
+    if (auto problem = raft::check_voters(**log, quorum_options(config, self))) {
+        return std::unexpected(fmt::format("{}: {}", disk.root(), *problem));
+    }
+    return std::unique_ptr<quorum_member>(
+        new quorum_member(dialer, std::move(*log), config, self, random));
+}
+
+quorum_member::quorum_member(const rpc::dialer& dialer, std::unique_ptr<raft::metadata_log> log,
+                             const config::broker_config& config, const identity& self,
+                             base::prng& random)
+    : log_(std::move(log)),
+      quorum_(dialer.home, *log_, quorum_options(config, self), random.next()),
+      client_(quorum_, dialer),
+      loader_(quorum_, config.cluster.snapshot_bytes),
+      controller_(config.is_voter() ? std::make_unique<controller::controller>(
+                                          quorum_, loader_, dialer,
+                                          controller_options(config, self), random.next())
+                                    : nullptr),
+      gateway_(quorum_, loader_, controller_.get(), dialer),
+      tasks_(dialer.home) {
+    client_.start();
+    loader_.start();
+    if (controller_) controller_->start();
+    gateway_.start();
+}
+
+void quorum_member::announce(controller::node_profile profile) {
+    tasks_.spawn(register_voter(std::move(profile)));
+}
+
+io::task<void> quorum_member::register_voter(controller::node_profile profile) {
+    while (!gateway_.is_closed() && !co_await controller::register_controller(gateway_, profile)) {
+    }
+}
+
+std::string quorum_member::problem() const {
+    if (log_->is_offline() || quorum_.leader() != no_node) return {};
+    const auto details = client_.problems();
+    return fmt::format("the metadata quorum has no leader; it needs {} of its {} voters{}{}",
+                       quorum_.settings().voters.size() / 2 + 1, quorum_.settings().voters.size(),
+                       details.empty() ? "" : "; ", details);
+}
+
+io::task<void> quorum_member::stop() {
+    gateway_.close();
+    if (controller_) co_await controller_->stop();
+    co_await gateway_.stop();
+    co_await tasks_.join();
+    co_await client_.stop();
+    co_await loader_.stop();
+    quorum_.stop();
+    co_await log_->stop();
+}
+
+}  // namespace weir::broker::server

@@ -1,0 +1,56 @@
+#include "cli/pipeline/component_placer.hpp"
+
+#include <algorithm>
+
+namespace weir::cli {
+namespace {
+
+constexpr auto placement_interval = std::chrono::milliseconds(50);
+// Nodes that start together have made their offers after this time, so nothing is moved twice.
+constexpr auto offer_grace = std::chrono::milliseconds(300);
+
+}  // namespace
+
+component_placer::component_placer(broker::node& node, std::vector<std::string> keys, actions act)
+    : node_(node), act_(std::move(act)), keys_(std::move(keys)) {
+    thread_.post([this] { run(); });
+}
+
+component_placer::~component_placer() {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+    changed_.notify_all();
+}
+
+void component_placer::change(std::vector<std::string> keys,
+                              const std::function<void(std::set<std::string>&)>& edit) {
+    const std::lock_guard lock(mutex_);
+    edit(running_);
+    is_offered_ = is_offered_ && keys == keys_;
+    keys_ = std::move(keys);
+}
+
+void component_placer::run() {
+    std::unique_lock lock(mutex_);
+    while (!is_stopping_) {
+        const bool is_new_offer = !is_offered_ && node_.offer_jobs(keys_);
+        is_offered_ = is_offered_ || is_new_offer;
+        if (!is_new_offer) place();
+        changed_.wait_for(lock, is_new_offer ? offer_grace : placement_interval,
+                          [this] { return is_stopping_; });
+    }
+}
+
+void component_placer::place() {
+    const auto assigned = node_.assigned_jobs();
+    std::erase_if(running_, [&](const std::string& key) {
+        const bool has_moved = std::ranges::find(assigned, key) == assigned.end();
+        if (has_moved) act_.stop(key);
+        return has_moved;
+    });
+    for (const auto& key : assigned) {
+        if (running_.insert(key).second) act_.start(key);
+    }
+}
+
+}  // namespace weir::cli
