@@ -37,6 +37,8 @@ weir_library(weir_tools
   leader_election.cpp
   log_dirs.cpp
   metadata_quorum.cpp
+  reassignment/reassign_partitions.cpp
+  reassignment/reassignment_calls.cpp
   topics.cpp
   topics_describe.cpp
   transaction_admin/hanging.cpp

@@ -60,7 +60,101 @@ tool_result<topic_partition> partition_of(const json& each) {
                            .partition = static_cast<std::int32_t>(*partition)};
 }
 
+tool_result<json> versioned_document(std::string_view text) {
+    auto document = json::parse(text, nullptr, false);
+    if (document.is_discarded()) {
+        return std::unexpected(wrong_operation("The input string is not a valid JSON"));
+    }
+    if (!document.is_object()) {
+        return std::unexpected(
+            mapping_error(fmt::format("Expected JSON object, received {}", document.dump())));
+    }
+    if (document.contains("version")) {
+        const auto version = integer(document, "version", false);
+        if (!version) return std::unexpected(version.error());
+        if (*version != 1) {
+            return std::unexpected(
+                wrong_operation(fmt::format("Not supported version field value {}", *version)));
+        }
+    }
+    return document;
+}
+
+// Reads each element of an array that may be absent.
+template <class T, class Read>
+tool_result<std::vector<T>> list_of(const json& of, const char* name, Read read) {
+    std::vector<T> all;
+    const auto found = of.find(name);
+    if (found == of.end()) return all;
+    if (!found->is_array()) return std::unexpected(no_array(*found));
+    for (const auto& each : *found) {
+        auto one = read(each);
+        if (!one) return std::unexpected(one.error());
+        all.push_back(std::move(*one));
+    }
+    return all;
+}
+
+tool_result<std::string> text_of(const json& value) {
+    if (!value.is_string()) return std::unexpected(expected_type("String", value));
+    return value.get<std::string>();
+}
+
+tool_result<broker::node_id> node_of(const json& value) {
+    if (!value.is_number_integer() || value < INT32_MIN || value > INT32_MAX) {
+        return std::unexpected(expected_type("Integer", value));
+    }
+    return broker::node_id(value.get<std::int32_t>());
+}
+
+tool_result<assignment> assignment_of(const json& each) {
+    auto which = partition_of(each);
+    if (!which) return std::unexpected(which.error());
+    if (const auto found = field(each, "replicas"); !found) return std::unexpected(found.error());
+    auto replicas = list_of<broker::node_id>(each, "replicas", node_of);
+    if (!replicas) return std::unexpected(replicas.error());
+    auto dirs = list_of<std::string>(each, "log_dirs", text_of);
+    if (!dirs) return std::unexpected(dirs.error());
+    if (!each.contains("log_dirs")) dirs->assign(replicas->size(), "any");
+    if (dirs->size() != replicas->size()) {
+        return std::unexpected(wrong_operation(fmt::format(
+            "Size of replicas list {} is different from size of log dirs list {} for partition {}",
+            each["replicas"].dump(), each["log_dirs"].dump(), to_text(*which))));
+    }
+    return assignment{.partition = std::move(*which),
+                      .replicas = std::move(*replicas),
+                      .log_dirs = std::move(*dirs)};
+}
+
 }  // namespace
+
+tool_result<std::vector<assignment>> parse_assignment_json(std::string_view text) {
+    const auto document = versioned_document(text);
+    if (!document) return std::unexpected(document.error());
+    return list_of<assignment>(*document, "partitions", assignment_of);
+}
+
+std::string assignment_json(std::span<const assignment> assignments) {
+    json document = {{"version", 1}, {"partitions", json::array()}};
+    for (const auto& each : assignments) {
+        auto replicas = json::array();
+        for (const auto id : each.replicas)
+            replicas.push_back(id.value());
+        document["partitions"].push_back({{"topic", each.partition.topic},
+                                          {"partition", each.partition.partition},
+                                          {"replicas", std::move(replicas)},
+                                          {"log_dirs", each.log_dirs}});
+    }
+    return document.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+tool_result<std::vector<std::string>> parse_topics_json(std::string_view text) {
+    const auto document = versioned_document(text);
+    if (!document) return std::unexpected(document.error());
+    return list_of<std::string>(*document, "topics", [](const json& each) {
+        return field(each, "topic").and_then([](const json* name) { return text_of(*name); });
+    });
+}
 
 tool_result<std::vector<topic_partition>> parse_partition_json(std::string_view text) {
     const auto document = json::parse(text, nullptr, false);
@@ -89,22 +183,9 @@ tool_result<std::vector<topic_partition>> parse_partition_json(std::string_view 
 
 tool_result<std::vector<std::pair<topic_partition, std::int64_t>>> parse_offset_json(
     std::string_view text) {
-    const auto document = json::parse(text, nullptr, false);
-    if (document.is_discarded()) {
-        return std::unexpected(wrong_operation("The input string is not a valid JSON"));
-    }
-    if (!document.is_object()) {
-        return std::unexpected(
-            mapping_error(fmt::format("Expected JSON object, received {}", document.dump())));
-    }
-    if (document.contains("version")) {
-        const auto version = integer(document, "version", false);
-        if (!version) return std::unexpected(version.error());
-        if (*version != 1) {
-            return std::unexpected(
-                wrong_operation(fmt::format("Not supported version field value {}", *version)));
-        }
-    }
+    const auto checked = versioned_document(text);
+    if (!checked) return std::unexpected(checked.error());
+    const auto& document = *checked;
     const auto partitions = document.find("partitions");
     if (partitions == document.end()) {
         return std::unexpected(wrong_operation("Missing partitions field"));

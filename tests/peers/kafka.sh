@@ -37,6 +37,7 @@ wrap_all() {
   wrap kafka-features $tools.FeatureCommand
   wrap kafka-transactions $tools.TransactionsCommand
   wrap kafka-leader-election $tools.LeaderElectionCommand
+  wrap kafka-reassign-partitions $tools.reassign.ReassignPartitionsCommand
   wrap kafka-producer-perf-test $tools.ProducerPerformance -Xmx512M
   wrap kafka-consumer-perf-test $tools.ConsumerPerformance -Xmx512M
   wrap kafka-verifiable-producer $tools.VerifiableProducer -Xmx512M
