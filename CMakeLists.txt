@@ -28,7 +28,7 @@ if(PROJECT_IS_TOP_LEVEL)
   enable_testing()
   list(APPEND folders examples/embedded tests/support tests/conformance tests/unit tests/property
        tests/golden tests/fuzz tests/integration tests/clients tests/differential tests/chaos
-       tests/bench tests/tidy)
+       tests/sim tests/bench tests/tidy)
 endif()
 foreach(folder ${folders})
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)

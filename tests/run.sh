@@ -16,13 +16,13 @@ build() {
 }
 timed "package installation" ./tests/setup.sh --tests
 # The release build has the tests that run Weir as a process; the debug build has the unit tests.
-build release {cli,examples/embedded}/all tests/{integration,differential,clients,bench}/all \
-  weir_lint_inputs
+build release {cli,examples/embedded}/all \
+  tests/{integration,differential,clients,sim,bench}/all weir_lint_inputs
 build debug weir examples/embedded/all tests/{unit,property,golden,fuzz,conformance}/all
 build tsan weir
 # One ctest run covers all three builds.
 mkdir -p build/tests
-for folder in ../debug ../release/tests/{integration,differential,clients,chaos,bench} \
+for folder in ../debug ../release/tests/{integration,differential,clients,chaos,sim,bench} \
               ../tsan/tests/integration; do
   [ ! -e "build/tests/$folder/CTestTestfile.cmake" ] || echo "subdirs(\"$folder\")"
 done > build/tests/CTestTestfile.cmake

@@ -1,0 +1,230 @@
+#include "tests/sim/scenario.hpp"
+
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include "base/log.hpp"
+#include "tests/sim/clients.hpp"
+
+namespace weir::sim {
+namespace {
+
+constexpr io::duration run_time = 60s;
+constexpr io::duration settling_time = 120s;  // after the last fault has begun
+
+struct layout {
+    int voters = 3;
+    int first_broker = 1;
+    int nodes = 3;
+};
+constexpr std::array layouts = {layout{},
+                                layout{},
+                                layout{},
+                                layout{.nodes = 4},
+                                layout{.voters = 5, .nodes = 5},
+                                layout{.voters = 1, .first_broker = 2, .nodes = 4},
+                                layout{.first_broker = 4, .nodes = 6}};
+
+class scenario {
+  public:
+    scenario(std::uint64_t seed, bool tells_story)
+        : world_(seed),
+          wire_(world_),
+          referee_(world_),
+          layout_(layouts[world_.random().below(layouts.size())]),
+          is_durable_(world_.chance(80)),
+          min_isr_(is_durable_ && world_.chance(30) ? 1 : 2) {
+        if (tells_story) world_.tell_story();
+        wire_.quality = {.delay_max = world_.chance(70) ? 1ms : 30ms,
+                         .losses = world_.chance(50) ? 0U : 3U,
+                         .duplicates = world_.chance(50) ? 0U : 20U};
+        const auto shared = shared_properties();
+        world_.say(shared);
+        for (int node = 1; node <= layout_.nodes; ++node)
+            machines_.emplace_back(world_, wire_, node, shared + own_properties(node)).start();
+        world_.after_event = [this](const process& of) {
+            if (of.host.number > 0) referee_.inspect(host(of.host.number));
+        };
+    }
+
+    [[noreturn]] void run(std::uint64_t& trace) {
+        workload_options options{.pause_max = world_.chance(20) ? 400ms : 1500ms,
+                                 .min_isr = min_isr_,
+                                 .reassigns = world_.chance(40)};
+        for (int node = layout_.first_broker; node <= layout_.nodes; ++node)
+            options.brokers.emplace_back(node);
+        clients load(world_, wire_, referee_, std::move(options));
+        const auto calm_max = world_.chance(50) ? 4s : 12s;
+        const auto end = world_.now() + run_time;
+        while (world_.now() < end) {
+            idle(std::min(world_.between(0s, calm_max), end - world_.now()));
+            for (bool is_more = true; is_more; is_more = world_.chance(25)) {
+                inject();
+                idle(world_.between(0ms, 30ms));
+            }
+        }
+        wire_.quality = {};
+        load.finish();
+        settle(load);
+        load.check_transactions();
+        trace = world_.trace();
+        ::_exit(0);
+    }
+
+  private:
+    machine& host(int number) { return machines_[static_cast<std::size_t>(number - 1)]; }
+    int any_node() { return 1 + static_cast<int>(world_.random().below(machines_.size())); }
+    void idle(io::duration time) {
+        world_.run(world_.now() + time, [] { return false; });
+    }
+
+    std::string shared_properties() {
+        std::string voters;
+        for (int node = 1; node <= layout_.voters; ++node)
+            voters += fmt::format("{}{}@n{}:{}", node > 1 ? "," : "", node, node, controller_port);
+        const bool is_impatient = world_.chance(50);
+        const int snapshot_bytes = world_.chance(50) ? 1500 : 20'000'000;
+        const int journal_bytes = world_.chance(25) ? 0 : 1024 * 1024;
+        return fmt::format(
+            "controller.quorum.voters={}\ncontroller.listener.names=CONTROLLER\n"
+            "cluster.id=c2ltdWxhdGVkLWNsdXN0ZQ\nweir.flush={}\nweir.journal.bytes={}\n"
+            "min.insync.replicas={}\ntransaction.state.log.min.isr={}\n"
+            "offsets.topic.num.partitions=1\ntransaction.state.log.num.partitions=1\n"
+            "offsets.topic.replication.factor=3\ntransaction.state.log.replication.factor=3\n"
+            "log.cleaner.enable=false\nreplica.lag.time.max.ms={}\nbroker.session.timeout.ms={}\n"
+            "metadata.log.max.record.bytes.between.snapshots={}\n"
+            "log.flush.offset.checkpoint.interval.ms=8000\n",
+            voters, is_durable_ ? "commit" : "os", journal_bytes, min_isr_, min_isr_,
+            is_impatient ? 3000 : 30'000, is_impatient ? 4500 : 9000, snapshot_bytes);
+    }
+
+    std::string own_properties(int node) {
+        std::vector<std::string> roles;
+        std::vector<std::string> listeners;
+        if (node >= layout_.first_broker) {
+            roles.emplace_back("broker");
+            listeners.push_back(fmt::format("PLAINTEXT://n{}:{}", node, client_port));
+        }
+        if (node <= layout_.voters) {
+            roles.emplace_back("controller");
+            listeners.push_back(fmt::format("CONTROLLER://n{}:{}", node, controller_port));
+        }
+        return fmt::format("node.id={}\nprocess.roles={}\nlisteners={}\nweir.shards={}\n", node,
+                           fmt::join(roles, ","), fmt::join(listeners, ","),
+                           world_.chance(30) ? 2 : 1);
+    }
+
+    void inject() {
+        const int node = any_node();
+        const auto time = world_.between(1ms, world_.chance(70) ? 3s : 15s);
+        const auto what = apply_fault(host(node), time);
+        world_.say(fmt::format("n{}: {} for {:.3f} s", node, what,
+                               std::chrono::duration<double>(time).count()));
+    }
+
+    const char* apply_fault(machine& on, io::duration time) {
+        const int node = on.host().number;
+        switch (world_.random().below(13)) {
+            case 0:
+            case 1:
+                on.kill(time);
+                return "killed";
+            case 2:
+                on.stop(time);
+                return "stopped";
+            case 3:
+                on.pause(time);
+                return "paused";
+            case 4:
+                // Without syncs, records survive only while fewer than min ISR replicas lose them.
+                if (!is_durable_ && std::exchange(has_lost_power_, true)) return "spared";
+                on.lose_power(time);
+                return "without power";
+            case 5:
+                if (!is_durable_) return "spared";
+                for (auto& each : machines_)
+                    each.lose_power(world_.between(1ms, time));
+                return "and all others without power";
+            case 6:
+                isolate(node, time);
+                return "cut off";
+            case 7:
+                wire_.cut(node, any_node(), time);
+                return "not heard by one node";
+            case 8:
+                wire_.reset(node, 60);
+                return "connections reset";
+            case 9:
+                on.host().disk_time = world_.between(20ms, 1500ms);
+                world_.after(time, [&on] { on.host().disk_time = 1ms; });
+                return "slow disk";
+            case 10:
+                on.disk().fail_writes(ENOSPC);
+                world_.after(time, [&on] { on.disk().fail_writes(0); });
+                return "full disk";
+            case 11:
+                on.host().clock_error_ms =
+                    io::to_ms(io::time_point(world_.between(0s, 120s))) - 60'000;
+                return "clock jumps";
+            default:
+                return strike_leaders(time);
+        }
+    }
+
+    void isolate(int node, io::duration time) {
+        const auto directions = 1 + world_.random().below(3);
+        for (int other = world_.chance(50) ? 1 : 0; other <= layout_.nodes; ++other) {
+            if (other == node) continue;
+            if ((directions & 1) != 0) wire_.cut(node, other, time);
+            if ((directions & 2) != 0) wire_.cut(other, node, time);
+        }
+    }
+
+    const char* strike_leaders(io::duration time) {
+        for (auto& each : machines_) {
+            if (each.engine() && each.engine()->member().quorum().is_leader()) each.kill(time);
+        }
+        return "spared, but the controller killed";
+    }
+
+    // Once the faults are over, every client must succeed and every replica must catch up.
+    void settle(const clients& load) {
+        const auto limit = world_.now() + settling_time;
+        if (!world_.run(limit, [&load] { return load.have_finished(); })) {
+            give_up("the clients are stuck; the last error was " + load.last_error());
+        }
+        for (;; idle(500ms)) {
+            std::string trouble;
+            for (auto& each : machines_) {
+                const auto found = referee_.unsettled(each);
+                if (!found.empty()) trouble = fmt::format("n{}: {}", each.host().number, found);
+            }
+            if (trouble.empty()) return;
+            if (world_.now() > limit) give_up("the cluster does not settle: " + trouble);
+        }
+    }
+
+    [[noreturn]] void give_up(const std::string& why) {
+        for (auto& each : machines_)
+            referee_.describe(each);
+        world_.fail(why);
+    }
+
+    world world_;
+    wire wire_;
+    referee referee_;
+    layout layout_;
+    bool is_durable_;
+    int min_isr_;
+    bool has_lost_power_ = false;
+    std::deque<machine> machines_;
+};
+
+}  // namespace
+
+void run_scenario(std::uint64_t seed, bool tells_story, std::uint64_t& trace) {
+    base::configure_log({.level = base::log_level::off});
+    scenario(seed, tells_story).run(trace);
+}
+
+}  // namespace weir::sim
