@@ -16,6 +16,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write a log; /health gives the reason."
 
+      - alert: WeirUnderReplicated
+        expr: kafka_server_replicamanager_underreplicatedpartitions{job="weir"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} leads partitions with a replica that is not in sync."
+
+      - alert: WeirUnderMinIsr
+        expr: kafka_server_replicamanager_underminisrpartitioncount{job="weir"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} leads partitions with too few replicas for acks=all."
+
       - alert: WeirDiskAlmostFull
         expr: weir_data_directory_available_bytes / weir_data_directory_size_bytes < 0.1
         for: 5m

@@ -14,7 +14,7 @@ packages=(
 [ "${1:-}" != --tests ] || packages+=(
   libclang-rt-19-dev llvm-19 clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy
   python3-confluent-kafka python3-kafka python3-venv python3-psycopg2
-  debootstrap systemd groff-base zsh python3-yaml
+  debootstrap systemd groff-base zsh python3-yaml iproute2
 )
 missing=()
 for package in "${packages[@]}"; do

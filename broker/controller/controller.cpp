@@ -104,8 +104,14 @@ void controller::append(const std::vector<metadata_record>& records) {
     const auto level = core_->image().feature_level(metadata_version_feature);
     std::vector<base::bytes> values;
     values.reserve(records.size());
-    for (const auto& record : records)
+    for (const auto& record : records) {
         values.push_back(encode_metadata_record(record, level));
+        const auto* change = std::get_if<protocol::partition_change_record>(&record);
+        const auto* topic = change ? core_->image().topic(change->topic_id) : nullptr;
+        if (!topic || change->leader_recovery_state <= 0) continue;
+        base::log_warn("unclean election of broker {} for {}-{}: acknowledged records may be lost",
+                       change->leader, topic->name, change->partition_id);
+    }
     (void)quorum_.append(epoch_, values);
 }
 

@@ -4,11 +4,6 @@
 
 #include "broker/controller/controller.hpp"
 
-namespace weir::broker::protocol {
-struct describe_quorum_request;
-struct describe_quorum_response;
-}  // namespace weir::broker::protocol
-
 namespace weir::broker::controller {
 
 struct call_manner {
@@ -37,6 +32,7 @@ class controller_gateway {
 #define X(name) \
     io::task<protocol::name##_response> call(protocol::name##_request request, call_manner manner);
 #include "broker/controller/core/controller_calls.tbl"
+#include "broker/protocol/declarations.hpp"
     X(describe_quorum)
 #undef X
 

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::uint64_t snapshot_max = 64 * 1024 * 1024;
 constexpr std::size_t marker_batch_max = 4096;
+constexpr const char* missing_records = "records before the next segment are missing";
 
 // The marker in a control batch whose header was walked over; nothing when it is no marker.
 io::disk_result<std::optional<control_marker>> read_marker(const io::file& from,
@@ -200,7 +201,12 @@ io::disk_result<void> partition_log::recovery::scan_segment(std::size_t index,
     auto& current = *segments_[index];
     end_ = current.base_offset();
     current.begin_notes();
-    if (current.size() == 0) return {};
+    const bool last = index + 1 == segments_.size();
+    if (current.size() == 0) {
+        const bool is_lost = !last && segments_[index + 1]->base_offset() > recovery_point;
+        if (is_lost) into.damage = {.segment = index, .from = 0, .reason = missing_records};
+        return {};
+    }
     const auto file = current.file();
     if (!file) return std::unexpected(file.error());
     if (auto synced = (*file)->sync(); !synced) return std::unexpected(synced.error());
@@ -230,10 +236,9 @@ io::disk_result<void> partition_log::recovery::scan_segment(std::size_t index,
     }
     if (walker->failure()) return std::unexpected(*walker->failure());
     if (walker->damage()) reason = protocol::to_text(*walker->damage());
-    const bool last = index + 1 == segments_.size();
     const bool joins = last || segments_[index + 1]->base_offset() == end_;
     // The end of this segment was lost whole batches at a time: what follows was not synced.
-    if (reason.empty() && !joins) reason = "records before the next segment are missing";
+    if (reason.empty() && !joins) reason = missing_records;
     if (!reason.empty()) {
         into.damage = {.segment = index, .from = good, .reason = std::move(reason)};
     } else if (!last) {

@@ -3,24 +3,8 @@
 
 #include <vector>
 
+#include "broker/protocol/declarations.hpp"
 #include "broker/raft/quorum.hpp"
-
-namespace weir::broker::protocol {
-struct vote_request;
-struct vote_response;
-struct begin_quorum_epoch_request;
-struct begin_quorum_epoch_response;
-struct end_quorum_epoch_request;
-struct end_quorum_epoch_response;
-struct update_raft_voter_request;
-struct update_raft_voter_response;
-struct describe_quorum_request;
-struct describe_quorum_response;
-struct fetch_snapshot_request;
-struct fetch_snapshot_response;
-struct fetch_request;
-struct fetch_response;
-}  // namespace weir::broker::protocol
 
 namespace weir::broker::raft {
 

@@ -73,6 +73,11 @@ io::task<void> replica_fetcher::run() {
     while (!is_stopping_) {
         take_added();
         for (auto& [key, each] : partitions_) {
+            if (replicas_.was_here_before(key)) {
+                // The journal may have batches of the earlier replica; an empty cut cancels them.
+                const auto nothing = [](log::partition_log&) { return io::disk_result<void>(); };
+                co_await replicas_.cut(each.replica, each.epoch, nothing);
+            }
             if (!each.replica->is_durable()) co_await each.replica->wait_durable();
         }
         if (!added_.empty() || is_stopping_) continue;
@@ -113,6 +118,7 @@ io::time_point replica_fetcher::fill(protocol::fetch_request& request) {
         if (is_throttled(replica)) due = std::max(due, throttle_.free_at());
         if (due > now) next_due = std::min(next_due, due);
         if (due > now || !replica.follows(leader_, each.epoch) || !replica.is_durable()) continue;
+        if (replicas_.was_here_before(key)) continue;
         if (request.topics.empty() || request.topics.back().topic_id != key.topic) {
             request.topics.emplace_back().topic_id = key.topic;
         }
@@ -212,11 +218,6 @@ std::optional<replica_fetcher::repair> replica_fetcher::append(followed& to,
         to.core.on_progress();
         return std::nullopt;
     }
-    repair needed{.key = replica.key(), .step = follower_step::truncate};
-    if (replica.log().cuts() == 0 && replicas_.was_here_before(needed.key)) {
-        needed.restart_at = replica.log().start_offset();
-        return needed;
-    }
     const auto done = replica.append_from_leader(batches);
     if (!done) return std::nullopt;
     if (done->bytes > 0) replicas_.appended(to.replica);
@@ -225,8 +226,9 @@ std::optional<replica_fetcher::repair> replica_fetcher::append(followed& to,
     done->bytes > 0 ? to.core.on_progress() : to.core.on_failure(now_ms());
     if (done->why != log::replicated::stop::begins_below) return std::nullopt;
     // The leader's log start lies inside a batch, and this log was restarted there.
-    needed.restart_at = protocol::batch_view::unchecked(batches).base_offset();
-    return needed;
+    return repair{.key = replica.key(),
+                  .step = follower_step::truncate,
+                  .restart_at = protocol::batch_view::unchecked(batches).base_offset()};
 }
 
 io::task<void> replica_fetcher::carry_out(repair what) {

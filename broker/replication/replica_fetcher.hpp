@@ -5,15 +5,11 @@
 
 #include <map>
 
+#include "broker/protocol/declarations.hpp"
 #include "broker/replication/core/follower_core.hpp"
 #include "broker/replication/replica_manager.hpp"
 #include "broker/replication/throttle.hpp"
 #include "broker/rpc/link.hpp"
-
-namespace weir::broker::protocol {
-struct fetch_request;
-struct fetch_response;
-}  // namespace weir::broker::protocol
 
 namespace weir::broker::replication {
 

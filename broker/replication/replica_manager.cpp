@@ -306,6 +306,7 @@ io::task<bool> replica_manager::cut(partition_ref what, leader_epoch epoch, log_
         if (!what->follows(what->followed(), epoch) || what->followed() == no_node) return;
         is_cut = change(what->log()).has_value();
         what->log_was_cut();
+        if (is_cut) moved_away_.erase(what->key());
     };
     auto cutting = commits_.cut(what, std::move(if_following));
     co_await std::move(cutting);

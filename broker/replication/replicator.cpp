@@ -108,9 +108,11 @@ io::task<void> replicator::propose_changes() {
     while (!is_stopping_) {
         if (context.to_propose.empty()) {
             co_await context.has_work.wait();
-        } else if (!co_await propose(std::exchange(context.to_propose, {})) && !is_stopping_) {
-            co_await io::sleep_until(dialer_.home, dialer_.home.now() + retry_after);
+            continue;
         }
+        auto proposing = propose(std::exchange(context.to_propose, {}));
+        if (co_await std::move(proposing) || is_stopping_) continue;
+        co_await io::sleep_until(dialer_.home, dialer_.home.now() + retry_after);
     }
 }
 

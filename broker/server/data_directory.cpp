@@ -185,15 +185,17 @@ io::disk_result<void> mark_clean_stop(io::disk& disk) {
     return io::replace_file(disk, clean_marker, base::as_bytes("{\"version\":0}"));
 }
 
-std::int64_t read_broker_epoch(io::disk& disk) {
-    const auto rows = log::read_checkpoint(disk, epoch_file, 1);
+std::int64_t read_broker_epoch(io::disk& disk, std::string_view boot_id) {
+    const auto rows = log::read_checkpoint(disk, epoch_file, 2);
     if (!rows || rows->size() != 1) return -1;
-    return log::parse_number(rows->front().front()).value_or(-1);
+    const auto& row = rows->front();
+    return row[1] == any_boot || row[1] == boot_id ? log::parse_number(row[0]).value_or(-1) : -1;
 }
 
-io::disk_result<void> write_broker_epoch(io::disk& disk, std::int64_t epoch) {
-    if (epoch >= 0) {
-        const auto text = log::format_checkpoint({{std::to_string(epoch)}});
+io::disk_result<void> write_broker_epoch(io::disk& disk, std::int64_t epoch,
+                                         std::string_view boot_id) {
+    if (epoch >= 0 && !boot_id.empty()) {
+        const auto text = log::format_checkpoint({{std::to_string(epoch), std::string(boot_id)}});
         return io::replace_file(disk, epoch_file, base::as_bytes(text));
     }
     if (auto removed = disk.remove(epoch_file); !removed) return removed;

@@ -138,10 +138,9 @@ void engine::make_services(shard_parts& part) {
 }
 
 void engine::make_lifecycle() {
-    // With flush = "commit", even a crash loses nothing that was acknowledged in this epoch.
     const auto on_registered = [this](std::int64_t epoch) {
         epoch_ = epoch;
-        if (startup_.flush_on_commit) store_epoch();
+        store_epoch(startup_.flush_on_commit);
     };
     lifecycle_ = std::make_unique<controller::broker_lifecycle>(
         member_->gateway(), member_->loader(), home(),
@@ -151,12 +150,13 @@ void engine::make_lifecycle() {
                                     .is_unfit = [this] { return is_unfit(); }});
 }
 
-// Only eligible leader replicas depend on the epoch of the previous process.
-void engine::store_epoch() {
+// Tells the next process that it has all records of this epoch, which only eligible leader replicas
+// depend on. Records that are not synced outlive the process, but not the machine.
+void engine::store_epoch(bool is_synced) {
     if (epoch_ < 0 || member_->loader().image().feature_level(controller::elr_feature) == 0) return;
-    if (auto saved = write_broker_epoch(platform_.disk, epoch_); !saved) {
-        base::log_warn("{}", saved.error().message);
-    }
+    const auto saved =
+        write_broker_epoch(platform_.disk, epoch_, is_synced ? any_boot : platform_.boot_id);
+    if (!saved) base::log_warn("{}", saved.error().message);
 }
 
 network::frame_handler engine::handler(std::size_t shard, api::listener_kind listener) {
@@ -304,9 +304,9 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
     }
     if (startup_.cluster.is_broker) {
         profile.endpoints = std::move(endpoints);
-        const auto stored = read_broker_epoch(platform_.disk);
+        const auto stored = read_broker_epoch(platform_.disk, platform_.boot_id);
         profile.previous_epoch = has_all_logs_ ? stored : -1;
-        if (stored >= 0 && (!has_all_logs_ || !startup_.flush_on_commit)) {
+        if (stored >= 0 && !has_all_logs_) {
             const auto removed = write_broker_epoch(platform_.disk, -1);
             if (!removed) co_return std::unexpected(removed.error().message);
         }
@@ -430,7 +430,7 @@ io::task<void> engine::stop() {
     // The marker promises that indexes and snapshots, written at closing, survive a power cut too.
     if (!is_clean || !log::sync_all(disk, filesystem_.get())) co_return;
     (void)log::remove_journals(disk);
-    if (!startup_.flush_on_commit) store_epoch();
+    if (!startup_.flush_on_commit) store_epoch(true);
     (void)mark_clean_stop(disk);
 }
 

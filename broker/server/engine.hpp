@@ -20,6 +20,7 @@ struct platform {
     std::vector<io::connector*> connectors;  // by shard
     io::disk& disk;
     std::uint64_t seed = 0;
+    std::string boot_id;  // changes when the page cache is lost; empty if unknown
     // Checks and applies a change of broker options; as api::services::change_broker.
     std::function<io::task<controller::failure>(api::config_update)> change_broker;
     // Called with the broker options in effect whenever they may have changed.
@@ -73,7 +74,7 @@ class engine {
     io::task<void> publish(controller::metadata_snapshot image, controller::metadata_delta delta);
     io::task<void> reconfigure(config::broker_config next);
     io::task<outcome> begin_journals(bool were_read, bool had_content);
-    void store_epoch();
+    void store_epoch(bool is_synced);
     io::task<bool> is_unfit();
     io::task<std::vector<checkpoint_row>> gather_rows();
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <future>
 #include <random>
 
@@ -29,6 +30,12 @@ constexpr std::size_t controller_memory = 128UL * 1024 * 1024;
 std::uint64_t entropy() {
     std::random_device device;
     return std::uint64_t{device()} << 32 | device();
+}
+
+std::string boot_id() {
+    std::string id;
+    std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
+    return id;
 }
 
 // Runs `call` on the shard and waits for it, from a thread that is none.
@@ -147,6 +154,7 @@ outcome node::parts::open_engine() {
         .shards = {shard_list.begin(), shard_list.end()},
         .disk = *disk,
         .seed = entropy(),
+        .boot_id = boot_id(),
         .change_broker = [this](auto update) { return changes->apply(std::move(update)); },
         .on_options =
             [this](const auto& now) { limits->connections.set_maxima(server::maxima_of(now)); }};

@@ -152,7 +152,8 @@ tool_result<std::vector<std::string>> parse_topics_json(std::string_view text) {
     const auto document = versioned_document(text);
     if (!document) return std::unexpected(document.error());
     return list_of<std::string>(*document, "topics", [](const json& each) {
-        return field(each, "topic").and_then([](const json* name) { return text_of(*name); });
+        const auto name = field(each, "topic");
+        return name ? text_of(**name) : std::unexpected(name.error());
     });
 }
 

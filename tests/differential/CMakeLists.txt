@@ -3,11 +3,13 @@ if(WEIR_SANITIZE OR WEIR_FUZZ)
   return()
 endif()
 # Skipped loudly without Java or Maven.
-add_test(NAME differential_test
-         COMMAND /usr/bin/python3 tests/differential/differential_test.py
-         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(differential_test PROPERTIES TIMEOUT 600 LABELS integration SKIP_RETURN_CODE 77
-  ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1")
+foreach(script differential_test.py mixed_cluster_test.py)
+  get_filename_component(test ${script} NAME_WE)
+  add_test(NAME ${test} COMMAND /usr/bin/python3 tests/differential/${script}
+           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${test} PROPERTIES TIMEOUT 600 LABELS integration SKIP_RETURN_CODE 77
+    ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1")
+endforeach()
 
 add_executable(sql_evaluate sql_evaluate.cpp)
 target_link_libraries(sql_evaluate PRIVATE weir_sql)

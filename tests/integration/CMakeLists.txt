@@ -4,6 +4,7 @@ if(WEIR_SANITIZE STREQUAL "thread")
   set(prefix tsan_)
   set(crash_arguments 3)  # cycles; fifty in the release build
   set(crash_transactions_arguments 12)  # and thirty
+  set(cluster_arguments short)
   set(options "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp"
               "KAFKA_WEIR_SHARDS=4")
 elseif(WEIR_SANITIZE OR WEIR_FUZZ)
@@ -11,7 +12,7 @@ elseif(WEIR_SANITIZE OR WEIR_FUZZ)
 endif()
 set(postgres_crash_arguments 8)  # cycles; thirty and more by hand
 set(tail_torture_arguments 20)  # cycles; more by hand
-set(tests_with_tsan restart kcat metrics crash crash_transactions)
+set(tests_with_tsan restart kcat metrics crash crash_transactions cluster)
 
 foreach(name restart compat crash crash_changes crash_transactions compaction
         bad_frames bad_batches bad_load bad_size config broker_options
@@ -24,7 +25,8 @@ foreach(name restart compat crash crash_changes crash_transactions compaction
         pipeline_files pipeline_status pipeline_terminal
         pipeline_tools sql pipeline_kafka pipeline_disk_full pipeline_http http_servers
         file_sink odd_lines transform transform_crash transform_postgres
-        tail_torture restore)
+        tail_torture restore
+        cluster cluster_faults cluster_power cluster_tools cluster_pipeline)
   set(test ${prefix}${name}_test)
   if(prefix AND NOT name IN_LIST tests_with_tsan)
     continue()

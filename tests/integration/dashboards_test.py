@@ -62,6 +62,8 @@ FAILED_TASKS = "kafka_connect_worker_connector_failed_task_count"
 ALERTS = {
     "WeirDown": (1, ["up"], [0], [1]),
     "WeirLogOffline": (1, ["kafka_log_log_manager_offline_log_directory_count"], [1], [0]),
+    "WeirUnderReplicated": (5, ["kafka_server_replicamanager_underreplicatedpartitions"], [1], [0]),
+    "WeirUnderMinIsr": (1, ["kafka_server_replicamanager_underminisrpartitioncount"], [1], [0]),
     "WeirDiskAlmostFull": (
         5, ["weir_data_directory_available_bytes", "weir_data_directory_size_bytes"],
         [9, 100], [11, 100]),

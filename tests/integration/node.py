@@ -49,6 +49,7 @@ class Node:
     def __init__(self, environment=None, **options):
         self.environment = {**os.environ, **(environment or {})}
         self.directory = tempfile.mkdtemp(prefix="weir-test.")
+        self.host = "127.0.0.1"
         self.port = free_port()
         self.metrics_port = free_port()
         self.log_path = os.path.join(self.directory, "log")
@@ -71,7 +72,7 @@ class Node:
 
     @property
     def address(self):
-        return f"127.0.0.1:{self.port}"
+        return f"{self.host}:{self.port}"
 
     def log(self):
         with open(self.log_path, encoding="utf-8", errors="replace") as text:
@@ -104,7 +105,7 @@ class Node:
 
     def page(self, path):
         """The status and text of a page of the metrics listener."""
-        url = f"http://127.0.0.1:{self.metrics_port}{path}"
+        url = f"http://{self.host}:{self.metrics_port}{path}"
         try:
             with urllib.request.urlopen(url, timeout=10) as page:
                 return page.status, page.read().decode()

@@ -6,11 +6,12 @@ import sys
 SKIPPED = 77
 
 
-def in_namespace():
-    """Goes on in a mount namespace where a tmpfs can be mounted."""
+def in_namespace(with_network=False):
+    """Goes on in a mount namespace where a tmpfs can be mounted, and in an empty network."""
     if os.environ.get("WEIR_NAMESPACE"):
         return
     flags = "-m" if os.getuid() == 0 else "-rm"
+    flags += "n" if with_network else ""
     probe = subprocess.run(["unshare", flags, "mount", "-t", "tmpfs", "none", "/mnt"],
                            stderr=subprocess.PIPE, text=True, check=False)
     if probe.returncode != 0:

@@ -64,14 +64,17 @@ class KafkaNode:
         environment = {**os.environ, "KAFKA_LOG_LEVEL": "INFO",
                        "KAFKA_HEAP_OPTS": "-Xmx1G -XX:TieredStopAtLevel=1"}
         with open(self.log_path, "ab") as log:
-            subprocess.run([self.tool("kafka-storage"), "format", "-t", "4L6g3nShT-eMCtK--X86sw",
-                            "-c", self.file], check=True, stdout=log, stderr=log, env=environment)
+            begin = log.tell()
+            if self.process is None:
+                subprocess.run([self.tool("kafka-storage"), "format", "-c", self.file,
+                                "-t", "4L6g3nShT-eMCtK--X86sw"],
+                               check=True, stdout=log, stderr=log, env=environment)
             self.process = subprocess.Popen([self.tool("kafka-server-start"), self.file],
                                             stdout=log, stderr=log, env=environment)
 
         def ready():
             assert self.process.poll() is None, "Kafka ended at its start:\n" + self.log()[-3000:]
-            return "Kafka Server started" in self.log()
+            return "Kafka Server started" in self.log()[begin:]
 
         wait_for(ready, 60, "Kafka is ready")
         return self
@@ -83,4 +86,7 @@ class KafkaNode:
         if self.process and self.process.poll() is None:
             self.process.kill()
             self.process.wait()
+        if kind is not None:
+            told = [line for line in self.log().splitlines() if "] INFO " not in line]
+            print("--- Kafka's last warnings:", *told[-30:], sep="\n", file=sys.stderr)
         shutil.rmtree(self.directory, ignore_errors=True)

@@ -40,6 +40,7 @@ struct target {
     int partition = 0;
     auto operator<=>(const target&) const = default;
 };
+constexpr target any_broker;
 constexpr target group_coordinator{.is = target::kind::group};
 constexpr target transaction_coordinator{.is = target::kind::transaction};
 
@@ -147,7 +148,7 @@ io::task<void> clients::begin() {
         {.name = "segment.ms", .value = "7000"},
         {.name = "min.insync.replicas", .value = std::to_string(options_.min_isr)}};
     const auto error_of = [](const auto& response) { return response.topics.at(0).error_code; };
-    co_await via.insist<create_topics_response>({}, request, error_of, 7);
+    co_await via.insist<create_topics_response>(any_broker, request, error_of, 7);
     for (int partition = 0; partition < partitions; ++partition)
         tasks_.spawn(run_producer(partition));
     tasks_.spawn(run_consumer(0));
@@ -170,7 +171,7 @@ io::task<clients::producer> clients::init_producer(session& via,
                                            .transaction_timeout_ms = 10'000};
     const auto error_of = [](const auto& response) { return response.error_code; };
     const auto answer = co_await via.insist<init_producer_id_response>(
-        transactional_id ? transaction_coordinator : target(), request, error_of, 5);
+        transactional_id ? transaction_coordinator : any_broker, request, error_of, 5);
     if (answer->error_code != error_code::none) {
         world_.fail(fmt::format("InitProducerId failed with {}", error_name(answer->error_code)));
     }
@@ -352,7 +353,8 @@ io::task<void> clients::run_reassignments() {
         auto& wish = request.topics[0].partitions.emplace_back();
         wish.partition_index = partition_index(world_.chance(50) ? 1 : 0);
         if (world_.chance(80)) wish.replicas = replicas;  // else it cancels
-        co_await via.insist<alter_partition_reassignments_response>({}, request, error_of, 1);
+        co_await via.insist<alter_partition_reassignments_response>(any_broker, request, error_of,
+                                                                    1);
     }
     co_await via.stop();
 }

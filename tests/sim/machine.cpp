@@ -96,7 +96,9 @@ class machine::node {
         auto self = server::open_identity(on_.disk_, wanted, false);
         if (!self) return std::unexpected(self.error());
         if (auto fits = server::check_metadata(on_.disk_, self->node, false); !fits) return fits;
-        server::platform parts{.disk = on_.disk_, .seed = on_.world_.random().next()};
+        server::platform parts{.disk = on_.disk_,
+                               .seed = on_.world_.random().next(),
+                               .boot_id = std::to_string(on_.boots_)};
         for (std::size_t index = 0; index < shards_.size(); ++index) {
             parts.shards.push_back(&shards_[index]);
             parts.connectors.push_back(connectors_[index].get());
@@ -210,6 +212,7 @@ void machine::kill(io::duration time) {
 
 void machine::lose_power(io::duration time) {
     if (running_ == nullptr) return;
+    ++boots_;
     // Peers learn that their connections are gone only when the host is back.
     for (int other = 0; other < hosts_max; ++other)
         wire_.cut(host_.number, other, time);

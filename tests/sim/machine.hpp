@@ -41,6 +41,7 @@ class machine {
     host_state host_;
     config::broker_config config_;
     test::fault_disk disk_;
+    int boots_ = 1;
     node* running_ = nullptr;
     std::vector<std::unique_ptr<node>> nodes_;  // killed ones cannot be destroyed
 };

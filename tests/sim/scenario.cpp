@@ -184,7 +184,7 @@ class scenario {
         for (auto& each : machines_) {
             if (each.engine() && each.engine()->member().quorum().is_leader()) each.kill(time);
         }
-        return "spared, but the controller killed";
+        return "spared; the controller is killed";
     }
 
     // Once the faults are over, every client must succeed and every replica must catch up.

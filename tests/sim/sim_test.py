@@ -1,4 +1,5 @@
-"""sim_test.py WEIR_SIM WEIR_SIM_PLANTED: the simulation repeats itself and finds planted bugs."""
+"""Goal: the simulation repeats itself, and finds each planted bug. Method: runs the two programs
+that the arguments name, weir_sim and weir_sim_planted."""
 
 import os
 import re

@@ -6,15 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "broker/protocol/declarations.hpp"
 #include "broker/protocol/error_codes.hpp"
-
-namespace weir::broker::protocol {
-#define X(name)            \
-    struct name##_request; \
-    struct name##_response;
-#include "broker/controller/core/controller_calls.tbl"
-#undef X
-}  // namespace weir::broker::protocol
 
 namespace weir::broker::controller {
 

@@ -60,7 +60,9 @@ const char* plural(const auto& items) {
     return items.size() == 1 ? "" : "s";
 }
 
-tool_result<std::string> file_of(const command_line& line, std::string_view option) {
+template <class T>
+tool_result<T> read_json(const command_line& line, std::string_view option,
+                         tool_result<T> (*parse)(std::string_view)) {
     const auto path = line.value_or(option, "");
     const std::ifstream in(path, std::ios::binary);
     if (!in) {
@@ -69,7 +71,7 @@ tool_result<std::string> file_of(const command_line& line, std::string_view opti
     }
     std::ostringstream text;
     text << in.rdbuf();
-    return std::move(text).str();
+    return parse(text.view());
 }
 
 struct targets {
@@ -80,7 +82,7 @@ struct targets {
 };
 
 tool_result<targets> read_targets(const command_line& line) {
-    auto listed = file_of(line, "reassignment-json-file").and_then(parse_assignment_json);
+    auto listed = read_json(line, "reassignment-json-file", parse_assignment_json);
     if (!listed) return std::unexpected(listed.error());
     targets made{.listed = std::move(*listed)};
     for (const auto& [which, replicas, dirs] : made.listed) {
@@ -264,7 +266,7 @@ tool_result<std::vector<broker::controller::broker_image>> chosen_brokers(
 }
 
 tool_result<void> generate(admin_client& client, const command_line& line) {
-    const auto topics = file_of(line, "topics-to-move-json-file").and_then(parse_topics_json);
+    const auto topics = read_json(line, "topics-to-move-json-file", parse_topics_json);
     if (!topics) return std::unexpected(topics.error());
     const auto brokers = chosen_brokers(client, line);
     if (!brokers) return std::unexpected(brokers.error());
@@ -349,10 +351,11 @@ int reassign_partitions(const arguments& given) {
             "--list");
     }
     if (const auto stop = check_options(*line, actions[0])) return *stop;
-    const auto done =
-        line->readable()
-            .and_then([&] { return admin_of(*line, "reassign-partitions-tool"); })
-            .and_then([&](const auto& client) { return actions[0].run(*client, *line); });
+    auto done = line->readable();
+    if (done) {
+        const auto client = admin_of(*line, "reassign-partitions-tool");
+        done = client ? actions[0].run(**client, *line) : std::unexpected(client.error());
+    }
     if (done) return exit_ok;
     const auto& error = done.error();
     if (error.exception.empty()) fmt::print("{}\n", error.message);

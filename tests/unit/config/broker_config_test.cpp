@@ -99,7 +99,24 @@ TEST(broker_config, what_is_not_served_is_refused_with_its_place) {
     EXPECT_TRUE(make("authorizer.class.name=\n").errors.empty());
     EXPECT_EQ(make("log.dirs=a,b\n").errors.size(), 1U);
     EXPECT_EQ(make("process.roles=controller\n").errors.size(), 1U);
-    EXPECT_EQ(make("controller.quorum.voters=1@a:1,2@b:2\n").errors.size(), 1U);
+    EXPECT_EQ(make("controller.quorum.bootstrap.servers=a:1,b:2\n").errors.size(), 1U);
+}
+
+TEST(broker_config, a_node_has_the_roles_that_the_voters_give_it) {
+    const std::string voters = "controller.quorum.voters=1@a:1, 2@b:2\n";
+    const auto both = make(voters + "node.id=2\n");
+    EXPECT_TRUE(both.errors.empty());
+    EXPECT_EQ(both.config.cluster.controller_listener.value_or(listener()).host, "b");
+    const auto broker = make(voters + "node.id=3\nprocess.roles=broker\n");
+    EXPECT_TRUE(broker.errors.empty());
+    EXPECT_FALSE(broker.config.cluster.controller_listener.has_value());
+    EXPECT_TRUE(make(voters + "node.id=1\nprocess.roles=controller\n").config.listeners.empty());
+    for (const auto* wrong :
+         {"node.id=3\nprocess.roles=broker,controller\n", "node.id=1\nprocess.roles=broker\n",
+          "broker.session.timeout.ms=1000\n", "controller.quorum.voters=1@a:1,1@b:2\n",
+          "controller.quorum.voters=1@a:1,b:2\n"}) {
+        EXPECT_EQ(make(voters + wrong).errors.size(), 1U) << wrong;
+    }
 }
 
 TEST(broker_config, everything_that_is_wrong_is_told_at_once) {

@@ -78,7 +78,7 @@ class group_runtimes : public testing::Test {
         auto loaded = runtime_->load_some();
         while (loaded == false)
             loaded = runtime_->load_some();
-        return loaded.error_or(error_code::none);
+        return loaded ? error_code::none : loaded.error();
     }
 
     test::manual_shard shard_;

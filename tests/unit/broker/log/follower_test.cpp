@@ -1,5 +1,5 @@
-// Goal: a follower's log is a copy of its leader's, and a truncation survives any crash. Method:
-// batches go from one log on a fault disk to another.
+// Goal: a follower's log is a copy of its leader's, and a truncation survives any crash.
+// Method: batches go from one log on a fault disk to another.
 #include <gtest/gtest.h>
 
 #include "base/log.hpp"
@@ -95,6 +95,15 @@ TEST_F(followers, have_a_prefix_after_a_crash_at_any_step_of_a_cut) {
         EXPECT_EQ(copy(batches(end)), replicated::stop::at_end);
         EXPECT_EQ(test::read_all(*log_, 0), test::read_all(*leader_, 0));
     }
+}
+
+// A replica with a hole would look complete to its leader.
+TEST_F(followers, end_before_a_segment_that_a_crash_has_emptied) {
+    copy(batches(0));
+    test::flush(*log_, *disk_);
+    log_.reset();
+    disk_->put("t-0/00000000000000000004.log", {});
+    EXPECT_EQ(open(*disk_)->end_offset(), offset(4));
 }
 
 }  // namespace

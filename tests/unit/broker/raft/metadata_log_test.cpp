@@ -72,7 +72,8 @@ class metadata_logs : public testing::Test {
         return end;
     }
     outcome committed_now(const std::vector<std::string>& values) {
-        return append(values).and_then([this](offset end) { return await(end); });
+        const auto end = append(values);
+        return end ? await(*end) : end;
     }
     // The quorum tries to reopen an offline log every second.
     bool comes_back() {

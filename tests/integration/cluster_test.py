@@ -1,0 +1,139 @@
+"""Goal: what docs/CLUSTER.md promises of failover, stops, layouts and growth. Method: real nodes
+on loopback, with librdkafka writing and reading. With the argument "short", only the failover."""
+import json
+import shutil
+import sys
+import time
+
+import confluent_kafka
+
+from cluster import QUICK_CLIENT, Cluster, Load, Member, metric_sum, write_file
+from crash_transactions_test import Bank, check, read_committed
+from node import wait_for
+from raw_client import RawClient, batch
+
+NOT_ENOUGH_REPLICAS = 19
+REPLICAS = "kafka_server_replicamanager_"
+
+
+def leaders(cluster):
+    return [each.leader for each in cluster.partitions("t")]
+
+
+def kill_and_time(cluster, victim):
+    """The seconds until another node names a live leader for each partition."""
+    witness = next(each for each in cluster.members if each is not victim)
+    asking = confluent_kafka.Producer({"bootstrap.servers": witness.address, **QUICK_CLIENT})
+    asking.list_topics("t", timeout=10)
+    began = time.monotonic()
+    victim.kill()
+
+    def is_led():
+        found = asking.list_topics("t", timeout=10).topics["t"].partitions.values()
+        return all(each.leader not in (-1, victim.number) for each in found)
+
+    wait_for(is_led, 30, "new leaders")
+    return time.monotonic() - began
+
+
+def fails_over(gap_max):
+    with Cluster(leader_imbalance_check_interval_seconds=1) as cluster:
+        cluster.create("t")
+        cluster.create("bank", 4)
+        preferred = leaders(cluster)
+        assert sorted(preferred) == [1, 1, 2, 2, 3, 3], preferred
+        load = Load(cluster.address, "t", 6)
+        bank = Bank(cluster.address, "bank", 1)
+        group = confluent_kafka.Consumer({"bootstrap.servers": cluster.address, "group.id": "g",
+                                          **QUICK_CLIENT})
+        for each in cluster.members:
+            position = confluent_kafka.TopicPartition("t", 0, each.number)
+            group.commit(offsets=[position], asynchronous=False)
+            committed = len(bank.committed)
+            gap = kill_and_time(cluster, each)
+            print(f"node {each.number} killed: new leaders after {gap:.3f} s")
+            assert gap < gap_max
+            load.await_progress()
+            wait_for(lambda n=committed: len(bank.committed) > n + 2, 60, "transactions go on")
+            assert group.committed([position], 60)[0].offset == each.number
+            assert metric_sum(cluster, REPLICAS + "underreplicatedpartitions") >= 10
+            assert metric_sum(cluster, "kafka_controller_kafkacontroller_fencedbrokercount") == 1
+            assert "Partition: 5" in cluster.tool("kafka-topics", "--describe", "--topic", "t",
+                                                  "--under-replicated-partitions")
+            each.start()
+            cluster.await_in_sync()
+        wait_for(lambda: leaders(cluster) == preferred, 30, "the first replicas lead again")
+        assert metric_sum(cluster, REPLICAS + "isrexpands_total") > 0
+        assert metric_sum(cluster, "kafka_controller_kafkacontroller_activecontrollercount") == 1
+        for each in cluster.members:
+            each.stop()
+            assert "without a handover" not in each.log()
+            assert each.number not in leaders(cluster)
+            load.await_progress()
+            each.start()
+            cluster.await_in_sync()
+        group.close()
+        bank.stop()
+        check(read_committed(cluster), bank.committed, bank.aborted)
+        print(f"{load.finish()} records and {len(bank.committed)} transactions are there once")
+        cluster.stop()
+
+
+def last_replica_serves():
+    members = [Member(number, "broker" if number < 4 else "controller") for number in range(1, 7)]
+    with Cluster(members) as cluster:
+        cluster.create("t", 3, config={"min.insync.replicas": "1"})
+        cluster.create("strict", 1)
+        load = Load(cluster.address, "t", 3)
+        first = cluster[cluster.partitions("strict")[0].leader]
+        assert RawClient(first.port).produce("strict", 0, batch([b"kept"])) == (0, 0)
+        last = cluster[first.number % 3 + 1]
+        gone = [each for each in members[:3] if each is not last] + [cluster[4]]
+        for each in gone:
+            each.kill()
+        load.await_progress()
+        wait_for(lambda: [each.isrs for each in cluster.partitions("strict")] == [[last.number]],
+                 30, "one replica is left")
+        client = RawClient(last.port)
+        assert client.produce("strict", 0, batch([b"refused"]))[0] == NOT_ENOUGH_REPLICAS
+        assert client.read_all("strict", 0) == [(0, b"kept")]
+        assert last.metric(REPLICAS + "underminisrpartitioncount") == 1
+        load.finish()
+        # One comes back with an empty disk, and ends up as the only copy.
+        shutil.rmtree(first.data)
+        for each in gone:
+            each.start()
+        cluster.await_in_sync()
+        for each in members[:3]:
+            if each is not first:
+                each.stop()
+        load.verify(first.address)
+
+
+def grows():
+    old = Member(1)
+    with Cluster([old], default_replication_factor=1, min_insync_replicas=1) as alone:
+        alone.create("t", 2)
+        load = Load(alone.address, "t", 2)
+        old.stop()
+        with Cluster([old, Member(2), Member(3)]) as cluster:
+            load.await_progress()
+            plan = [{"topic": "t", "partition": each, "replicas": [2 + each, 1, 3 - each]}
+                    for each in range(2)]
+            path = write_file(old, "plan.json", json.dumps({"partitions": plan}))
+            reassign = ("kafka-reassign-partitions", "--reassignment-json-file", path)
+            cluster.tool(*reassign, "--execute")
+            wait_for(lambda: cluster.tool(*reassign, "--verify").count("is completed") == 2, 30,
+                     "the replicas are there")
+            old.kill()
+            load.await_progress()
+            load.address = cluster.address
+            load.finish()
+
+
+if sys.argv[1:] == ["short"]:
+    fails_over(gap_max=5)  # under a sanitizer
+else:
+    fails_over(gap_max=1)
+    last_replica_serves()
+    grows()
