@@ -118,6 +118,23 @@ std::vector<shard_jobs> plan(const request_context& context, protocol::produce_r
     return work;
 }
 
+// A leader that was replaced while it was paused or cut off lacks the producer's latest batches.
+// OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal to that producer, so it is sent to look for the
+// leader.
+io::task<void> doubt_gaps(services& node, protocol::produce_response& response) {
+    std::vector<error_code*> gaps;
+    for (auto& topic : response.responses) {
+        for (auto& each : topic.partition_responses) {
+            if (each.error_code == error_code::out_of_order_sequence_number)
+                gaps.push_back(&each.error_code);
+        }
+    }
+    if (gaps.empty() || node.image().brokers().size() < 2) co_return;
+    if (co_await io::submit(node.shard, node.controller_shard, node.has_session)) co_return;
+    for (auto* each : gaps)
+        *each = error_code::not_leader_or_follower;
+}
+
 // Updates the metrics, and names the leader of each partition that has moved.
 void conclude(const request_context& context, const std::vector<shard_jobs>& work,
               protocol::produce_response& response) {
@@ -205,6 +222,7 @@ io::task<protocol::produce_response> produce(request_context& context,
         auto finishing = finish_commit(context, *commit, std::move(ended), response);
         co_await std::move(finishing);
     }
+    if (any_error(response)) co_await doubt_gaps(node, response);
     conclude(context, work, response);
     if (request.acks == 0) {
         context.no_reply = true;

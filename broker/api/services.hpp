@@ -65,6 +65,8 @@ struct services {
     std::function<io::task<bool>()> save_checkpoints;
     // On the controller's shard: checks, stores and applies a change. The code is none on success.
     std::function<io::task<controller::failure>(config_update)> change_broker;
+    // On the controller's shard: false if the controller may have replaced this broker's leaders.
+    std::function<bool()> has_session;
     fetch_session_cache fetch_sessions;
     producer_id_pool producer_ids;
     base::prng random;  // seeded from the system's entropy

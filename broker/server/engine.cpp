@@ -130,6 +130,7 @@ void engine::make_services(shard_parts& part) {
         .log_directory = startup_.data_dir,
         .save_checkpoints = [this] { return checkpoints_.write(); },
         .change_broker = platform_.change_broker,
+        .has_session = [this] { return has_session(); },
         .fetch_sessions = api::fetch_session_cache(
             static_cast<std::size_t>(startup_.fetch_session_slots), random_.next()),
         .producer_ids = {},
@@ -188,6 +189,11 @@ io::task<void> engine::on_each_shard(Call call) {
         }
         co_await io::hop(home());
     }
+}
+
+bool engine::has_session() const {
+    const std::chrono::milliseconds session(startup_.cluster.session_timeout_ms);
+    return home().now() - lifecycle_->confirmed_at() < session;
 }
 
 void engine::cancel() {

@@ -52,6 +52,8 @@ class engine {
 
     // Why the node cannot do all its work, as /health reports it; empty if it can.
     io::task<std::string> trouble();
+    // False if the controller may have given this broker's work to others.
+    bool has_session() const;
     // The options in effect.
     const config::broker_config& config() const { return shards_.front()->config; }
     const identity& self() const { return self_; }

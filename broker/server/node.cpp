@@ -330,12 +330,9 @@ std::vector<std::string> node::assigned_jobs() const {
     auto& in = *parts_;
     if (!in.is_running) return {};
     return run_here(in.home(), [&in] {
-        const auto& lifecycle = in.engine->lifecycle();
-        const std::chrono::milliseconds session(in.config.cluster.session_timeout_ms);
-        // After this time the controller may have given the jobs to another broker.
-        if (in.home().now() - lifecycle.confirmed_at() >= session)
-            return std::vector<std::string>();
-        return server::jobs_of(lifecycle.profile(), in.engine->member().loader().image());
+        auto& engine = *in.engine;
+        if (!engine.has_session()) return std::vector<std::string>();
+        return server::jobs_of(engine.lifecycle().profile(), engine.member().loader().image());
     });
 }
 

@@ -45,11 +45,13 @@ quick_test(bench_quick weir-commit,weir-os)
 quick_test(bench_quick_kafka weir-commit,kafka)
 add_test(NAME bench_capture COMMAND /usr/bin/python3 tests/bench/capture.py --quick
          --directory ${CMAKE_BINARY_DIR}/bench/capture)
+add_test(NAME bench_three_nodes COMMAND /usr/bin/python3 tests/bench/three_nodes.py --quick
+         --without-kafka)
 add_test(NAME bench_tools COMMAND /usr/bin/python3 tests/bench/tools.py --runs 1)
 add_test(NAME bench_transforms COMMAND /usr/bin/python3 tests/bench/transforms.py
          --records 20000 --repetitions 1)
 set_tests_properties(bench_micro bench_http_sink bench_test kbench_test bench_quick
-  bench_quick_kafka bench_capture bench_tools bench_transforms PROPERTIES
+  bench_quick_kafka bench_capture bench_three_nodes bench_tools bench_transforms PROPERTIES
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TIMEOUT 600 LABELS bench SKIP_RETURN_CODE 77
   ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1")
 # Started early, so that it does not run alone at the end.

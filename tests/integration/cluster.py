@@ -62,15 +62,15 @@ class Member(Node):
         return self
 
 
-class Cluster(contextlib.ExitStack):
+class Cluster:
     def __init__(self, members=None, voters=None, **options):
-        super().__init__()
+        self.cleanup = contextlib.ExitStack()
         self.members = members or [Member(number) for number in (1, 2, 3)]
         self.voters = voters or ",".join(each.voter for each in self.members
                                          if "controller" in each.roles)
         for each in self.members:
             each.configure(self.voters, **options)
-            self.push(each)
+            self.cleanup.push(each)
         self.admin = None
 
     def __enter__(self):
@@ -88,6 +88,13 @@ class Cluster(contextlib.ExitStack):
     @property
     def address(self):
         return ",".join(each.address for each in self.members if "broker" in each.roles)
+
+    def release(self):
+        """The members outlive this cluster."""
+        self.cleanup.pop_all()
+
+    def __exit__(self, kind, value, trace):
+        self.cleanup.__exit__(kind, value, trace)
 
     def start(self):
         for each in self.members:

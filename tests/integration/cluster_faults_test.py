@@ -1,6 +1,7 @@
 """Goal: under any sequence of faults of one node at a time, an acks=all producer goes on, and each
 record is there once and in order. Method: three nodes, each in a network namespace and on a small
 disk of its own; kill -9, stops, pauses, full disks and cut links, in a seeded order."""
+import contextlib
 import os
 import random
 import signal
@@ -59,8 +60,13 @@ def paused(host, _others):
 def disk_filled(host, _others):
     ballast = os.path.join(host.data, "ballast")
     begin = len(host.log())
-    small_disk.fill(ballast)
-    wait_for(lambda: "No space left" in host.log()[begin:], 60, "the disk is full")
+
+    def is_full():
+        with contextlib.suppress(OSError):  # the node has written meanwhile
+            small_disk.fill(ballast)
+        return "No space left" in host.log()[begin:]
+
+    wait_for(is_full, 60, "the disk is full")
     return lambda: os.remove(ballast)
 
 

@@ -10,14 +10,13 @@ import subprocess
 import tempfile
 import time
 
-import confluent_kafka
-
-from cluster import QUICK_CLIENT, Cluster, Member
+from cluster import Cluster, Member
 from node import WEIR, free_port, wait_for
 from reading import read_to_end
 
 EXAMPLE = "examples/cluster/cluster.toml"
 TAKEOVER_SECONDS = 3
+PAUSED_SECONDS = 25  # below the 30 s in which a request to the paused node times out
 
 
 def ports():
@@ -51,13 +50,15 @@ def is_each_once(ids):
     return ids == list(range(ids[0], ids[0] + len(ids)))
 
 
-def await_price(reader, written_after):
-    """Until a record that the transform has written after that time is committed."""
-    def has_come():
-        message = reader.poll(0.01)
-        return message and not message.error() and message.timestamp()[1] > written_after * 1000
+def await_prices(witness):
+    """Until more are committed than the source and the transform can have had in flight."""
+    def end():
+        lines = re.findall(r'^kafka_log_log_end_offset{.*"prices".*', witness.page("/metrics")[1],
+                           re.M)
+        return sum(float(each.split()[-1]) for each in lines)
 
-    wait_for(has_come, 60, "a new price")
+    wanted = end() + 50
+    wait_for(lambda: end() >= wanted, 60, "new prices")
 
 
 def await_placement(nodes):
@@ -67,40 +68,43 @@ def await_placement(nodes):
 def fails_over(place):
     file = f"{place}/cluster.toml"
     with open(EXAMPLE, encoding="utf-8") as text, open(file, "w", encoding="utf-8") as out:
-        out.write(text.read().replace("[broker]\n", '[broker]\n"broker.session.timeout.ms" = 3000\n'
-                                      '"broker.heartbeat.interval.ms" = 500\n'))
+        sessions = '"broker.session.timeout.ms" = 4000\n"broker.heartbeat.interval.ms" = 500\n'
+        out.write(text.read().replace("[broker]\n", "[broker]\n" + sessions))
     shared = {**ports(), "WEIR_DATA": place}
     with Cluster([Runner(number, file, shared) for number in (1, 2, 3)]) as cluster:
         wait_for(lambda: in_files(place), 60, "the first file")
-        count = len(cluster.partitions("prices"))
-        reader = confluent_kafka.Consumer({"bootstrap.servers": cluster.address, "group.id": "g",
-                                           "fetch.error.backoff.ms": 20, **QUICK_CLIENT})
-        reader.assign([confluent_kafka.TopicPartition("prices", each, 0) for each in range(count)])
         for victim in cluster.members:
+            others = [each for each in cluster.members if each is not victim]
             await_placement(cluster.members)
-            await_price(reader, time.time())
+            await_prices(victim)
             held = victim.components()
             victim.kill()
-            began = time.time()
-            await_price(reader, began)
-            await_placement([each for each in cluster.members if each is not victim])
-            took = time.time() - began
+            began = time.monotonic()
+            await_placement(others)
+            await_prices(others[0])
+            took = time.monotonic() - began
             print(f"node {victim.number} had {held} components; they run after {took:.2f} s")
             assert took < TAKEOVER_SECONDS
             victim.start()
             cluster.await_in_sync()
+            wait_for(lambda node=victim, count=held: node.components() == count, 30, "they return")
         for victim in cluster.members:
+            others = [each for each in cluster.members if each is not victim]
             await_placement(cluster.members)
             if victim.components() == 0:
                 continue
             victim.process.send_signal(signal.SIGSTOP)
-            await_placement([each for each in cluster.members if each is not victim])
-            await_price(reader, time.time())
+            began = time.monotonic()
+            await_placement(others)
+            await_prices(others[0])
+            took = time.monotonic() - began
+            print(f"node {victim.number} is paused; its components run after {took:.2f} s")
+            assert took < PAUSED_SECONDS
             victim.process.send_signal(signal.SIGCONT)
             cluster.await_in_sync()
-        await_placement(cluster.members)
-        await_price(reader, time.time())
-        reader.close()
+            wait_for(victim.components, 30, "they return")
+            await_placement(cluster.members)
+            await_prices(victim)
         for topic in ("orders", "prices"):
             messages = read_to_end(cluster.address, topic, len(cluster.partitions(topic)))
             ids = sorted(json.loads(each.value())["id"] for each in messages)

@@ -1,6 +1,7 @@
 """Goal: what docs/CLUSTER.md promises of failover, stops, layouts and growth. Method: real nodes
 on loopback, with librdkafka writing and reading. With the argument "short", only the failover."""
 import json
+import re
 import shutil
 import sys
 import time
@@ -88,6 +89,9 @@ def last_replica_serves():
         first = cluster[cluster.partitions("strict")[0].leader]
         assert RawClient(first.port).produce("strict", 0, batch([b"kept"])) == (0, 0)
         last = cluster[first.number % 3 + 1]
+        # Below min ISR the high watermark stands still, so the follower must have heard of it.
+        known = re.compile(r'^kafka_log_log_end_offset{.*"strict".*} 1$', re.M)
+        wait_for(lambda: known.search(last.page("/metrics")[1]), 10, "the high watermark is known")
         gone = [each for each in members[:3] if each is not last] + [cluster[4]]
         for each in gone:
             each.kill()
@@ -116,19 +120,22 @@ def grows():
         alone.create("t", 2)
         load = Load(alone.address, "t", 2)
         old.stop()
-        with Cluster([old, Member(2), Member(3)]) as cluster:
-            load.await_progress()
-            plan = [{"topic": "t", "partition": each, "replicas": [2 + each, 1, 3 - each]}
-                    for each in range(2)]
-            path = write_file(old, "plan.json", json.dumps({"partitions": plan}))
-            reassign = ("kafka-reassign-partitions", "--reassignment-json-file", path)
-            cluster.tool(*reassign, "--execute")
-            wait_for(lambda: cluster.tool(*reassign, "--verify").count("is completed") == 2, 30,
-                     "the replicas are there")
-            old.kill()
-            load.await_progress()
-            load.address = cluster.address
-            load.finish()
+        alone.release()
+    with Cluster([old, Member(2), Member(3)]) as cluster:
+        load.await_progress()
+        plan = [{"topic": "t", "partition": each, "replicas": [2 + each, 1, 3 - each]}
+                for each in range(2)]
+        path = write_file(old, "plan.json", json.dumps({"partitions": plan}))
+        reassign = ("kafka-reassign-partitions", "--reassignment-json-file", path)
+        cluster.tool(*reassign, "--execute")
+        wait_for(lambda: cluster.tool(*reassign, "--verify").count("is completed") == 2, 30,
+                 "the replicas are there")
+        # As at its next periodic refresh, the producer learns of the new brokers.
+        assert len(load.producer.list_topics(timeout=10).brokers) == 3
+        old.kill()
+        load.await_progress()
+        load.address = cluster.address
+        load.finish()
 
 
 if sys.argv[1:] == ["short"]:

@@ -68,7 +68,7 @@ def java_producer_survives_a_kill(pair, cluster):
                               "--command-property", "retries=1000", "--batch-size", "200",
                               text=b"".join(b"%d\n" % each for each in range(count)))
         leader = RawClient(cluster[2].port)
-        wait_for(lambda: leader.fetch("v", 0, 0, max_bytes=1)[1] > 500, 60, "the producer has begun")
+        wait_for(lambda: leader.fetch("v", 0, 0, max_bytes=1)[1] > 500, 60, "records come")
         cluster[2].kill()
         assert not writing.done() and writing.result().code == 0
     values = [int(each.value()) for each in read_to_end(cluster.address, "v", 1)]

@@ -32,6 +32,7 @@ namespace {
 constexpr const char* topic = "t";
 constexpr int partitions = 2;
 constexpr io::duration request_timeout = 4s;
+constexpr io::duration stale_time_max = 70s;  // longer than all faults of a run
 
 // Where a request goes.
 struct target {
@@ -86,6 +87,7 @@ class clients::session {
             co_await io::sleep_until(of_.home_, of_.home_.now() + of_.world_.between(20ms, 600ms));
         }
     }
+    void forget() { known_.clear(); }
     io::task<void> stop() { return links_.stop(); }
 
     bool has_doubt = false;  // an attempt has failed, and may still take effect
@@ -324,16 +326,19 @@ io::task<void> clients::run_offset_commits() {
             co_await via.insist<offset_commit_response>(group_coordinator, commit, commit_error, 8);
         if (via.has_doubt) in_doubt.insert(position);
         is_last = co_await rest() || co_await rest();
-        const auto read =
-            co_await via.insist<offset_fetch_response>(group_coordinator, fetch, fetch_error, 7);
-        if (commit_error(*stored) != error_code::none || read->error_code != error_code::none) {
-            world_.fail(fmt::format("an offset commit failed with {} and {}",
-                                    error_name(commit_error(*stored)),
-                                    error_name(read->error_code)));
+        if (commit_error(*stored) != error_code::none) {
+            world_.fail(fmt::format("OffsetCommit failed with {}", commit_error(*stored)));
         }
-        const auto found = read->topics.at(0).partitions.at(0).committed_offset;
-        if (found != position && !in_doubt.contains(found)) {
-            world_.fail(fmt::format("the group committed {}, but has {}", position, found));
+        // As in Kafka, a coordinator that has been replaced answers reads until it learns of that.
+        for (const auto limit = home_.now() + stale_time_max;; via.forget()) {
+            const auto read = co_await via.insist<offset_fetch_response>(group_coordinator, fetch,
+                                                                         fetch_error, 7);
+            const auto found = read->topics.at(0).partitions.at(0).committed_offset;
+            if (found == position || in_doubt.contains(found)) break;
+            if (home_.now() > limit) {
+                world_.fail(fmt::format("the group committed {}, but has {}", position, found));
+            }
+            co_await rest();
         }
     }
     co_await via.stop();

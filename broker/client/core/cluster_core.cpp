@@ -15,6 +15,7 @@ using protocol::api_key;
 constexpr std::string_view software_name = "weir";
 constexpr std::string_view software_version = "0.1.0";
 constexpr std::string_view transaction_version_feature = "transaction.version";
+constexpr time_us silence_max = 1000 * us_per_ms;
 
 server_address address_of(const std::string& host, std::int32_t port) {
     return {.host = host, .port = static_cast<std::uint16_t>(port)};
@@ -93,13 +94,33 @@ link* cluster_core::link_to(std::int32_t node, time_us now, effects& out) {
     return nullptr;
 }
 
+// From when the broker is taken for one that may hang, if there is another one to ask.
+time_us cluster_core::silent_from(const link& of) const {
+    if (of.id < 0 || links_.size() - settings_.bootstrap.size() < 2) return never;
+    if (of.is_being_set_up()) return of.opened_at + silence_max;
+    if (of.requests.empty()) return never;
+    return of.requests.front().deadline - settings_.request_timeout + granted_wait_ + silence_max;
+}
+
+// The others are asked every second whether a silent broker is still in the cluster.
+void cluster_core::watch_silence(const link& of, time_us now) {
+    const auto from = silent_from(of);
+    if (now < from) return wake(from);
+    if (now >= next_probe_at_) {
+        next_probe_at_ = now + silence_max;
+        metadata_asked_ = false;  // perhaps of that broker
+        want_metadata();
+    }
+    wake(next_probe_at_);
+}
+
 // A link that is being set up holds the others up for its part of the time: its broker may hang.
 bool cluster_core::waits_for_setup(time_us now) {
     const auto share =
         base::attempt_share_ms(setup_timeout() / us_per_ms, links_.size()) * us_per_ms;
     bool waits = false;
     for (const auto& [id, each] : links_) {
-        if (each.state == link_state::closed) continue;
+        if (each.state == link_state::closed || now >= silent_from(each)) continue;
         const auto until = each.opened_at + share;
         if (each.is_being_set_up() && now >= until) continue;
         if (each.is_being_set_up()) wake(until);
@@ -111,7 +132,7 @@ bool cluster_core::waits_for_setup(time_us now) {
 // One that is ready; else one is opened: known brokers in turn, then those of bootstrap.
 link* cluster_core::any_link(time_us now, effects& out) {
     for (auto& [id, each] : links_) {
-        if (each.is_ready(now)) return &each;
+        if (each.is_ready(now) && now < silent_from(each)) return &each;
     }
     if (waits_for_setup(now) || links_.empty()) return nullptr;
     // Turns go through brokers and bootstrap alike: all known brokers may have moved.
@@ -254,6 +275,12 @@ void cluster_core::take_brokers(const protocol::metadata_response& from, time_us
         const bool bootstrap = each.id < 0 && brokers_ > 0;
         const bool idle = each.state == link_state::ready && each.requests.empty();
         if (bootstrap && (idle || each.is_being_set_up())) let_go(each, out);
+        const auto is_it = [&each](const auto& broker) {
+            return broker.node_id.value() == each.id;
+        };
+        if (now >= silent_from(each) && std::ranges::none_of(from.brokers, is_it)) {
+            drop(each, "the broker does not answer and has left the cluster", now, out);
+        }
     }
 }
 
@@ -268,6 +295,7 @@ void cluster_core::let_go(link& what, effects& out) {
 void cluster_core::check_deadlines(time_us now, effects& out) {
     for (auto& [id, each] : links_) {
         if (each.state == link_state::closed) continue;
+        watch_silence(each, now);
         const auto opened_by = each.opened_at + setup_timeout();
         const bool slow = each.state == link_state::opening && now >= opened_by;
         if (slow) {

@@ -79,6 +79,7 @@ class cluster_core {
     std::string last_trouble_;
     std::int16_t transaction_version_ = 0;  // of the cluster
     std::int32_t controller_ = -1;
+    time_us granted_wait_ = 0;  // how long a broker was asked to hold a request
 
   private:
     bool open(link& what, time_us now, effects& out);
@@ -86,6 +87,8 @@ class cluster_core {
         return std::min(settings_.setup_timeout, settings_.request_timeout);
     }
     bool waits_for_setup(time_us now);
+    time_us silent_from(const link& of) const;
+    void watch_silence(const link& of, time_us now);
     void let_go(link& what, effects& out);
     void greet(link& to, time_us now, effects& out);
     void dispatch(link& from, request_under_way& of, protocol::reader& in, time_us now,
@@ -103,6 +106,7 @@ class cluster_core {
     bool metadata_asked_ = false;
     time_us metadata_at_ = 0;        // the last answer
     time_us metadata_retry_at_ = 0;  // not before
+    time_us next_probe_at_ = 0;
     std::uint32_t metadata_failures_ = 0;
     std::int32_t brokers_ = 0;
 };

@@ -181,8 +181,8 @@ void fetch_core::ask_records(link& to, std::span<read_partition*> of, std::size_
     const auto bytes = std::min(how_.answer_bytes, std::max(share / 2, answer_bytes_min));
     protocol::fetch_request request;
     request.replica_id = node_id(-1);
-    const auto wait = std::min(how_.wait_max, settings_.request_timeout / 2);
-    request.max_wait_ms = static_cast<std::int32_t>(wait / us_per_ms);
+    granted_wait_ = std::min(how_.wait_max, settings_.request_timeout / 2);
+    request.max_wait_ms = static_cast<std::int32_t>(granted_wait_ / us_per_ms);
     request.min_bytes = how_.bytes_min;
     request.max_bytes = static_cast<std::int32_t>(bytes);
     request.isolation_level = how_.committed_only ? read_committed : 0;

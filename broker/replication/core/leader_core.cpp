@@ -30,7 +30,8 @@ void leader_core::assign(const std::vector<node_id>& replicas, isr_state state, 
     for (const auto id : replicas) {
         if (id != self_ && !follower(id)) followers_.push_back({.id = id});
     }
-    if (state.partition_epoch > state_.partition_epoch) commit(std::move(state), now);
+    if (state_.isr.empty() || state.partition_epoch > state_.partition_epoch)
+        commit(std::move(state), now);
 }
 
 void leader_core::commit(isr_state state, time_ms now) {

@@ -28,7 +28,8 @@ func (c *common) ensureTopic(ctx context.Context) error {
 // createTopic tries again while a broker that has just started has no node to place it on.
 func (c *common) createTopic(ctx context.Context, adm *kadm.Client) error {
 	for {
-		r, err := adm.CreateTopics(ctx, int32(c.partitions), 1, c.configMap(), c.topic)
+		r, err := adm.CreateTopics(ctx, int32(c.partitions), int16(c.replicas), c.configMap(),
+			c.topic)
 		if err == nil {
 			err = r[c.topic].Err
 		}

@@ -15,6 +15,7 @@ import (
 type common struct {
 	set         *flag.FlagSet
 	brokers     string
+	replicas    int
 	topic       string
 	partitions  int
 	topicConfig string
@@ -28,6 +29,7 @@ func newFlags(name, topic string) *common {
 	c.set.StringVar(&c.topic, "topic", topic, "topic")
 	c.set.IntVar(&c.partitions, "partitions", 6, "partitions of a topic that is created")
 	c.set.StringVar(&c.topicConfig, "topic-config", "", "k=v,k=v of a topic that is created")
+	c.set.IntVar(&c.replicas, "replicas", 1, "replication factor of a new topic")
 	c.set.StringVar(&c.watch, "watch-pids", "", "broker pids, comma-separated")
 	c.set.DurationVar(&c.timeout, "timeout", 5*time.Minute, "give up after this long")
 	return c

@@ -63,8 +63,10 @@ TEST_F(metadata_replays, pass_on_what_changes_the_metadata) {
                    protocol::clear_elr_record(), protocol::client_quota_record(),
                    protocol::topic_record()),
               "");
-    ASSERT_EQ(seen_.size(), 2U);
-    EXPECT_TRUE(std::holds_alternative<protocol::topic_record>(seen_[1]));
+    ASSERT_EQ(seen_.size(), 4U);
+    EXPECT_TRUE(std::holds_alternative<protocol::register_controller_record>(seen_[1]));
+    EXPECT_TRUE(std::holds_alternative<protocol::clear_elr_record>(seen_[2]));
+    EXPECT_TRUE(std::holds_alternative<protocol::topic_record>(seen_[3]));
     EXPECT_EQ(end(), "");
 }
 

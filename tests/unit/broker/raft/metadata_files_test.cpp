@@ -28,7 +28,8 @@ class metadata_files : public testing::Test {
         for (const auto& each : values) {
             protocol::batch_builder builder;
             builder.add(1000, std::nullopt, base::as_bytes(each));
-            auto batch = builder.finish({.base_offset = offset(base++)});
+            auto batch = builder.finish(
+                {.base_offset = offset(base++), .partition_leader_epoch = leader_epoch(1)});
             all.insert(all.end(), batch.begin(), batch.end());
         }
         disk_.put(std::string(metadata_directory) + "/" + name, std::move(all));
