@@ -1,8 +1,11 @@
 #!/usr/bin/python3
 """Runs clang-format and clang-tidy on C++ files, ruff on Python files, and mypy on the Python
 files outside tests. Without arguments it checks the files that changed in the day up to HEAD's
-commit, and uncommitted changes. clang-tidy needs a release build."""
+commit, and uncommitted changes. clang-tidy needs a release build, and is not repeated on
+sources that have passed it."""
 import argparse
+import fcntl
+import hashlib
 import json
 import os
 import re
@@ -14,6 +17,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build/release"
+PASSED = BUILD / "lint"
 DAY_SECONDS = 24 * 60 * 60
 
 
@@ -58,7 +62,7 @@ def tidy_commands(names):
             unit = min(left)
             language = "-xc" if unit.suffix in (".c", ".h") else "-std=c++23"
             flags = ["--", language, f"-I{ROOT}", f"-I{BUILD}/generated"]
-        only = json.dumps([{"name": str(each)} for each in files_in(unit) & left])
+        only = json.dumps([{"name": str(each)} for each in sorted(files_in(unit) & left)])
         left -= files_in(unit)
         yield ["clang-tidy-19", "--quiet", f"--load={BUILD}/tests/tidy/libweir_own_code.so",
                "--checks=weir-own-code", f"--line-filter={only}", unit, *flags]
@@ -75,10 +79,25 @@ def commands(names):
         yield ["/usr/bin/python3", "-m", "mypy", "--strict", "--cache-dir=build/mypy", *typed]
 
 
+def proof_of(command):
+    """The file that records a successful clang-tidy with this command and these sources."""
+    if command[0] != "clang-tidy-19":
+        return None
+    unit = next(each for each in command if isinstance(each, Path))
+    inputs = [ROOT / ".clang-tidy", ROOT / "tests/tidy/own_code.cpp", *sorted(files_in(unit))]
+    content = [repr(command).encode(), *(each.read_bytes() for each in inputs)]
+    return PASSED / hashlib.sha256(b"\0".join(content)).hexdigest()
+
+
 def passes(command):
+    proof = proof_of(command)
+    if proof and proof.exists():
+        return True
     done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     if done.returncode != 0:
         print(done.stdout, flush=True)
+    elif proof:
+        proof.touch()
     return done.returncode == 0
 
 
@@ -90,7 +109,9 @@ def main():
     names = [os.path.relpath(each, ROOT) for each in options.files]
     os.chdir(ROOT)
     names = names or changed_files()
-    with ThreadPoolExecutor(options.jobs) as pool:
+    PASSED.mkdir(parents=True, exist_ok=True)
+    with open(PASSED / "lock", "wb") as lock, ThreadPoolExecutor(options.jobs) as pool:
+        fcntl.flock(lock, fcntl.LOCK_EX)
         results = list(pool.map(passes, commands(names)))
     print(f"lint: {len(names)} files, {len(results)} checks, {results.count(False)} failed")
     sys.exit(0 if all(results) else 1)

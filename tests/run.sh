@@ -27,6 +27,11 @@ for folder in ../debug ../release/tests/{integration,differential,clients,chaos,
   [ ! -e "build/tests/$folder/CTestTestfile.cmake" ] || echo "subdirs(\"$folder\")"
 done > build/tests/CTestTestfile.cmake
 export WEIR_BIN="$PWD/build/release/bin/weir"
+if [ -z "${CTEST_ARGS:-}" ]; then
+  # Uses the CPU time that the tests leave. The test "lint" then repeats only what has failed.
+  nice -n 19 tests/lint.py > /dev/null 2>&1 &
+  trap 'kill $! 2> /dev/null || true' EXIT
+fi
 # shellcheck disable=SC2086
 ctest --test-dir build/tests --output-on-failure -j 2 ${CTEST_ARGS:-} 2>&1 |
   python3 tests/slowest.py "${steps[@]}"

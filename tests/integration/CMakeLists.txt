@@ -4,7 +4,7 @@ if(WEIR_SANITIZE STREQUAL "thread")
   set(prefix tsan_)
   set(crash_arguments 3)  # cycles; fifty in the release build
   set(crash_transactions_arguments 12)  # and thirty
-  set(cluster_arguments short)
+  set(cluster_arguments 5)
   set(options "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp"
               "KAFKA_WEIR_SHARDS=4")
 elseif(WEIR_SANITIZE OR WEIR_FUZZ)

@@ -1,19 +1,25 @@
 """Goal: what docs/CLUSTER.md promises of failover, stops, layouts and growth. Method: real nodes
-on loopback, with librdkafka writing and reading. With the argument "short", only the failover."""
+on loopback, with librdkafka writing and reading. With an argument, for sanitizers, only the
+failover is tested, and may take that many seconds."""
+import csv
 import json
+import random
 import re
 import shutil
+import socket
 import sys
 import time
 
 import confluent_kafka
 
+from attack import flexible_header
 from cluster import QUICK_CLIENT, Cluster, Load, Member, metric_sum, write_file
 from crash_transactions_test import Bank, check, read_committed
 from node import wait_for
 from raw_client import RawClient, batch
 
 NOT_ENOUGH_REPLICAS = 19
+NODE_APIS = (1, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 73, 82)
 REPLICAS = "kafka_server_replicamanager_"
 
 
@@ -37,6 +43,17 @@ def kill_and_time(cluster, victim):
     return time.monotonic() - began
 
 
+def retried(call, *arguments, **options):
+    """librdkafka 2.0 leaves it to the application to repeat a call after the coordinator moved."""
+    deadline = time.monotonic() + 30
+    while True:
+        try:
+            return call(*arguments, **options)
+        except confluent_kafka.KafkaException as error:
+            if "COORD" not in error.args[0].name() or time.monotonic() > deadline:
+                raise
+
+
 def fails_over(gap_max):
     with Cluster(leader_imbalance_check_interval_seconds=1) as cluster:
         cluster.create("t")
@@ -49,14 +66,14 @@ def fails_over(gap_max):
                                           **QUICK_CLIENT})
         for each in cluster.members:
             position = confluent_kafka.TopicPartition("t", 0, each.number)
-            group.commit(offsets=[position], asynchronous=False)
+            retried(group.commit, offsets=[position], asynchronous=False)
             committed = len(bank.committed)
             gap = kill_and_time(cluster, each)
             print(f"node {each.number} killed: new leaders after {gap:.3f} s")
             assert gap < gap_max
             load.await_progress()
             wait_for(lambda n=committed: len(bank.committed) > n + 2, 60, "transactions go on")
-            assert group.committed([position], 60)[0].offset == each.number
+            assert retried(group.committed, [position], 60)[0].offset == each.number
             assert metric_sum(cluster, REPLICAS + "underreplicatedpartitions") >= 10
             assert metric_sum(cluster, "kafka_controller_kafkacontroller_fencedbrokercount") == 1
             assert "Partition: 5" in cluster.tool("kafka-topics", "--describe", "--topic", "t",
@@ -102,6 +119,9 @@ def last_replica_serves():
         assert client.produce("strict", 0, batch([b"refused"]))[0] == NOT_ENOUGH_REPLICAS
         assert client.read_all("strict", 0) == [(0, b"kept")]
         assert last.metric(REPLICAS + "underminisrpartitioncount") == 1
+        for name, value in (("atminisr", 0), ("underminisr", 1)):
+            series = f'kafka_cluster_partition_{name}{{topic="strict",partition="0"}}'
+            assert last.metric(series) == value
         load.finish()
         # One comes back with an empty disk, and ends up as the only copy.
         shutil.rmtree(first.data)
@@ -138,9 +158,30 @@ def grows():
         load.finish()
 
 
-if sys.argv[1:] == ["short"]:
-    fails_over(gap_max=5)  # under a sanitizer
+def controller_port_survives_bad_requests():
+    with open("tests/golden/data/messages.tsv", encoding="utf-8") as table:
+        rows = [row for row in csv.DictReader(table, delimiter="\t", quoting=csv.QUOTE_NONE)
+                if row["type"] == "request" and row["header_version"] == "2"
+                and int(row["key"]) in NODE_APIS]
+    chance = random.Random(1)
+    with Cluster() as cluster:
+        cluster.create("t")
+        for row in rows * 30:
+            body = bytearray.fromhex(row["hex"])
+            for _ in range(chance.randrange(3)):
+                body[chance.randrange(len(body))] = chance.choice((0, 1, 0x7F, 0xFF))
+            frame = flexible_header(int(row["key"]), int(row["version"])) + body
+            port = chance.choice(cluster.members).controller_port
+            with socket.create_connection(("127.0.0.1", port), 10) as connection:
+                connection.sendall(len(frame).to_bytes(4, "big") + frame)
+        Load(cluster.address, "t", 6).finish()
+        cluster.stop()
+
+
+if len(sys.argv) > 1:
+    fails_over(gap_max=int(sys.argv[1]))
 else:
     fails_over(gap_max=1)
     last_replica_serves()
     grows()
+    controller_port_survives_bad_requests()

@@ -48,7 +48,7 @@ def main():
           ":3:9: flash: unknown key")
     fails("c.toml", "[broker\n", ":")
     fails("d.properties", "listeners=SSL://127.0.0.1:0\n", ":1: listeners: SSL: the security")
-    fails("e.properties", "controller.quorum.voters=1@a:1,2@b:2\n", ":1: controller.quorum.voters")
+    fails("e.properties", "controller.quorum.voters=1@a:1,1@b:2\n", ":1: controller.quorum.voters")
 
     with tempfile.TemporaryDirectory() as directory:
         port = free_port()

@@ -26,7 +26,7 @@ class Bank:
         self.committed, self.aborted, self.unknown = set(), set(), set()
         self.stopping = threading.Event()
         self.failure = None
-        self.thread = threading.Thread(target=self.run)
+        self.thread = threading.Thread(target=self.run, daemon=True)
         self.thread.start()
 
     def open(self):

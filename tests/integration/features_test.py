@@ -19,6 +19,7 @@ from batches import batch  # noqa: E402
 from kafka_node import install  # noqa: E402
 
 FEATURE = "transaction.version"
+FEATURE_LEVEL_RECORD = 12
 NOT_IN_TRANSACTION = 120
 
 
@@ -48,8 +49,10 @@ def forget_feature(node):
         piece = data[at:at + 12 + length]
         at += 12 + length
         values = values_of(piece)
-        if any(FEATURE.encode() in each for each in values):
-            kept = [each for each in values if FEATURE.encode() not in each]
+        # Not the broker's registration, which lists the features that it supports.
+        kept = [each for each in values
+                if FEATURE.encode() not in each or each[1] != FEATURE_LEVEL_RECORD]
+        if kept != values:
             forgotten += len(values) - len(kept)
             values = kept + kept[-1:] * (len(values) - len(kept))
             piece = bytearray(batch(values, base_offset=base))

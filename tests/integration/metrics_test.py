@@ -108,8 +108,9 @@ def check_exporter_values(node):
         "kafka_topic_partition_in_sync_replica{" + orders: 1,
         "kafka_cluster_partition_atminisr{" + orders: 1,
         "kafka_cluster_partition_underminisr{" + orders: 0,
-        'kafka_cluster_partition_atminisr{topic="strict",partition="0"}': 0,
-        'kafka_cluster_partition_underminisr{topic="strict",partition="0"}': 1,
+        # As in Kafka, the minimum is at most the number of replicas. cluster_test.py goes below it.
+        'kafka_cluster_partition_atminisr{topic="strict",partition="0"}': 1,
+        'kafka_cluster_partition_underminisr{topic="strict",partition="0"}': 0,
         'kafka_topic_partitions{topic="strict"}': 2,
         'kafka_consumergroup_current_offset{consumergroup="slow",' + orders: 2,
         'kafka_consumergroup_lag{consumergroup="slow",' + orders: 1,

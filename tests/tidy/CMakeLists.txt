@@ -9,6 +9,6 @@ target_include_directories(weir_own_code SYSTEM PRIVATE /usr/lib/llvm-19/include
 set_target_properties(weir_own_code PROPERTIES CXX_STANDARD 17)  # as LLVM's headers require
 add_custom_target(weir_lint_inputs)
 add_dependencies(weir_lint_inputs weir_own_code weir_headers weir_protocol)
-# The lint uses the CPU time that the test beside it leaves.
+# Runs last: tests/run.sh has started the same work in the background.
 add_test(NAME lint COMMAND nice tests/lint.py WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(lint PROPERTIES TIMEOUT 3000)
+set_tests_properties(lint PROPERTIES TIMEOUT 3000 COST -1)
