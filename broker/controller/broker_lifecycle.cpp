@@ -192,9 +192,13 @@ io::task<void> broker_lifecycle::send_heartbeat() {
     auto calling = gateway_.call(std::move(request), {.timeout = call_time_max});
     const auto response = co_await std::move(calling);
     if (response.error_code == error_code::none) {
-        confirmed_at_ = sent_at;
         wakes_confirmed_ = wakes;
         has_left_ = response.should_shut_down;
+        // After missed heartbeats, this broker may have been fenced without knowing it yet.
+        const bool is_late = confirmed_at_ != io::time_point() && !is_leaving_ &&
+                             sent_at - confirmed_at_ > 2 * interval_ &&
+                             loader_.image().brokers().size() > 1;
+        if (!is_late || co_await gateway_.catch_up_with_leader()) confirmed_at_ = sent_at;
     } else if (response.error_code == error_code::request_timed_out) {
         ++wakes_;  // the call has taken its time already
     } else if (response.error_code == error_code::stale_broker_epoch) {

@@ -63,6 +63,18 @@ node_id controller_gateway::target() {
     return std::next(voters.begin(), at)->first;
 }
 
+io::task<bool> controller_gateway::catch_up_with_leader() {
+    protocol::describe_quorum_request request;
+    request.topics.emplace_back().topic_name = raft::metadata_topic;
+    request.topics.front().partitions.emplace_back();
+    auto calling = call(std::move(request), {.timeout = catch_up_time_max});
+    const auto response = co_await std::move(calling);
+    if (response.topics.empty() || response.topics.front().partitions.empty()) co_return false;
+    const auto committed = response.topics.front().partitions.front().high_watermark;
+    co_await loader_.wait_for(committed, quorum_.home().now() + catch_up_time_max);
+    co_return committed > offset(0) && loader_.end() >= committed;
+}
+
 io::task<void> controller_gateway::catch_up() {
     const auto known = quorum_.core().leaders_high_watermark().value_or(offset(0));
     if (quorum_.is_leader() || quorum_.log().is_offline() || is_closed_) co_return;

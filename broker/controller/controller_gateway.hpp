@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker/controller/controller.hpp"
+#include "broker/protocol/declarations.hpp"
 
 namespace weir::broker::controller {
 
@@ -32,12 +33,13 @@ class controller_gateway {
 #define X(name) \
     io::task<protocol::name##_response> call(protocol::name##_request request, call_manner manner);
 #include "broker/controller/core/controller_calls.tbl"
-#include "broker/protocol/declarations.hpp"
     X(describe_quorum)
 #undef X
 
     // Completes when this node has applied what it knows to be committed.
     io::task<void> catch_up();
+    // The same with what the quorum's leader says is committed. False if that fails.
+    io::task<bool> catch_up_with_leader();
     const controller* local() const { return local_; }
 
   private:

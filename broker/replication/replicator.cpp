@@ -25,12 +25,12 @@ proposal proposal_of(const partition& of, const controller::broker_image& self) 
     const auto& wanted = leader.pending()->wanted;
     proposal made{.partition_index = of.index(),
                   .leader_epoch = of.leader_epoch(),
-                  .isr = wanted.isr,
+                  .new_isr = wanted.isr,
                   .partition_epoch = wanted.partition_epoch};
     for (const auto id : wanted.isr) {
         // The epoch comes from the Fetch that proved the position (KAFKA-15221).
         const auto found = std::ranges::find(leader.followers(), id, &follower_state::id);
-        made.isr_with_epochs.push_back(
+        made.new_isr_with_epochs.push_back(
             {.broker_id = id,
              .broker_epoch = found == leader.followers().end() ? self.epoch : found->broker_epoch});
     }

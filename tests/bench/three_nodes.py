@@ -70,7 +70,8 @@ def measure(system, parent, kbench, options, victim):
 
         def run(command, topic, *flags):
             if not options.quick:
-                machine.wait_quiet(pids, broker_seconds=10)
+                machine.wait_quiet(pids, broker_seconds=5)
+                options.ballast.settle()
             result = recorder.run_json([
                 kbench, command, "--brokers", address, "--watch-pids", ",".join(map(str, pids)),
                 "--topic", topic, "--replicas", "3", "--partitions", str(PARTITIONS),
@@ -83,6 +84,7 @@ def measure(system, parent, kbench, options, victim):
         found["produce, 1 KiB, records/s"] = done["records_per_s"]
         found["CPU seconds of all nodes per million"] = done["broker_cpu_s_per_million"]
         found["memory of all nodes, MiB"] = done["broker_rss_mib"]
+        machine.drop_cached(parent)
         for rate in RATES:
             done = run("e2e", f"e2e-{rate}", "--rate", rate, "--duration", f"{options.seconds}s",
                        "--warmup", f"{options.seconds / 4}s")
@@ -118,13 +120,14 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--repetitions", type=int, default=3)
     parser.add_argument("--records", type=int, default=600_000)
-    parser.add_argument("--seconds", type=float, default=8, help="of each latency measurement")
+    parser.add_argument("--seconds", type=float, default=6, help="of each latency measurement")
     parser.add_argument("--without-kafka", action="store_true")
     parser.add_argument("--quick", action="store_true", help="only test the harness")
     parser.add_argument("--write-docs", action="store_true", help="update docs/BENCHMARKS.md")
     options = parser.parse_args()
     if options.quick:
         options.repetitions, options.records, options.seconds = 1, 5000, 0.4
+    options.ballast = machine.Ballast()
     results = {systems.WeirCommit: []}
     try:
         kbench = systems.run_tool("tests/bench/build.sh")

@@ -1,6 +1,7 @@
 """Goal: three nodes from one file run each component once; the components of a dead node continue
 elsewhere within 3 s, and what a paused node still writes is fenced. Method: examples/cluster, whose
 numbered records must all be in the topics and the files once."""
+import contextlib
 import glob
 import json
 import os
@@ -9,6 +10,8 @@ import signal
 import subprocess
 import tempfile
 import time
+import urllib.error
+import urllib.request
 
 from cluster import Cluster, Member
 from node import WEIR, free_port, wait_for
@@ -65,6 +68,13 @@ def await_placement(nodes):
     wait_for(lambda: sum(each.components() for each in nodes) == 3, 30, "each component runs once")
 
 
+def pause_source(cluster):
+    for each in cluster.members:
+        url = f"http://{each.host}:{each.metrics_port}/connectors/orders/pause"
+        with contextlib.suppress(urllib.error.HTTPError):  # on the nodes that do not run it
+            urllib.request.urlopen(urllib.request.Request(url, method="PUT"), timeout=10).close()
+
+
 def fails_over(place):
     file = f"{place}/cluster.toml"
     with open(EXAMPLE, encoding="utf-8") as text, open(file, "w", encoding="utf-8") as out:
@@ -105,13 +115,15 @@ def fails_over(place):
             wait_for(victim.components, 30, "they return")
             await_placement(cluster.members)
             await_prices(victim)
-        for topic in ("orders", "prices"):
+        pause_source(cluster)
+
+        def ids_in(topic):
             messages = read_to_end(cluster.address, topic, len(cluster.partitions(topic)))
-            ids = sorted(json.loads(each.value())["id"] for each in messages)
-            # The last ones may have been committed while the partitions were read.
-            assert len(set(ids)) == len(ids) and is_each_once(ids[:-100]), topic
-        wanted = ids[:-100]
-        wait_for(lambda: in_files(place)[:len(wanted)] == wanted, 60, "each price is in one file")
+            return sorted(json.loads(each.value())["id"] for each in messages)
+
+        wait_for(lambda: in_files(place) == ids_in("prices") == ids_in("orders"), 60,
+                 "the files have what the topics have")
+        assert is_each_once(in_files(place))
         cluster.stop()
 
 

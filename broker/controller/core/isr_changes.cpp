@@ -7,9 +7,9 @@ namespace {
 
 node_list members_of(const protocol::alter_partition_request::partition_data& wish) {
     // A request from this node was never encoded, so it has the fields of all versions.
-    if (wish.isr_with_epochs.empty()) return wish.isr;
+    if (wish.new_isr_with_epochs.empty()) return wish.new_isr;
     node_list members;
-    for (const auto& each : wish.isr_with_epochs)
+    for (const auto& each : wish.new_isr_with_epochs)
         members.push_back(each.broker_id);
     return members;
 }
@@ -40,9 +40,10 @@ error_code controller_core::check_isr(node_id leader, const partition_image& par
     if (!is_valid || (wish.leader_recovery_state != 0 && !may_recover)) {
         return error_code::invalid_request;
     }
-    const bool are_current = std::ranges::all_of(wish.isr_with_epochs, [this](const auto& each) {
-        return each.broker_epoch == -1 || has_epoch(each.broker_id, each.broker_epoch);
-    });
+    const bool are_current =
+        std::ranges::all_of(wish.new_isr_with_epochs, [this](const auto& each) {
+            return each.broker_epoch == -1 || has_epoch(each.broker_id, each.broker_epoch);
+        });
     const bool are_active = std::ranges::all_of(isr, [this](node_id id) { return is_active(id); });
     return are_current && are_active ? error_code::none : error_code::ineligible_replica;
 }

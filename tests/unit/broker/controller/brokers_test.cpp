@@ -49,7 +49,7 @@ class clusters : public testing::Test {
         auto& wish = request.topics[0].partitions.emplace_back();
         wish.leader_epoch = partition().leader_epoch;
         wish.partition_epoch = partition().partition_epoch - epochs_behind;
-        wish.isr = isr;
+        wish.new_isr = isr;
         return core_.alter_partition(request).response.topics[0].partitions[0].error_code;
     }
     error_code reassign(std::optional<node_list> replicas) {
