@@ -64,7 +64,7 @@ io::task<protocol::api_versions_response> api_versions(request_context& context,
         each.api_key = static_cast<std::int16_t>(served.key);
         each.min_version = served.advertised_min;
         each.max_version = served.max;
-        response.api_keys.push_back(std::move(each));
+        response.api_keys.push_back(each);
     }
     co_return response;
 }

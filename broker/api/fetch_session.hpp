@@ -71,10 +71,10 @@ class fetch_session {
     };
     struct same_key {
         using is_transparent = void;
-        static const fetch_key& key_of(const fetch_key& key) { return key; }
-        static const fetch_key& key_of(partition_list::iterator at) { return at->key; }
+        static const fetch_key* key_of(const fetch_key& key) { return &key; }
+        static const fetch_key* key_of(partition_list::iterator at) { return &at->key; }
         bool operator()(const auto& one, const auto& other) const {
-            return key_of(one) == key_of(other);
+            return *key_of(one) == *key_of(other);
         }
     };
 

@@ -7,7 +7,7 @@ namespace weir::broker::api {
 
 io::task<protocol::unregister_broker_response> unregister_broker(
     request_context& context, protocol::unregister_broker_request request) {
-    return forward<protocol::unregister_broker_response>(context, std::move(request));
+    return forward<protocol::unregister_broker_response>(context, request);
 }
 
 }  // namespace weir::broker::api

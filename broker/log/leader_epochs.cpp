@@ -60,6 +60,7 @@ void leader_epochs::truncate_from_start(offset start) {
 
 io::disk_result<void> leader_epochs::save(io::disk& disk, const std::string& directory) const {
     std::vector<std::vector<std::string>> rows;
+    rows.reserve(starts_.size());
     for (const auto& each : starts_) {
         rows.push_back({std::to_string(each.epoch.value()), std::to_string(each.start.value())});
     }

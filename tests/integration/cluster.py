@@ -19,6 +19,16 @@ QUICK_CLIENT = {"reconnect.backoff.ms": 10, "reconnect.backoff.max.ms": 50, "ret
                 "topic.metadata.refresh.fast.interval.ms": 20, "log_level": 0}
 
 
+# Before 2.3, librdkafka can fail fatally when a request times out while the leader changes (its
+# issue 4438). The program therefore starts again with the clients of tests/peers.
+if confluent_kafka.libversion()[1] < 0x02030000:
+    found = subprocess.run([os.path.join(os.path.dirname(__file__), "../peers/python.sh")],
+                           stdout=subprocess.PIPE, text=True, check=False)
+    if found.returncode != 0:
+        sys.exit(found.returncode)
+    os.execv(found.stdout.strip(), [found.stdout.strip(), *sys.argv])
+
+
 class Member(Node):
     def __init__(self, number, roles="broker,controller"):
         super().__init__()
@@ -141,10 +151,7 @@ class Load:
 
     def __init__(self, address, topic, partitions, size=100, **options):
         self.address, self.topic, self.partitions, self.size = address, topic, partitions, size
-        # Before 2.3, librdkafka fails fatally if the first of several requests times out and the
-        # next one reaches a new leader (its issue 4438). cluster_tools_test.py has Java's client.
         self.producer = confluent_kafka.Producer({
-            "max.in.flight.requests.per.connection": 1,
             "bootstrap.servers": address, "enable.idempotence": True, "linger.ms": 1,
             "message.timeout.ms": 200_000, **QUICK_CLIENT,
             **{key.replace("_", "."): value for key, value in options.items()}})
@@ -199,7 +206,8 @@ class Load:
         for message in read_to_end(address, self.topic, self.partitions):
             number, partition = int(message.value()), message.partition()
             assert number == following[partition], f"{number} instead of {following[partition]}"
-            assert self.acknowledged[number] == (partition, message.offset())
+            # librdkafka has no offset for a batch that a later one has acknowledged implicitly.
+            assert self.acknowledged[number] in ((partition, message.offset()), (partition, None))
             following[partition] += self.partitions
         assert min(following) >= self.sent, f"record {min(following)} is lost"
 

@@ -44,7 +44,7 @@ def kill_and_time(cluster, victim):
 
 
 def retried(call, *arguments, **options):
-    """librdkafka 2.0 leaves it to the application to repeat a call after the coordinator moved."""
+    """librdkafka leaves it to the application to repeat a call after the coordinator moved."""
     deadline = time.monotonic() + 30
     while True:
         try:

@@ -4,7 +4,6 @@
  * A line is "write <number> <inode> <position> <length> <size before>" before a write begins, or
  * "sync <number> <inode>" after a sync that has covered the writes up to that number. Inode 0 is
  * the whole file system. */
-#define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdatomic.h>
@@ -13,7 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define REAL(name) ((__typeof__(&name))dlsym(RTLD_NEXT, #name))
+// Declared only with _GNU_SOURCE.
+int syncfs(int descriptor);
+
+#define REAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
 
 static atomic_long writes;
 static int trace = -1;

@@ -93,7 +93,7 @@ def backs_up_only_when_stopped(pipeline):
     expect_topic(pipeline, "upper", ["A"])
     shell(pipeline, CHECK)
     listed = re.findall(r"Feature: (\S+)", shell(pipeline, FEATURES))
-    documented = re.findall(r"^\| `(\w+\.version)`", PAGE.read_text(encoding="utf-8"), re.M)
+    documented = re.findall(r"^\| `([\w.]+\.version)`", PAGE.read_text(encoding="utf-8"), re.M)
     assert listed and set(listed) <= set(documented), listed
     shell(pipeline, BACK_UP, status=1)
     assert not os.path.exists(pipeline.path("weir-backup.tar.gz"))

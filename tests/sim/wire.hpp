@@ -27,7 +27,9 @@ class wire {
 
     explicit wire(world& in) : world_(in) {}
 
-    void listen(int host, std::uint16_t port, listener by) { listeners_[{host, port}] = by; }
+    void listen(int host, std::uint16_t port, listener by) {
+        listeners_[{host, port}] = std::move(by);
+    }
     void stop_listening(int host, std::uint16_t port) { listeners_.erase({host, port}); }
     std::unique_ptr<io::connector> connector_for(shard& of);
 
