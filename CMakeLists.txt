@@ -17,9 +17,9 @@ include(cmake/folder.cmake)
 # As a subproject (FetchContent), Weir has no tests, examples or install rules.
 set(folders base config broker/protocol broker/io broker/io/asio broker/log broker/raft
             broker/controller broker/replication broker/coordinator broker/network broker/api
-            broker/server connect/sdk)
+            broker/rpc broker/server connect/sdk)
 if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
-  list(APPEND folders broker/rpc broker/client connect/data connect/converters connect/plugin
+  list(APPEND folders broker/client connect/data connect/converters connect/plugin
        connect/pipeline connect/kafka connect/errors connect/stores connect/worker connect/http
        transforms/smt transforms/sql transforms/streams connectors/file connectors/generator
        connectors/http connectors/prometheus connectors/postgres cli)

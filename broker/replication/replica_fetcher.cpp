@@ -174,10 +174,9 @@ io::task<void> replica_fetcher::fetch(protocol::fetch_request request) {
     }
     failing_since_.reset();
     has_reported_ = false;
-    const auto repairs = take(response->body);
-    link_.recycle(std::move(response->frame));
-    for (const auto& each : repairs)
+    for (const auto& each : take(response->body))
         co_await carry_out(each);
+    link_.recycle(std::move(response->frame));
 }
 
 std::vector<replica_fetcher::repair> replica_fetcher::take(
@@ -228,7 +227,8 @@ std::optional<replica_fetcher::repair> replica_fetcher::append(followed& to,
     // The leader's log start lies inside a batch, and this log was restarted there.
     return repair{.key = replica.key(),
                   .step = follower_step::truncate,
-                  .restart_at = protocol::batch_view::unchecked(batches).base_offset()};
+                  .restart_at = protocol::batch_view::unchecked(batches).base_offset(),
+                  .batches = batches};
 }
 
 io::task<void> replica_fetcher::carry_out(repair what) {
@@ -239,6 +239,8 @@ io::task<void> replica_fetcher::carry_out(repair what) {
         is_done = co_await reposition(of);
     } else if (what.restart_at != no_offset) {
         is_done = co_await cut(of, what.restart_at, what.restart_at <= log.start_offset());
+        // They cannot be fetched again: the first begins below the leader's log start.
+        if (is_done && of.replica->follows(leader_, of.epoch)) (void)append(of, what.batches);
     } else if (const auto end = log.epochs().common_end(what.diverging, log.end_offset());
                end < log.end_offset()) {
         is_done = co_await cut(of, end, false);

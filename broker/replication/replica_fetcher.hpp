@@ -51,6 +51,7 @@ class replica_fetcher {
         follower_step step;
         log::epoch_end diverging;
         offset restart_at = no_offset;
+        base::bytes_view batches = {};  // of the response, to append after the restart
     };
 
     io::task<void> run();

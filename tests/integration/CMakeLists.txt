@@ -26,7 +26,7 @@ foreach(name restart compat crash crash_changes crash_transactions compaction
         pipeline_tools sql pipeline_kafka pipeline_disk_full pipeline_http http_servers
         file_sink odd_lines transform transform_crash transform_postgres
         tail_torture restore
-        cluster cluster_faults cluster_power cluster_tools cluster_pipeline)
+        cluster cluster_faults cluster_power cluster_replicas cluster_tools cluster_pipeline)
   set(test ${prefix}${name}_test)
   if(prefix AND NOT name IN_LIST tests_with_tsan)
     continue()

@@ -87,6 +87,12 @@ class clients::session {
             co_await io::sleep_until(of_.home_, of_.home_.now() + of_.world_.between(20ms, 600ms));
         }
     }
+    // False if a later epoch is known.
+    bool note_epoch(int partition, leader_epoch seen) {
+        auto& newest = epochs_[partition];
+        newest = std::max(newest, seen);
+        return newest == seen;
+    }
     void forget() { known_.clear(); }
     io::task<void> stop() { return links_.stop(); }
 
@@ -118,9 +124,7 @@ class clients::session {
         for (const auto& each : (*found)->topics.at(0).partitions) {
             if (each.partition_index.value() != wanted.partition) continue;
             // KIP-320: metadata that is older than what the client knows is ignored.
-            auto& newest = epochs_[wanted.partition];
-            newest = std::max(newest, each.leader_epoch);
-            if (each.leader_epoch == newest) co_return each.leader_id;
+            if (note_epoch(wanted.partition, each.leader_epoch)) co_return each.leader_id;
         }
         co_return no_node;
     }
@@ -241,6 +245,7 @@ io::task<void> clients::run_consumer(int partition) {
         base::bytes_view left = answer->responses[0].partitions[0].records.memory;
         while (const auto batch = batch_view::parse(left)) {
             referee_.confirm(log_of(partition), wish.fetch_offset, batch->crc());
+            via.note_epoch(partition, batch->partition_leader_epoch());
             wish.fetch_offset = batch->next_offset();
             left = left.subspan(batch->size());
         }

@@ -1,0 +1,92 @@
+"""Goal: followers serve consumers of their rack, and copy deletions and compacted logs; a leader
+without a session does not report gaps. Method: three nodes, each in a rack of its own."""
+import glob
+import json
+import signal
+
+import confluent_kafka
+
+from cluster import Cluster, Member, write_file
+from node import wait_for
+from raw_client import RawClient, batch
+from reading import read_to_end
+
+NOT_LEADER, OUT_OF_ORDER = 6, 45
+SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
+
+
+def of_partition(node, name, topic):
+    return node.metric(f'{name}{{topic="{topic}",partition="0"}}')
+
+
+def reads_by_rack(cluster):
+    cluster.create("near", 1, replica_assignment=[[1, 2, 3]])
+    assert RawClient(cluster[1].port).produce("near", 0, batch([b"a", b"b"])) == (0, 0)
+    wait_for(lambda: of_partition(cluster[3], "kafka_log_log_end_offset", "near") == 2, 10,
+             "the follower knows that they are committed")
+    read = read_to_end(cluster.address, "near", 1, client_rack="rack3")
+    assert [each.value() for each in read] == [b"a", b"b"]
+    sent = 'kafka_server_brokertopicmetrics_bytesout_total{topic="near"}'
+    assert cluster[3].metric(sent) > 0 and cluster[1].metric(sent) == 0
+
+
+def copies_deletions_and_holes(cluster):
+    cluster.create("cut", 1, replica_assignment=[[1, 2, 3]])
+    cluster.create("keyed", 1, replica_assignment=[[1, 2, 3]], config={
+        "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
+    cluster[3].stop()
+    leader = RawClient(cluster[1].port)
+    for _ in range(5):
+        assert leader.produce("cut", 0, batch([b"a", b"b"]))[0] == 0
+    assert leader.delete_records("cut", 0, 7) == (0, 7)
+    assert of_partition(cluster[2], "kafka_log_log_start_offset", "cut") == 7
+    producer = confluent_kafka.Producer({"bootstrap.servers": cluster[1].address})
+    for number in range(30):
+        producer.produce("keyed", key=b"%d" % (number % 3), value=b"%d" % number)
+        assert producer.flush(30) == 0
+    wait_for(lambda: len(leader.read_all("keyed", 0)) <= 5, 60, "the leader has compacted")
+    cluster[3].start()
+    cluster.await_in_sync()
+    # What node 3 has copied must survive its crash, and then serve alone.
+    cluster[3].kill()
+    cluster[3].start()
+    cluster.await_in_sync()
+    plan = [{"topic": each, "partition": 0, "replicas": [3]} for each in ("cut", "keyed")]
+    cluster.tool("kafka-reassign-partitions", "--execute", "--reassignment-json-file",
+                 write_file(cluster[1], "plan.json", json.dumps({"partitions": plan})))
+    wait_for(lambda: not glob.glob(f"{cluster[1].data}/keyed-*"), 30, "node 1 has no replica")
+    wait_for(lambda: RawClient(cluster[3].port).fetch("keyed", 0, 29)[0] == 0, 30, "node 3 leads")
+    last = RawClient(cluster[3].port)
+    assert last.read_all("keyed", 0)[-3:] == [(each, b"%d" % each) for each in (27, 28, 29)]
+    assert last.read_all("cut", 0, 7) == [(7, b"b"), (8, b"a"), (9, b"b")]
+    assert last.list_offset("cut", 0, -2)[-1] == 7
+    cluster.admin.delete_topics(["cut"])["cut"].result(30)
+    wait_for(lambda: not any(glob.glob(f"{each.data}/cut-*") for each in cluster.members), 30,
+             "the topic is gone from every disk")
+
+
+def doubts_gaps(cluster):
+    cluster.create("gaps", 1, replica_assignment=[[1, 2, 3]])
+    client = RawClient(cluster[1].port)
+    producer = client.init_producer_id()[1:]
+    assert client.produce("gaps", 0, batch([b"a"], (*producer, 0))) == (0, 0)
+    gap = batch([b"c"], (*producer, 2))
+    assert client.produce("gaps", 0, gap)[0] == OUT_OF_ORDER
+    for number in (2, 3):
+        cluster[number].process.send_signal(signal.SIGSTOP)
+    wait_for(lambda: client.produce("gaps", 0, gap)[0] == NOT_LEADER, 30, "the session has ended")
+
+
+def main():
+    members = [Member(number) for number in (1, 2, 3)]
+    for each in members:
+        each.environment["KAFKA_BROKER_RACK"] = f"rack{each.number}"
+    with Cluster(members, replica_selector_class=SELECTOR, log_cleaner_backoff_ms=50,
+                 auto_leader_rebalance_enable="false", broker_session_timeout_ms=4000,
+                 broker_heartbeat_interval_ms=500) as cluster:
+        reads_by_rack(cluster)
+        copies_deletions_and_holes(cluster)
+        doubts_gaps(cluster)
+
+
+main()
