@@ -310,7 +310,6 @@ void count_fetch(services& node, const std::vector<fetch_partition>& wishes,
 
 fetcher fetcher_of(const request_context& context, const protocol::fetch_request& request) {
     const auto& node = context.node;
-    constexpr std::int16_t first_version_with_racks = 11;
     const auto follower = std::max({request.replica_id, request.replica_state.replica_id, no_node});
     fetcher who{
         .bytes_max =
@@ -318,7 +317,8 @@ fetcher fetcher_of(const request_context& context, const protocol::fetch_request
         .committed_only = request.isolation_level == 1 && follower == no_node,
         .follower = follower,
         .broker_epoch = request.replica_state.replica_epoch,
-        .may_use_follower = follower == no_node && context.version >= first_version_with_racks,
+        // A consumer without a rack would reset its position if this follower lags.
+        .may_use_follower = follower == no_node && !request.rack_id.empty(),
         .throttle = &node.leader_throttle};
     const bool is_elsewhere = !request.rack_id.empty() && node.config.rack != request.rack_id;
     if (!node.config.cluster.reads_by_rack || !who.may_use_follower || !is_elsewhere) return who;

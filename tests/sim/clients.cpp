@@ -240,7 +240,8 @@ io::task<void> clients::run_consumer(int partition) {
         const auto answer =
             co_await via.insist<fetch_response>(leader_of(partition), request, error_of, 12);
         if (error_of(*answer) != error_code::none) {
-            world_.fail(fmt::format("Fetch failed with {}", error_name(error_of(*answer))));
+            world_.fail(
+                fmt::format("Fetch from {} failed with {}", wish.fetch_offset, error_of(*answer)));
         }
         base::bytes_view left = answer->responses[0].partitions[0].records.memory;
         while (const auto batch = batch_view::parse(left)) {
