@@ -386,7 +386,7 @@ io::task<void> group_commit::cut(partition_ref what, std::function<void()> chang
         co_await done_.wait();
     if (!what->is_closed() && cancel_in_journal(what)) {
         change();
-    } else if (!what->is_closed() && !is_offline(what)) {
+    } else if (!what->is_closed() && !is_offline(what) && !leaves_journal_) {
         const io::disk_error why{
             .code = ECANCELED, .message = "the commit journal must be removed before a truncation"};
         (void)settle({.target = what}, std::unexpected(why), false);

@@ -138,11 +138,14 @@ bool log_reopener::release_earlier_journals() {
 }
 
 void log_reopener::remake_journal() {
-    if (!release_earlier_journals()) return;
-    if (auto removed = replicas_.remove_journal(); !removed) {
-        return base::log_warn("continuing without a commit journal: {}", removed.error().message);
+    bool is_gone = release_earlier_journals();
+    if (const auto removed = is_gone ? replicas_.remove_journal() : io::disk_result<void>();
+        !removed) {
+        base::log_warn("continuing without a commit journal: {}", removed.error().message);
+        is_gone = false;
     }
-    replicas_.use_journal(replicas_.may_remake_journal() ? journal_bytes_ : 0);
+    replicas_.use_journal(is_gone && replicas_.may_remake_journal() ? journal_bytes_ : 0);
+    if (!is_gone) replicas_.keep_earlier_journals();
 }
 
 }  // namespace weir::broker::replication
