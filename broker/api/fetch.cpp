@@ -311,15 +311,14 @@ void count_fetch(services& node, const std::vector<fetch_partition>& wishes,
 fetcher fetcher_of(const request_context& context, const protocol::fetch_request& request) {
     const auto& node = context.node;
     const auto follower = std::max({request.replica_id, request.replica_state.replica_id, no_node});
-    fetcher who{
-        .bytes_max =
-            static_cast<std::size_t>(std::clamp(request.max_bytes, 0, node.config.fetch_max_bytes)),
-        .committed_only = request.isolation_level == 1 && follower == no_node,
-        .follower = follower,
-        .broker_epoch = request.replica_state.replica_epoch,
-        // A consumer without a rack would reset its position if this follower lags.
-        .may_use_follower = follower == no_node && !request.rack_id.empty(),
-        .throttle = &node.leader_throttle};
+    fetcher who{.bytes_max = static_cast<std::size_t>(
+                    std::clamp(request.max_bytes, 0, node.config.fetch_max_bytes)),
+                .committed_only = request.isolation_level == 1 && follower == no_node,
+                .follower = follower,
+                .broker_epoch = request.replica_state.replica_epoch,
+                // A consumer without a rack would reset its position if this follower lags.
+                .may_use_follower = follower == no_node && !request.rack_id.empty(),
+                .throttle = &node.leader_throttle};
     const bool is_elsewhere = !request.rack_id.empty() && node.config.rack != request.rack_id;
     if (!node.config.cluster.reads_by_rack || !who.may_use_follower || !is_elsewhere) return who;
     for (const auto& [id, broker] : node.image().brokers()) {

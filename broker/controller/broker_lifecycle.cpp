@@ -205,7 +205,13 @@ io::task<void> broker_lifecycle::send_heartbeat() {
         co_await gateway_.catch_up();
         const auto* entry = loader_.image().broker(profile_.id);
         if (!entry) epoch_ = -1;  // it was unregistered
-        if (entry && entry->epoch > epoch_ && own_entry() == nullptr) {
+        const bool is_displaced = entry && entry->epoch > epoch_ && own_entry() == nullptr;
+        if (is_displaced && entry->registration.log_dirs == std::vector{profile_.directory}) {
+            base::log_warn(
+                "a registration from an earlier process or a copy of this data directory has "
+                "replaced this broker's; registering again");
+            epoch_ = -1;
+        } else if (is_displaced) {
             rejection_ = fmt::format("another process has registered with node.id {}", profile_.id);
             base::log_error("{}; this broker serves no partitions any more", rejection_);
         }
