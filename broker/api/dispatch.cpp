@@ -112,7 +112,7 @@ network::response unknown_api_versions(const frame_header& header) {
     return response;
 }
 
-// The API of the header is one that its listener serves.
+// The caller has checked that the listener serves the API in the header.
 io::task<network::response> route(services& node, network::connection_info& connection,
                                   network::request_frame& frame, frame_header header,
                                   const protocol::reader& body) {

@@ -1,6 +1,6 @@
 // disk: the files of a node. Calls block; the log calls reads and writes that the page cache
 // serves from its shard, and sync from a named thread of its own (blocking.hpp).
-// io/posix_disk.hpp is the real one; tests have one that forgets, tears and fails on request.
+// io/posix_disk.hpp is the real one; the tests' fault_disk loses writes and fails on request.
 #pragma once
 
 #include <cstdint>

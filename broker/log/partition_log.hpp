@@ -66,7 +66,7 @@ struct replicated {
     enum class stop : std::uint8_t {
         at_end,        // of the complete batches
         damaged,       // a wrong checksum, or offsets or epochs that go backwards
-        newer_epoch,   // a batch of a later leader than the one that was asked
+        newer_epoch,   // a batch has a higher leader epoch than the Fetch had
         begins_below,  // the first batch starts below the end of the log
     };
     stop why = stop::at_end;

@@ -194,7 +194,7 @@ class partition {
     void wake_if_failed();
     void watch(watcher& who) { watchers_.push_back(&who); }
     void unwatch(watcher& who) { std::erase(watchers_, &who); }
-    // The replica goes away: everyone who waits is woken.
+    // Closes the replica and wakes all waiting requests.
     void close();
     bool is_closed() const { return closed_; }
 

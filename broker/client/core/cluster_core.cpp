@@ -94,7 +94,7 @@ link* cluster_core::link_to(std::int32_t node, time_us now, effects& out) {
     return nullptr;
 }
 
-// From when the broker is taken for one that may hang, if there is another one to ask.
+// The time from which the client treats this broker as silent. Never, if it is the only broker.
 time_us cluster_core::silent_from(const link& of) const {
     if (of.id < 0 || links_.size() - settings_.bootstrap.size() < 2) return never;
     if (of.is_being_set_up()) return of.opened_at + silence_max;

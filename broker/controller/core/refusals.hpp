@@ -9,7 +9,7 @@
 
 namespace weir::broker::controller {
 
-// The parts that have an error code, in a response that has none of its own.
+// For a response without a top-level error code: the parts that carry one.
 template <class Response>
 auto& parts_of(Response& response) {
     if constexpr (requires { response.topics; }) {
