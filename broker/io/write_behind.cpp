@@ -116,7 +116,7 @@ class gathering_file : public file {
             return written;
         }
         begin_ += kept_.size();
-        kept_ = {};  // ten thousand files that rest need no memory
+        base::bytes().swap(kept_);  // idle files must not keep their buffers
         return {};
     }
 

@@ -225,7 +225,7 @@ void server::connection::send(response what, bool with_body, bool keep_alive) {
     stream_.expires_after(owner_.options.write_timeout);
     auto sent = [self = shared_from_this(), keep_alive](error_code error, std::size_t) {
         if (error) return self->close();
-        self->response_.body() = {};
+        std::string().swap(self->response_.body());  // an idle connection keeps no memory
         if (!keep_alive) return self->say_goodbye();
         self->wait();
     };

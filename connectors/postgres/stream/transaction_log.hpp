@@ -1,6 +1,6 @@
 // transaction_log: messages of transactions that the server streams before it knows whether they
 // commit, by transaction, in order. Together they take a budget of memory; beyond it the largest
-// goes to spill_files. Pure.
+// goes to spill_files, and from then on keeps only one block in memory. Pure.
 //
 // - A subtransaction that is rolled back takes all messages since its first one with it: while it
 //   is open only it and its own subtransactions change anything.
@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <expected>
 #include <map>
 #include <optional>
@@ -41,8 +42,8 @@ class transaction_log {
     void forget(std::uint32_t transaction);
     void forget_all();
 
-    // Reads a transaction from its beginning; nothing else may be called before the end but
-    // add() and abort() of others. next() gives views until the next call.
+    // Reads a transaction once, and frees its memory on the way. Until forget(), only add() and
+    // abort() of other transactions may be called. next() returns views until the next call.
     void open(std::uint32_t transaction);
     std::expected<std::optional<logged_message>, std::string> next();
 
@@ -59,12 +60,15 @@ class transaction_log {
     };
     struct log {
         std::uint64_t in_file = 0;
-        std::string tail;                                            // what follows the file
+        // The entries after the file; none spans two blocks. A single string would need twice
+        // its size while it grows.
+        std::deque<std::string> blocks;
+        std::uint64_t in_blocks = 0;
         std::vector<std::pair<std::uint32_t, std::uint64_t>> parts;  // id, offset of its first
         std::unordered_set<std::uint32_t> known;                     // ids of parts
         std::vector<description> descriptions;
 
-        std::uint64_t size() const { return in_file + tail.size(); }
+        std::uint64_t size() const { return in_file + in_blocks; }
     };
     struct reader {
         std::uint32_t transaction = 0;
@@ -72,10 +76,12 @@ class transaction_log {
         std::size_t described = 0;  // descriptions given
         std::string window;         // of the file
         std::uint64_t window_offset = 0;
+        std::uint64_t freed = 0;  // bytes of the blocks that were read
     };
 
-    spill_result spill_largest();
-    std::expected<std::string_view, std::string> bytes_at(const log& of, std::uint64_t offset,
+    spill_result spill(std::uint32_t transaction, log& of);
+    void keep_in_blocks(log& of, std::uint64_t size);
+    std::expected<std::string_view, std::string> bytes_at(log& of, std::uint64_t offset,
                                                           std::size_t size);
 
     spill_files& spill_;

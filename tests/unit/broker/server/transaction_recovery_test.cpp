@@ -29,11 +29,19 @@ constexpr std::array<const char*, 2> topics = {"a", "b"};
 // How long the three logs are: of the coordinator, of `a` and of `b`.
 using lengths = std::array<std::uintmax_t, 3>;
 
+// A shard commits in one write only while its syncs take less than a millisecond. The crashes here
+// are copies of files, so a file system in memory serves as well as a disk.
+files::path fast_directory() {
+    constexpr std::uintmax_t needed = std::uintmax_t{256} << 20;
+    std::error_code failed;
+    const auto space = files::space("/dev/shm", failed);
+    return !failed && space.available >= needed ? "/dev/shm" : files::temp_directory_path();
+}
+
 class transaction_recovery : public testing::Test {
   protected:
     transaction_recovery()
-        : root_(files::temp_directory_path() /
-                ("weir-transaction-recovery-" + std::to_string(::getpid()))),
+        : root_(fast_directory() / ("weir-transaction-recovery-" + std::to_string(::getpid()))),
           live_(root_ / "live") {
         base::configure_log({.level = base::log_level::off});
         files::remove_all(root_);
@@ -45,7 +53,8 @@ class transaction_recovery : public testing::Test {
         config::settings written;
         config::read_properties("listeners=PLAINTEXT://127.0.0.1:" + std::to_string(port) +
                                     "\nlog.dirs=" + data.string() +
-                                    "\nweir.metrics.listener=\nweir.shards=1\n",
+                                    "\nweir.metrics.listener=\nweir.shards=1\n"
+                                    "weir.journal.bytes=33554432\n",
                                 "test", written);
         auto made = node::start(config::make_broker_config(written));
         if (!made) throw std::runtime_error(made.error());
@@ -303,17 +312,18 @@ TEST_F(transaction_recovery, one_that_is_committed_with_its_records_is_one_write
         commit_one("1");
         before += "1";
     }
-    // Mostly it is one; not while the disk is slow, or the logs' own files are written.
+    // It takes more writes after a slow sync, and while the logs' own files are being written.
     const auto whole = root_ / "whole";
     std::vector<std::uintmax_t> rounds;
-    for (std::size_t written = 0; written != 1; before += "1") {
+    for (bool is_one_write = false; !is_one_write; before += "1") {
         ASSERT_LT(before.size(), 200U);
-        written = journal_rounds(live_).size();
+        const auto earlier_rounds = journal_rounds(live_).size();
+        const auto earlier_logs = now();
         commit_one("1");
         files::remove_all(whole);
         files::copy(live_, whole, files::copy_options::recursive);
         rounds = journal_rounds(whole);
-        written = rounds.size() - written;
+        is_one_write = rounds.size() == earlier_rounds + 1 && now() == earlier_logs;
     }
     const auto torn = root_ / "torn";
     files::copy(whole, torn, files::copy_options::recursive);

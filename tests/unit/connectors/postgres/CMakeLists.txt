@@ -7,7 +7,8 @@ weir_test(postgres_publication_test known_tables_test.cpp publication_test.cpp
   LINK weir_connector_postgres)
 weir_test(postgres_backfill_test backfill_test.cpp private_server.cpp LINK weir_connector_postgres)
 weir_test(postgres_pgoutput_test pgoutput_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_assembler_test assembler_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_assembler_test assembler_test.cpp transaction_log_test.cpp
+  LINK weir_connector_postgres)
 weir_test(postgres_position_test slot_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_check_test check_test.cpp private_server.cpp LINK weir_connector_postgres)
 weir_test(postgres_metrics_test metrics_test.cpp private_server.cpp LINK weir_connector_postgres)

@@ -7,39 +7,15 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <map>
 
 #include "connectors/postgres/stream/spill_disk.hpp"
 #include "tests/unit/connectors/postgres/recorded_stream.hpp"
+#include "tests/unit/connectors/postgres/spill_memory.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 using namespace std::string_literals;
-
-class spill_memory : public spill_files {
-  public:
-    spill_result append(std::uint32_t transaction, std::string_view bytes) override {
-        if (fails) return std::unexpected("the disk is full");
-        files[transaction] += bytes;
-        return {};
-    }
-    spill_result cut(std::uint32_t transaction, std::uint64_t size) override {
-        files[transaction].resize(size);
-        return {};
-    }
-    spill_result read(std::uint32_t transaction, std::uint64_t offset,
-                      std::span<char> into) override {
-        const auto& from = files[transaction];
-        if (offset + into.size() > from.size()) return std::unexpected("nothing there");
-        from.copy(into.data(), into.size(), offset);
-        return {};
-    }
-    void remove(std::uint32_t transaction) override { files.erase(transaction); }
-
-    std::map<std::uint32_t, std::string> files;
-    bool fails = false;
-};
 
 // What an item says, but for relations and types, which are told as often as the server likes.
 std::string told(const stream_item& item) {
