@@ -36,6 +36,7 @@ void memory_budget::charge(memory_holder& by, const wish& what) {
     if (is_small(what)) return;
     large_taken_ += what.count;
     by.large_ += what.count;
+    by.request_size_ = what.whole;
 }
 
 bool memory_budget::try_take(memory_holder& by, const wish& what) {
@@ -85,6 +86,7 @@ void memory_budget::give_back(memory_holder& by, const wish& what) {
     if (!is_small(what)) {
         large_taken_ -= what.count;
         by.large_ -= what.count;
+        if (by.large_ == 0) by.request_size_ = 0;
     }
     grant();
 }
@@ -110,6 +112,15 @@ double memory_budget::weight(const memory_holder& of, io::time_point now, io::du
     return static_cast<double>(of.held_) * std::chrono::duration<double>(now - *since).count();
 }
 
+std::size_t memory_budget::largest_stalled_request(io::time_point now,
+                                                   io::duration patience) const {
+    std::size_t largest = 0;
+    for (const auto* each : holders_) {
+        if (weight(*each, now, patience) > 0) largest = std::max(largest, each->request_size_);
+    }
+    return largest;
+}
+
 void memory_budget::make_room(const memory_holder& by, const wish& what, io::duration patience) {
     const auto now = shard_.now();
     leaving leaving;
@@ -118,13 +129,17 @@ void memory_budget::make_room(const memory_holder& by, const wish& what, io::dur
         leaving.all += each->held_;
         leaving.large += each->large_;
     }
-    const auto mine = weight(by, now, patience);
     while (!fits(by, what, leaving)) {
-        const auto worst = std::ranges::max_element(
-            holders_, {}, [&](const memory_holder* each) { return weight(*each, now, patience); });
+        const auto largest = largest_stalled_request(now, patience);
+        const auto burden = [&](const memory_holder* each) {
+            const bool waits_to_receive = each->wait_ != nullptr && each->request_size_ > 0;
+            const bool is_spared = waits_to_receive && each->request_size_ < largest;
+            return is_spared ? 0 : weight(*each, now, patience);
+        };
+        const auto worst = std::ranges::max_element(holders_, {}, burden);
         if (worst == holders_.end()) return;
-        const auto load = weight(**worst, now, patience);
-        if (load <= 0 || (load <= mine && *worst != &by)) return;
+        const auto load = burden(*worst);
+        if (load <= 0 || (load <= burden(&by) && *worst != &by)) return;
         auto& evicted = **worst;
         evicted.evicted_ = true;
         leaving.all += evicted.held_;

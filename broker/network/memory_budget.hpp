@@ -4,9 +4,9 @@
 // A part of it is only for small requests, so that large ones can never keep them waiting. The
 // only large request may take more than there is, or it could never be served. Whoever wants more
 // than is left waits, the smallest request first; reading from that client pauses meanwhile.
-// Half-sent requests and answers that nobody reads could hold memory for ever: when somebody has
-// waited for a while, the connections that have held the most for the longest without getting on
-// are closed, until there is enough.
+// Half-sent requests and unread responses could hold memory for ever. So when a request has waited
+// for a while, stalled connections are closed, the one with the most byte-seconds first. One that
+// is itself waiting for memory is spared while a larger request is stalled.
 #pragma once
 
 #include <cstddef>
@@ -45,7 +45,8 @@ class memory_holder {
     friend class memory_budget;
     memory_budget& of_;
     std::size_t held_ = 0;
-    std::size_t large_ = 0;  // of it for large requests
+    std::size_t large_ = 0;         // of it for large requests
+    std::size_t request_size_ = 0;  // of its latest large request, while it has one
     bool evicted_ = false;
     io::condition* wait_ = nullptr;
 };
@@ -110,6 +111,7 @@ class memory_budget {
     void grant();
     // Closes others until the wish will fit, or nobody is left who holds more for longer than `by`.
     void make_room(const memory_holder& by, const wish& what, io::duration patience);
+    std::size_t largest_stalled_request(io::time_point now, io::duration patience) const;
     static double weight(const memory_holder& of, io::time_point now, io::duration patience);
 
     io::shard& shard_;

@@ -222,6 +222,30 @@ TEST_F(memory_budget_test, who_waits_is_closed_when_it_holds_the_most_itself) {
     run([this] { return check_itself(shard, limits); });
 }
 
+io::task<void> check_spared(io::shard& on, const memory_limits& limits) {
+    memory_budget budget(on, limits);
+    holder working(on, budget);
+    holder slow(on, budget);
+    holder modest(on, budget);
+    working.take_all(large(400));
+    slow.take_all(large(100));
+    modest.take_all({.count = 200 * kib, .whole = 300 * kib});
+    slow.stall_since(on.now() - 2s);
+    modest.stall_since(on.now() - 2s);
+    const memory_budget::wish rest{.count = 100 * kib, .whole = 300 * kib};
+    auto taking = budget.take(modest, rest);
+    const bool granted = co_await std::move(taking);
+    EXPECT_TRUE(granted);
+    EXPECT_TRUE(slow.was_evicted());
+    if (granted) budget.give_back(modest, rest);
+    for (auto* each : {&working, &slow, &modest})
+        each->give_back_all();
+}
+
+TEST_F(memory_budget_test, a_waiting_request_is_spared_while_a_larger_one_is_stalled) {
+    run([this] { return check_spared(shard, limits); });
+}
+
 io::task<void> check_patience(io::shard& on, memory_limits limits) {
     limits.wait_max = 60ms;
     memory_budget budget(on, limits);
