@@ -76,8 +76,6 @@ def fails_over(gap_max):
             assert retried(group.committed, [position], 60)[0].offset == each.number
             assert metric_sum(cluster, REPLICAS + "underreplicatedpartitions") >= 10
             assert metric_sum(cluster, "kafka_controller_kafkacontroller_fencedbrokercount") == 1
-            assert "Partition: 5" in cluster.tool("kafka-topics", "--describe", "--topic", "t",
-                                                  "--under-replicated-partitions")
             each.start()
             cluster.await_in_sync()
         wait_for(lambda: leaders(cluster) == preferred, 30, "the first replicas lead again")
@@ -97,8 +95,25 @@ def fails_over(gap_max):
         cluster.stop()
 
 
-def last_replica_serves():
-    members = [Member(number, "broker" if number < 4 else "controller") for number in range(1, 7)]
+def described(cluster, option):
+    """The partitions that a filter of kafka-topics.sh lists."""
+    return set(re.findall(r"Topic: (\S+)\s+Partition: (\d+)",
+                          cluster.tool("kafka-topics", "--describe", "--exclude-internal", option)))
+
+
+def separate_roles():
+    return [Member(number, "broker" if number < 4 else "controller") for number in range(1, 7)]
+
+
+def five_voters():
+    members = [Member(number, "broker,controller" if number < 4 else "controller")
+               for number in range(1, 6)]
+    for each in members:
+        each.host = "localhost"
+    return members
+
+
+def last_replica_serves(members):
     with Cluster(members) as cluster:
         cluster.create("t", 3, config={"min.insync.replicas": "1"})
         cluster.create("strict", 1)
@@ -109,7 +124,9 @@ def last_replica_serves():
         # Below min ISR the high watermark stands still, so the follower must have heard of it.
         known = re.compile(r'^kafka_log_log_end_offset{.*"strict".*} 1$', re.M)
         wait_for(lambda: known.search(last.page("/metrics")[1]), 10, "the high watermark is known")
-        gone = [each for each in members[:3] if each is not last] + [cluster[4]]
+        gone = [each for each in members[:3] if each is not last]
+        if "controller" not in last.roles:
+            gone.append(cluster[4])
         for each in gone:
             each.kill()
         load.await_progress()
@@ -123,6 +140,11 @@ def last_replica_serves():
             series = f'kafka_cluster_partition_{name}{{topic="strict",partition="0"}}'
             assert last.metric(series) == value
         load.finish()
+        strict, others = {("strict", "0")}, {("t", each) for each in "012"}
+        assert described(cluster, "--under-replicated-partitions") == strict | others
+        assert described(cluster, "--under-min-isr-partitions") == strict
+        assert described(cluster, "--at-min-isr-partitions") == others
+        assert not described(cluster, "--unavailable-partitions")
         # One comes back with an empty disk, and ends up as the only copy.
         shutil.rmtree(first.data)
         for each in gone:
@@ -132,6 +154,29 @@ def last_replica_serves():
             if each is not first:
                 each.stop()
         load.verify(first.address)
+
+
+def elects_unclean_leader_only_if_configured():
+    members = [Member(1, "broker"), Member(2, "broker"), Member(3, "controller")]
+    with Cluster(members, default_replication_factor=2, min_insync_replicas=1,
+                 leader_imbalance_check_interval_seconds=1) as cluster:
+        cluster.create("t", 1, replica_assignment=[[1, 2]])
+        assert RawClient(cluster[1].port).produce("t", 0, batch([b"both"])) == (0, 0)
+        cluster[2].stop()
+        assert RawClient(cluster[1].port).produce("t", 0, batch([b"lost"])) == (0, 1)
+        cluster[1].stop()
+        cluster[2].start()
+        assert described(cluster, "--unavailable-partitions") == {("t", "0")}
+        cluster.tool("kafka-configs", "--alter", "--topic", "t", "--add-config",
+                     "unclean.leader.election.enable=true")
+        stale = RawClient(cluster[2].port)
+        wait_for(lambda: stale.produce("t", 0, batch([b"new"])) == (0, 1), 30, "node 2 leads")
+        assert "unclean election of broker 2 for t-0" in cluster[3].log()
+        cluster[1].start()
+        wait_for(lambda: leaders(cluster) == [1], 30, "node 1 has truncated and leads again")
+        first = RawClient(cluster[1].port)
+        wait_for(lambda: first.fetch("t", 0, 1)[0] == 0, 30, "node 1 serves")
+        assert first.read_all("t", 0) == [(0, b"both"), (1, b"new")]
 
 
 def grows():
@@ -182,6 +227,8 @@ if len(sys.argv) > 1:
     fails_over(gap_max=int(sys.argv[1]))
 else:
     fails_over(gap_max=1)
-    last_replica_serves()
+    last_replica_serves(separate_roles())
+    last_replica_serves(five_voters())
+    elects_unclean_leader_only_if_configured()
     grows()
     controller_port_survives_bad_requests()

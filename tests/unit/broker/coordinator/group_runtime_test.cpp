@@ -10,6 +10,7 @@
 #include <latch>
 
 #include "base/log.hpp"
+#include "broker/coordinator/runtime_table.hpp"
 #include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
 
@@ -56,13 +57,18 @@ class group_runtimes : public testing::Test {
     replication::partition_ref log_partition() {
         return replicas_->find(offsets, partition_index(0));
     }
-    io::task<outcome> commit(std::int64_t at) {
+    io::task<outcome> commit(std::int64_t at, std::size_t padding = 0) {
         protocol::offset_commit_request request;
         request.group_id = "g";
         request.generation_id_or_member_epoch = generation_id(-1);
         auto& topic = request.topics.emplace_back();
         topic.name = "t";
         topic.partitions.emplace_back().committed_offset = offset(at);
+        for (std::size_t index = 0; index < padding; ++index) {
+            auto& more = topic.partitions.emplace_back();
+            more.committed_metadata = std::string(4000, 'x');
+            more.committed_offset = offset(at);
+        }
         return runtime_->ask(
             [request](group::group_core& core, group::request_token token, group::time_ms now,
                       group::effects& out) { core.commit(token, request, 9, now, out); });
@@ -147,6 +153,30 @@ TEST_F(group_runtimes, what_was_answered_is_loaded_after_a_crash) {
     start();
     ASSERT_EQ(load(), error_code::none);
     EXPECT_EQ(stored(), 49);
+}
+
+TEST_F(group_runtimes, a_long_log_is_loaded_in_steps_while_clients_are_asked_to_wait) {
+    ASSERT_EQ(load(), error_code::none);
+    for (int at = 0; at < 25; ++at)
+        ASSERT_TRUE(shard_.result_of(commit(at, 100))->has_value());
+    start();
+    runtime_table<group_runtime> table(
+        shard_, *replicas_, "__consumer_offsets", [&](replication::partition_ref partition) {
+            return std::make_shared<group_runtime>(shard_, *replicas_, std::move(partition),
+                                                   group::core_options{}, cluster_);
+        });
+    const partition_index index(0);
+    EXPECT_EQ(table.at(index).error(), error_code::coordinator_load_in_progress);
+    EXPECT_EQ(table.at(index).error(), error_code::coordinator_load_in_progress);
+    int postponed = 0;
+    table.for_each_led([&](group_runtime&) { ++postponed; });
+    EXPECT_EQ(postponed, 0);
+    for (int turn = 0; turn < 5 && table.is_loading(); ++turn)
+        shard_.advance(std::chrono::milliseconds(1));
+    const auto loaded = table.at(index);
+    ASSERT_TRUE(loaded);
+    EXPECT_EQ(postponed, 1);
+    EXPECT_EQ((*loaded)->core().offset_of("g", {.topic = "t", .partition = {}})->at, offset(24));
 }
 
 // It must be an error, not a shard that reads for ever.
