@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 #include <netdb.h>
 
-#include <fstream>
-#include <sstream>
-
+#include "cli/tools/input_file.hpp"
 #include "cli/tools/java/text.hpp"
 #include "config/settings.hpp"
 
@@ -36,15 +34,13 @@ tool_result<void> read_timeout(const std::map<std::string, std::string>& propert
 }  // namespace
 
 tool_result<std::map<std::string, std::string>> read_properties_file(const std::string& path) {
-    std::ifstream in(path, std::ios::binary);
-    if (!in) {
+    const auto text = read_input_file(path);
+    if (!text) {
         return std::unexpected(
             tool_error{.exception = "java.nio.file.NoSuchFileException", .message = path});
     }
-    std::ostringstream text;
-    text << in.rdbuf();
     config::settings read;
-    config::read_properties(text.str(), path, read);
+    config::read_properties(*text, path, read);
     std::map<std::string, std::string> properties;
     for (auto& [key, setting] : read.values)
         properties.emplace(key, std::move(setting.value));

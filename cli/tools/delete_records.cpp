@@ -2,12 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include "broker/protocol/messages/delete_records_request.hpp"
 #include "broker/protocol/messages/delete_records_response.hpp"
 #include "cli/tools/connection.hpp"
+#include "cli/tools/input_file.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/leader_calls.hpp"
 #include "cli/tools/offset_json.hpp"
@@ -38,22 +37,10 @@ constexpr option options[] = {
     version_option,
 };
 
-tool_result<std::string> read_file(const std::string& path) {
-    std::ifstream in(path, std::ios::binary);
-    if (!in) {
-        return std::unexpected(tool_error{.exception = "java.io.IOException",
-                                          .message = "Unable to read file " + path,
-                                          .cause = "java.nio.file.NoSuchFileException: " + path});
-    }
-    std::ostringstream text;
-    text << in.rdbuf();
-    return text.str();
-}
-
 using offsets = std::map<topic_partition, std::int64_t>;
 
 tool_result<offsets> read_offsets(const std::string& path) {
-    const auto text = read_file(path);
+    const auto text = read_input_file(path);
     if (!text) return std::unexpected(text.error());
     const auto parsed = parse_offset_json(*text);
     if (!parsed) return std::unexpected(parsed.error());

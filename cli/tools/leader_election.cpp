@@ -2,12 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include "broker/protocol/messages/elect_leaders_request.hpp"
 #include "broker/protocol/messages/elect_leaders_response.hpp"
 #include "cli/tools/connection.hpp"
+#include "cli/tools/input_file.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/text.hpp"
 #include "cli/tools/offset_json.hpp"
@@ -71,15 +70,10 @@ tool_result<void> check(const command_line& line) {
 }
 
 tool_result<std::vector<topic_partition>> read_partitions(const std::string& path) {
-    std::ifstream in(path, std::ios::binary);
-    if (!in) {
-        return std::unexpected(
-            tool_error{.exception = "java.lang.RuntimeException",
-                       .message = "java.io.IOException: Unable to read file " + path});
-    }
-    std::ostringstream text;
-    text << in.rdbuf();
-    return parse_partition_json(text.str());
+    const auto text = read_input_file(path);
+    if (text) return parse_partition_json(*text);
+    return std::unexpected(
+        tool_error{.exception = "java.lang.RuntimeException", .message = described(text.error())});
 }
 
 // Nothing: all partitions.

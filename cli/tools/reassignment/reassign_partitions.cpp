@@ -1,11 +1,9 @@
 // kafka-reassign-partitions: proposes, starts, follows and cancels moves of replicas.
 #include <fmt/ranges.h>
 
-#include <fstream>
-#include <sstream>
-
 #include "broker/controller/core/placement.hpp"
 #include "cli/tools/connection.hpp"
+#include "cli/tools/input_file.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/tools/reassignment/reassignment_calls.hpp"
 #include "config/option_values.hpp"
@@ -63,15 +61,9 @@ const char* plural(const auto& items) {
 template <class T>
 tool_result<T> read_json(const command_line& line, std::string_view option,
                          tool_result<T> (*parse)(std::string_view)) {
-    const auto path = line.value_or(option, "");
-    const std::ifstream in(path, std::ios::binary);
-    if (!in) {
-        return std::unexpected(tool_error{.exception = "java.io.IOException",
-                                          .message = "Unable to read file " + path});
-    }
-    std::ostringstream text;
-    text << in.rdbuf();
-    return parse(text.view());
+    const auto text = read_input_file(line.value_or(option, ""));
+    if (!text) return std::unexpected(text.error());
+    return parse(*text);
 }
 
 struct targets {
