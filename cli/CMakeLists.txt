@@ -2,9 +2,12 @@ weir_library(weir_help help.cpp)
 add_subdirectory(tools)
 add_subdirectory(pipeline_tools)
 
-weir_library(weir_loading pipeline/loading.cpp LINK weir_pipeline weir_smt weir_streams)
+weir_library(weir_config_files config_files.cpp LINK weir_config)
+weir_library(weir_broker_verb broker.cpp process.cpp LINK weir_config_files weir_server)
+weir_library(weir_loading pipeline/loading.cpp
+  LINK weir_config_files weir_pipeline weir_smt weir_streams)
 
-add_executable(weir main.cpp broker.cpp tool.cpp process.cpp
+add_executable(weir main.cpp tool.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/run_signals.cpp
@@ -12,14 +15,12 @@ add_executable(weir main.cpp broker.cpp tool.cpp process.cpp
   pipeline/own_client.cpp pipeline/own_producer.cpp pipeline/own_reader.cpp
   pipeline/own_settings.cpp pipeline/group_leaver.cpp pipeline/topic_ids.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(weir PRIVATE weir_server weir_client
+target_link_libraries(weir PRIVATE weir_broker_verb weir_client
   weir_tools weir_pipeline_tools weir_pipeline
   weir_worker weir_http weir_smt)
-# The plugins stand beside the program. Under ThreadSanitizer the tests run brokers only.
+# The plugins are in a folder beside the program.
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
-if(connectors AND NOT WEIR_SANITIZE STREQUAL "thread")
-  add_dependencies(weir ${connectors})
-endif()
+add_dependencies(weir ${connectors})
 # Beside the program: links with the names of Kafka's tools.
 add_custom_command(TARGET weir POST_BUILD
   COMMAND $<TARGET_FILE:weir> tool --install $<TARGET_FILE_DIR:weir> VERBATIM)

@@ -10,7 +10,7 @@
 #include "base/log.hpp"
 #include "base/memory.hpp"
 #include "broker/server/node.hpp"
-#include "cli/pipeline/loading.hpp"
+#include "cli/config_files.hpp"
 #include "cli/process.hpp"
 #include "cli/verb.hpp"
 

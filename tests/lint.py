@@ -108,6 +108,7 @@ def main():
     options = parser.parse_args()
     names = [os.path.relpath(each, ROOT) for each in options.files]
     os.chdir(ROOT)
+    os.environ["GLIBC_TUNABLES"] = "glibc.malloc.hugetlb=1"  # as in cmake/toolchain.cmake
     names = names or changed_files()
     PASSED.mkdir(parents=True, exist_ok=True)
     with open(PASSED / "lock", "wb") as lock, ThreadPoolExecutor(options.jobs) as pool:

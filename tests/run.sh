@@ -19,7 +19,7 @@ timed "package installation" ./tests/setup.sh --tests
 build release {cli,examples/embedded}/all \
   tests/{integration,differential,clients,sim,bench}/all weir_lint_inputs
 build debug weir examples/embedded/all tests/{unit,property,golden,fuzz,conformance}/all
-build tsan weir
+build tsan weir_broker_only
 # One ctest run covers all three builds.
 mkdir -p build/tests
 for folder in ../debug ../release/tests/{integration,differential,clients,chaos,sim,bench} \
@@ -32,6 +32,8 @@ if [ -z "${CTEST_ARGS:-}" ]; then
   nice -n 19 tests/lint.py > /dev/null 2>&1 &
   trap 'kill $! 2> /dev/null || true' EXIT
 fi
+# Three at a time on two cores, because most tests wait half of the time. Those that keep both
+# cores busy, or that measure time, count as two (PROCESSORS).
 # shellcheck disable=SC2086
-ctest --test-dir build/tests --output-on-failure -j 2 ${CTEST_ARGS:-} 2>&1 |
+ctest --test-dir build/tests --output-on-failure -j 3 ${CTEST_ARGS:-} 2>&1 |
   python3 tests/slowest.py "${steps[@]}"

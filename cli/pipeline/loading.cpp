@@ -5,11 +5,10 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <tuple>
 
 #include "base/log.hpp"
+#include "cli/config_files.hpp"
 #include "config/broker_config.hpp"
 #include "transforms/smt/chain.hpp"
 #include "transforms/streams/sql_transform.hpp"
@@ -21,23 +20,6 @@ namespace fs = std::filesystem;
 using connect::pipeline::pipeline_file;
 
 constexpr std::uintmax_t file_size_max = 4UL << 20;
-constexpr std::uintmax_t secret_size_max = 1UL << 20;
-
-std::expected<std::string, std::string> read_bounded(const fs::path& path, std::uintmax_t most) {
-    std::error_code error;
-    if (!fs::is_regular_file(path, error)) {
-        return std::unexpected(error ? error.message() : "not a regular file");
-    }
-    std::ifstream in(path, std::ios::binary);
-    if (!in) return std::unexpected("cannot open the file");
-    std::string text(static_cast<std::size_t>(most) + 1, '\0');
-    in.read(text.data(), static_cast<std::streamsize>(text.size()));
-    text.resize(static_cast<std::size_t>(in.gcount()));
-    if (in.bad()) return std::unexpected("read error");
-    if (text.size() > most)
-        return std::unexpected(fmt::format("the file is larger than {} bytes", most));
-    return text;
-}
 
 // The files of a pipeline; the error says why there are none.
 std::expected<std::vector<std::string>, std::string> files_of(const std::string& path) {
@@ -79,17 +61,6 @@ std::string home_directory() {
 }
 
 }  // namespace
-
-weir::config::substitution_sources secret_sources(const std::string& directory) {
-    return {.environment = [](const std::string& name) -> std::optional<std::string> {
-                const char* value = std::getenv(name.c_str());
-                return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-            },
-            .file =
-                [directory](const std::string& path) {
-                    return read_bounded(fs::path(directory) / path, secret_size_max);
-                }};
-}
 
 connect::pipeline::reading pipeline_loader::load(bool reach) {
     connect::pipeline::reading failed;

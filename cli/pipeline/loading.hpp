@@ -37,9 +37,6 @@ std::string bootstrap_of(const connect::pipeline::pipeline& of, std::uint16_t po
 // What a verb without a file takes: weir.toml, if it is here; else empty.
 std::string default_pipeline();
 
-// Where ${env:...} and ${file:...} come from, for a file in `directory`.
-weir::config::substitution_sources secret_sources(const std::string& directory);
-
 // By file, line and column.
 void sort_by_place(std::vector<weir::config::problem>& problems);
 

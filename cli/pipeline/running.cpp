@@ -10,6 +10,7 @@
 #include "base/crc32c.hpp"
 #include "base/log.hpp"
 #include "base/log_hiding.hpp"
+#include "cli/config_files.hpp"
 #include "cli/pipeline/group_leaver.hpp"
 #include "cli/pipeline/own_producer.hpp"
 #include "cli/pipeline/own_reader.hpp"

@@ -55,4 +55,4 @@ set_tests_properties(bench_micro bench_http_sink bench_test kbench_test bench_qu
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TIMEOUT 600 LABELS bench SKIP_RETURN_CODE 77
   ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1")
 # Started early, so that it does not run alone at the end.
-set_tests_properties(bench_quick_kafka PROPERTIES COST 1)
+set_tests_properties(bench_quick_kafka PROPERTIES COST 1 PROCESSORS 2)

@@ -1,6 +1,10 @@
 # Tests of the program as a process, with real clients. They run against the release build; a part
 # of them, that goes through every hand-over between threads, once more under ThreadSanitizer.
+set(program weir)
 if(WEIR_SANITIZE STREQUAL "thread")
+  set(program weir_broker_only)
+  add_executable(weir_broker_only broker_only.cpp)
+  target_link_libraries(weir_broker_only PRIVATE weir_broker_verb)
   set(prefix tsan_)
   set(crash_arguments 3)  # cycles; fifty in the release build
   set(crash_transactions_arguments 12)  # and thirty
@@ -35,9 +39,11 @@ foreach(name restart compat crash crash_changes crash_transactions compaction
            COMMAND /usr/bin/python3 tests/integration/${name}_test.py ${${name}_arguments})
   set_tests_properties(${test} PROPERTIES TIMEOUT 600 LABELS integration
     SKIP_RETURN_CODE 77
-    ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1;${options}")
+    ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:${program}>;PYTHONDONTWRITEBYTECODE=1;${options}")
 endforeach()
-if(NOT prefix)
+if(prefix)
+  set_tests_properties(tsan_cluster_test PROPERTIES PROCESSORS 2)
+else()
   # Pipelines with the sample plugin, and lists of broken ones.
   add_custom_target(integration_plugins ALL)
   add_dependencies(integration_plugins weir_test_plugins)
@@ -54,6 +60,7 @@ if(NOT prefix)
   set_tests_properties(http_sink_driven_test PROPERTIES TIMEOUT 600 LABELS integration
     ENVIRONMENT "WEIR_SINK_DRIVER=$<TARGET_FILE:sink_driver>;PYTHONDONTWRITEBYTECODE=1;\
 WEIR_HTTP_PLUGIN=$<TARGET_FILE:weir_plugin_http>")
+  set_tests_properties(bad_load_test transaction_tools_test cluster_test PROPERTIES PROCESSORS 2)
   set_tests_properties(quickstart_test PROPERTIES TIMEOUT 1800)  # it builds
   # These run CMake in the build directory.
   set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)

@@ -17,6 +17,7 @@ if [ ! -e "$program" ]; then
   cp -r tests/clients/rust "$peers/rust/source"
   [ ! -e "$peers/rust/Cargo.lock" ] || cp "$peers/rust/Cargo.lock" "$peers/rust/source/"
   export CARGO_TARGET_DIR=$peers/rust/target
+  export CFLAGS='-O0 -g0' CXXFLAGS='-O0 -g0'  # optimizing librdkafka takes minutes
   cargo build -q --manifest-path "$peers/rust/source/Cargo.toml" >&2
   cp "$peers/rust/source/Cargo.lock" "$peers/rust/"
   cp "$peers/rust/target/debug/weir-clients" "$program"
