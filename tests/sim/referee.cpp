@@ -93,7 +93,15 @@ void referee::note_leader(sighting& seen, int node, broker::leader_epoch epoch, 
     }
 }
 
+// A read ends with its segment, and the high watermark can pass several at once.
 void referee::compare(sighting& seen, int node, offset until, const reader& read) {
+    for (auto before = broker::no_offset; seen.compared < until && seen.compared != before;) {
+        before = seen.compared;
+        compare_segment(seen, node, until, read);
+    }
+}
+
+void referee::compare_segment(sighting& seen, int node, offset until, const reader& read) {
     auto& of = *seen.of;
     const auto slice = read(seen.compared);
     base::bytes data(slice ? slice->length : 0);

@@ -58,6 +58,7 @@ class referee {
     sighting& sighting_of(const void* key, const std::string& log);
     void note_leader(sighting& seen, int node, broker::leader_epoch epoch, broker::offset end);
     void compare(sighting& seen, int node, broker::offset until, const reader& read);
+    void compare_segment(sighting& seen, int node, broker::offset until, const reader& read);
     void extend(history& of, const broker::protocol::batch_view& batch);
 
     world& world_;
