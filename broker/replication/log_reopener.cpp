@@ -57,6 +57,13 @@ std::vector<partition_ref> log_reopener::waiting(bool of_last_topic) const {
 
 io::task<void> log_reopener::run() {
     while (!stopping_) {
+        if (!is_waiting() && has_left_journal_) {
+            // The offline partitions were deleted or moved away, or may still be. Until the journal
+            // is replaced, no follower of this shard can truncate.
+            if (replicas_.offline_partitions().empty()) remake_journal();
+            (void)co_await woken_.wait_until(home_.now() + look_every);
+            continue;
+        }
         if (!is_waiting()) {
             co_await replicas_.went_offline().wait();
             // They held for long: this is another time.
@@ -89,6 +96,7 @@ io::task<io::disk_result<log::journal_content>> log_reopener::read_journals() {
 
 io::task<void> log_reopener::reopen_all() {
     // From here on the journals do not change, and no log but those that are offline needs them.
+    has_left_journal_ = true;
     auto leaving = replicas_.leave_journal();
     co_await std::move(leaving);
     auto reading = read_journals();
@@ -138,6 +146,7 @@ bool log_reopener::release_earlier_journals() {
 }
 
 void log_reopener::remake_journal() {
+    has_left_journal_ = false;
     bool is_gone = release_earlier_journals();
     if (const auto removed = is_gone ? replicas_.remove_journal() : io::disk_result<void>();
         !removed) {

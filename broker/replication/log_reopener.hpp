@@ -66,6 +66,7 @@ class log_reopener {
     replica_manager& replicas_;
     journal_keepers keepers_;
     bool has_released_ = false;
+    bool has_left_journal_ = false;
     reopener_options options_;
     std::uint64_t journal_bytes_ = 0;
     bool stopping_ = false;

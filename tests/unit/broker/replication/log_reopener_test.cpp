@@ -147,6 +147,21 @@ TEST_F(log_reopeners, bring_back_what_a_full_disk_took_when_it_has_room) {
     EXPECT_TRUE(manager_->offline_partitions().empty());
 }
 
+TEST_F(log_reopeners, use_a_journal_again_when_the_offline_partition_is_deleted) {
+    set_usable(disk_bytes / 2);
+    disk_.fail("write", ENOSPC, "states-0/");
+    disk_.fail("open", ENOSPC, "states-0/");
+    EXPECT_FALSE(append(0, "refused", states));
+    wait_for_tries();
+    ASSERT_FALSE(is_online(0, states));
+    controller::metadata_image image;
+    imagine(image, "orders", orders, partition_count);
+    controller::metadata_delta delta;
+    delta.removed_topics = {states};
+    manager_->apply(std::make_shared<controller::metadata_image>(image), delta);
+    EXPECT_TRUE(comes([&] { return append(0, "small") && disk_.has("commit-journal-0"); }));
+}
+
 // Small appends are in the journal first, and the log's own file refuses them later.
 TEST_F(log_reopeners, take_from_the_journal_what_the_log_could_not_keep) {
     fill();
