@@ -51,6 +51,10 @@ void referee::inspect_quorum(machine& of) {
 
 void referee::inspect_replica(machine& of, const broker::replication::partition_ref& replica) {
     auto& log = replica->log();
+    if (log.is_offline()) {
+        auto& unread = histories_[log.directory()].unread_end;
+        unread = std::max(unread, replica->high_watermark());
+    }
     if (log.is_offline() || replica->is_closed()) return;
     const int node = of.host().number;
     auto& seen = sighting_of(replica.get(), log.directory());
@@ -144,10 +148,16 @@ void referee::extend(history& of, const batch_view& batch) {
         }
     }
     of.batches.emplace(std::exchange(of.end, batch.next_offset()), std::move(made));
+    if (const auto told = of.unconfirmed.extract(batch.base_offset()))
+        confirm(of.name, told.key(), told.mapped());
 }
 
 void referee::confirm(const std::string& log, offset at, std::uint32_t crc) {
-    const auto& batches = histories_[log].batches;
+    auto& of = histories_[log];
+    if (at >= of.end && at < of.unread_end) {
+        if (of.unconfirmed.emplace(at, crc).first->second == crc) return;
+    }
+    const auto& batches = of.batches;
     if (const auto found = batches.find(at); found == batches.end() || found->second.crc != crc) {
         world_.fail(
             fmt::format("{}: a client was told of offset {}, but that batch is not "
@@ -171,6 +181,8 @@ std::string referee::unsettled(machine& of) {
         const auto end = histories_[log.directory()].end;
         if (wanted.isr.size() != wanted.replicas.size() || wanted.is_reassigning()) {
             found = log.directory() + " is under-replicated";
+        } else if (!histories_[log.directory()].unconfirmed.empty()) {
+            found = log.directory() + " lacks a batch that a client was told of";
         } else if (log.end_offset() != end || sightings_[replica.get()].compared != end) {
             found = log.directory() + " differs from the committed history";
         } else if (replica->is_leader() && replica->last_stable_offset() != end) {

@@ -23,6 +23,10 @@ struct history {
     std::string name;
     broker::offset end{0};
     std::map<broker::offset, committed_batch> batches;
+    // A log can commit and go offline in one event. What clients are told of those batches is
+    // checked when another replica shows them.
+    broker::offset unread_end;
+    std::map<broker::offset, std::uint32_t> unconfirmed;  // CRC by offset
     std::map<broker::leader_epoch, int> leaders;
     std::map<int, broker::offset> durable;  // by node
     std::map<std::pair<broker::producer_id, broker::producer_epoch>, std::int32_t> sequences;
