@@ -170,7 +170,7 @@ io::task<error_code> broker_lifecycle::send_registration() {
     }
     if (error != error_code::none || epoch_ == response.broker_epoch) co_return error;
     epoch_ = response.broker_epoch;
-    hooks_.on_registered(epoch_);
+    hooks_.on_registered();
     co_return error;
 }
 

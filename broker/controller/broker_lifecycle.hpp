@@ -26,7 +26,7 @@ io::task<bool> register_controller(controller_gateway& gateway, node_profile pro
 
 struct lifecycle_hooks {
     // Runs before the broker takes any role in a new broker epoch.
-    std::function<void(std::int64_t epoch)> on_registered;
+    std::function<void()> on_registered;
     // Whether the broker has replicas that cannot work, so that others have to take over.
     std::function<io::task<bool>()> is_unfit;
 };

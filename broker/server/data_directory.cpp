@@ -21,7 +21,6 @@ namespace {
 
 constexpr const char* meta_file = "meta.properties";
 constexpr const char* clean_marker = ".kafka_cleanshutdown";
-constexpr const char* epoch_file = "broker-epoch";
 constexpr const char* recovery_file = "recovery-point-offset-checkpoint";
 constexpr const char* start_file = "log-start-offset-checkpoint";
 constexpr const char* dirty_file = "cleaner-offset-checkpoint";
@@ -183,23 +182,6 @@ io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkp
 
 io::disk_result<void> mark_clean_stop(io::disk& disk) {
     return io::replace_file(disk, clean_marker, base::as_bytes("{\"version\":0}"));
-}
-
-std::int64_t read_broker_epoch(io::disk& disk, std::string_view boot_id) {
-    const auto rows = log::read_checkpoint(disk, epoch_file, 2);
-    if (!rows || rows->size() != 1) return -1;
-    const auto& row = rows->front();
-    return row[1] == any_boot || row[1] == boot_id ? log::parse_number(row[0]).value_or(-1) : -1;
-}
-
-io::disk_result<void> write_broker_epoch(io::disk& disk, std::int64_t epoch,
-                                         std::string_view boot_id) {
-    if (epoch >= 0 && !boot_id.empty()) {
-        const auto text = log::format_checkpoint({{std::to_string(epoch), std::string(boot_id)}});
-        return io::replace_file(disk, epoch_file, base::as_bytes(text));
-    }
-    if (auto removed = disk.remove(epoch_file); !removed) return removed;
-    return disk.sync_directory(".");
 }
 
 std::expected<directory_lock, std::string> directory_lock::take(const std::string& root,

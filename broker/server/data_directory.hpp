@@ -35,14 +35,6 @@ using checkpoint_row = replication::replica_manager::checkpoint_row;
 io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkpoint_row>& rows);
 io::disk_result<void> mark_clean_stop(io::disk& disk);
 
-// The broker epoch of the last run, if nothing that it acknowledged can have been lost; else -1.
-std::int64_t read_broker_epoch(io::disk& disk, std::string_view boot_id);
-// The epoch counts only until the machine restarts, unless `boot_id` is any_boot. With -1, or
-// without a boot id, the file is removed.
-inline constexpr std::string_view any_boot = "synced";
-io::disk_result<void> write_broker_epoch(io::disk& disk, std::int64_t epoch,
-                                         std::string_view boot_id = any_boot);
-
 // Who takes a directory, for the one that comes second.
 struct directory_user {
     std::string name = "another broker";  // "weir run shop.toml"

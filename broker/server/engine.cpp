@@ -31,6 +31,7 @@ engine::engine(platform on, config::broker_config config, identity self)
       self_(std::move(self)),
       random_(platform_.seed),
       incarnation_(random_id(random_)),
+      incarnations_(platform_.disk, platform_.boot_id),
       checkpoints_(home(), platform_.disk, [this] { return gather_rows(); }) {
     if (startup_.cluster.voters.empty()) startup_.cluster.voters[startup_.node_id] = {};
 }
@@ -139,9 +140,8 @@ void engine::make_services(shard_parts& part) {
 }
 
 void engine::make_lifecycle() {
-    const auto on_registered = [this](std::int64_t epoch) {
-        epoch_ = epoch;
-        store_epoch(startup_.flush_on_commit);
+    const auto on_registered = [this] {
+        if (!has_stored_incarnation_) store_incarnations();
     };
     lifecycle_ = std::make_unique<controller::broker_lifecycle>(
         member_->gateway(), member_->loader(), home(),
@@ -151,12 +151,11 @@ void engine::make_lifecycle() {
                                     .is_unfit = [this] { return is_unfit(); }});
 }
 
-// Tells the next process that it has all records of this epoch, which only eligible leader replicas
-// depend on. Records that are not synced outlive the process, but not the machine.
-void engine::store_epoch(bool is_synced) {
-    if (epoch_ < 0 || member_->loader().image().feature_level(controller::elr_feature) == 0) return;
-    const auto saved =
-        write_broker_epoch(platform_.disk, epoch_, is_synced ? any_boot : platform_.boot_id);
+// Only eligible leader replicas depend on the file.
+void engine::store_incarnations() {
+    if (member_->loader().image().feature_level(controller::elr_feature) == 0) return;
+    const auto saved = incarnations_.store();
+    has_stored_incarnation_ = saved.has_value();
     if (!saved) base::log_warn("{}", saved.error().message);
 }
 
@@ -310,12 +309,16 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
     }
     if (startup_.cluster.is_broker) {
         profile.endpoints = std::move(endpoints);
-        const auto stored = read_broker_epoch(platform_.disk, platform_.boot_id);
-        profile.previous_epoch = has_all_logs_ ? stored : -1;
-        if (stored >= 0 && !has_all_logs_) {
-            const auto removed = write_broker_epoch(platform_.disk, -1);
+        if (!has_all_logs_) {
+            const auto removed = incarnations_.remove();
             if (!removed) co_return std::unexpected(removed.error().message);
         }
+        const auto* last = member_->loader().image().broker(self_.node);
+        if (last && incarnations_.inherit(last->registration.incarnation_id)) {
+            profile.previous_epoch = last->epoch;
+        }
+        incarnations_.add(incarnation_, startup_.flush_on_commit);
+        store_incarnations();
         auto follow = [this](shard_parts& part) {
             part.replicator->start();
             part.tasks.spawn(
@@ -436,7 +439,8 @@ io::task<void> engine::stop() {
     // The marker promises that indexes and snapshots, written at closing, survive a power cut too.
     if (!is_clean || !log::sync_all(disk, filesystem_.get())) co_return;
     (void)log::remove_journals(disk);
-    if (!startup_.flush_on_commit) store_epoch(true);
+    incarnations_.mark_synced();
+    if (!startup_.flush_on_commit) store_incarnations();
     (void)mark_clean_stop(disk);
 }
 

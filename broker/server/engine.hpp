@@ -9,6 +9,7 @@
 #include "broker/api/api_table.hpp"
 #include "broker/network/client_connection.hpp"
 #include "broker/server/checkpointer.hpp"
+#include "broker/server/incarnation_file.hpp"
 #include "broker/server/quorum_member.hpp"
 #include "broker/server/shard_parts.hpp"
 
@@ -76,7 +77,7 @@ class engine {
     io::task<void> publish(controller::metadata_snapshot image, controller::metadata_delta delta);
     io::task<void> reconfigure(config::broker_config next);
     io::task<outcome> begin_journals(bool were_read, bool had_content);
-    void store_epoch(bool is_synced);
+    void store_incarnations();
     io::task<bool> is_unfit();
     io::task<std::vector<checkpoint_row>> gather_rows();
 
@@ -85,6 +86,7 @@ class engine {
     identity self_;
     base::prng random_;
     base::uuid incarnation_;
+    incarnation_file incarnations_;
     std::shared_ptr<replication::recovered_checkpoints> recovered_;
     std::unique_ptr<io::filesystem> filesystem_;  // null: files are synced one by one
     replication::throttles throttles_;
@@ -94,7 +96,7 @@ class engine {
     std::vector<api::shard_ref> shard_refs_;
     std::unique_ptr<controller::broker_lifecycle> lifecycle_;
     checkpointer checkpoints_;
-    std::int64_t epoch_ = -1;  // of this process's registration
+    bool has_stored_incarnation_ = false;
     bool has_opened_logs_ = false;
     bool has_all_logs_ = false;
     bool has_started_ = false;
