@@ -153,12 +153,15 @@ TEST_F(log_reopeners, use_a_journal_again_when_the_offline_partition_is_deleted)
     disk_.fail("open", ENOSPC, "states-0/");
     EXPECT_FALSE(append(0, "refused", states));
     wait_for_tries();
+    set_usable(4096);  // so that no attempt is running during the deletion
+    wait_for_tries();
     ASSERT_FALSE(is_online(0, states));
     controller::metadata_image image;
     imagine(image, "orders", orders, partition_count);
     controller::metadata_delta delta;
     delta.removed_topics = {states};
     manager_->apply(std::make_shared<controller::metadata_image>(image), delta);
+    set_usable(disk_bytes / 2);
     EXPECT_TRUE(comes([&] { return append(0, "small") && disk_.has("commit-journal-0"); }));
 }
 
