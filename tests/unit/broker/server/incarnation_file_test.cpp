@@ -1,5 +1,5 @@
-// Goal: a process is vouched for exactly while its records cannot have been lost. Method:
-// successive objects on one disk stand for successive processes.
+// Goal: a process is vouched for exactly while its records cannot have been lost.
+// Method: successive objects on one disk stand for successive processes.
 #include "broker/server/incarnation_file.hpp"
 
 #include <gtest/gtest.h>
