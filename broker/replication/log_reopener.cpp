@@ -58,8 +58,8 @@ std::vector<partition_ref> log_reopener::waiting(bool of_last_topic) const {
 io::task<void> log_reopener::run() {
     while (!stopping_) {
         if (!is_waiting() && has_left_journal_) {
-            // The offline partitions were deleted or moved away, or may still be. Until the journal
-            // is replaced, no follower of this shard can truncate.
+            // An offline partition can be deleted or moved instead of reopened. Followers of this
+            // shard cannot truncate until the journal is replaced.
             if (replicas_.offline_partitions().empty()) remake_journal();
             (void)co_await woken_.wait_until(home_.now() + look_every);
             continue;

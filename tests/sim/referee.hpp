@@ -23,8 +23,8 @@ struct history {
     std::string name;
     broker::offset end{0};
     std::map<broker::offset, committed_batch> batches;
-    // A log can commit and go offline in one event. What clients are told of those batches is
-    // checked when another replica shows them.
+    // A log can commit batches and go offline in one event, before the referee has read them. The
+    // referee stores the CRCs that clients report, and compares them once it can read the batches.
     broker::offset unread_end;
     std::map<broker::offset, std::uint32_t> unconfirmed;  // CRC by offset
     std::map<broker::leader_epoch, int> leaders;
