@@ -91,6 +91,8 @@ def main():
         made = pair.java(*topics, "--create", "--topic", "t", "--partitions", "6",
                          "--replication-factor", "3")
         assert made.code == 0, made.err
+        wait_for(lambda: all("t" in RawClient(each.port).topic_names() for each in cluster.members),
+                 30, "every broker knows the topic")
         described = pair.same(*topics, "--describe").out
         assert b"PartitionCount: 6\tReplicationFactor: 3" in described
         describes_the_quorum(pair, at)

@@ -50,7 +50,7 @@ class Member(threading.Thread):
     def __init__(self, address, group, topics, **config):
         super().__init__()
         self.consumer = Consumer({"bootstrap.servers": address, "group.id": group,
-                                  "auto.offset.reset": "earliest", "session.timeout.ms": 6000,
+                                  "auto.offset.reset": "earliest", "auto.commit.interval.ms": 200,
                                   **{k.replace("_", "."): v for k, v in config.items()}})
         self.consumer.subscribe(topics)
         self.going = True
@@ -82,6 +82,13 @@ def stable(tools, **counts):
     return found == {group: ["Stable", str(count)] for group, count in counts.items()}
 
 
+def has_no_lag(tools, group):
+    """Until then the offsets can change between the two tools' requests."""
+    rows = tools.ours("--describe", "--group", group).out.decode().splitlines()
+    fields = [row.split() for row in rows if row.startswith(group + " ")]
+    return fields and all(each[4] == "0" or each[5] == "0" for each in fields)
+
+
 def describe_live(tools):
     address = tools.node.address
     with members(Member(address, "live", ["six", LONG], client_id="one"),
@@ -90,6 +97,7 @@ def describe_live(tools):
                  Member(address, "small", ["single"]),
                  Member(address, "small", ["single"])):
         wait_for(lambda: stable(tools, live=3, small=2), 60, "groups are balanced")
+        wait_for(lambda: has_no_lag(tools, "live"), 60, "all offsets are committed")
         run = tools.same("--describe", "--group", "live")
         assert run.out.count(b"\nlive ") == 8 and b"a-client-with-a-long-name" in run.out, run.out
         tools.same("--describe", "--group", "live", "--group", "small", "--members", "--verbose")
