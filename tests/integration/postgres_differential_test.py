@@ -7,12 +7,15 @@ import json
 import random
 import sys
 
+import psycopg2
+
 from node import wait_for
 from postgres_capture import Capture, debezium_access
 from postgres_random_changes import TYPES, Table
 from postgres_server import Postgres, needs_postgres
 
 PLACEHOLDER = "__debezium_unavailable_value"
+SERVER_FAULT = "unexpected duplicate for tablespace"
 TRANSACTIONS = 20
 SETTINGS = {"record_bytes_max": 8 << 20,  # large values, before and after
             "topic.prefix": "d", "slot.name": "differential", "publication.name": "differential",
@@ -157,10 +160,19 @@ class Rebuilt:
         self.marks += 1
 
 
-def main():
-    needs_postgres()
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 10
-    seed = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(1 << 32)
+def server_cannot_decode(server):
+    """For a rare seed Postgres fails to decode its own WAL, for any client (docs/POSTGRES.md)."""
+    try:
+        server.value("select count(*) from pg_logical_slot_peek_binary_changes('differential', null,"
+                     " null, 'proto_version', '1', 'publication_names', 'differential')",
+                     "differential")
+    except psycopg2.InternalError as error:
+        return SERVER_FAULT in str(error)
+    return False
+
+
+def run(rounds, seed):
+    """False if the server could not decode the changes."""
     print(f"seed {seed}, {rounds} rounds", flush=True)
     chance = random.Random(seed)
     with Postgres() as server:
@@ -175,7 +187,13 @@ def main():
             with capture.reader(topics=set(rebuilt), keep=False) as reader:
                 for number in range(1, rounds + 1):
                     changes.round(number)
-                    read_to_mark(capture, reader, rebuilt, number)
+                    if not read_to_mark(capture, reader, rebuilt, number):
+                        trace = capture.trace()
+                        capture.stop()
+                        wait_for(lambda: not server.slot("differential")["active"], 30,
+                                 "the slot is free")
+                        assert SERVER_FAULT in trace and server_cannot_decode(server), trace
+                        return False
                     if number == rounds // 2:
                         capture.stop()
                         capture.start()
@@ -184,16 +202,25 @@ def main():
             print(f"{each.table.name}: {each.events} events, {len(each.rows)} rows, {each.filled} "
                   f"values not in the log, the same at {each.marks} marks")
         print(f"{changes.count} transactions; each rebuilt table is the table")
+    return True
 
 
 def read_to_mark(capture, reader, rebuilt, number):
+    """False if the task has failed."""
     def complete():
         for message in reader.poll():
             rebuilt[message.topic()].take(message)
         assert capture.alive()
-        assert capture.state() != "FAILED", capture.trace()
-        return all(each.marks >= number for each in rebuilt.values())
+        return capture.state() == "FAILED" or all(each.marks >= number for each in rebuilt.values())
     wait_for(complete, 60, f"mark {number} has come to all topics")
+    return capture.state() != "FAILED"
+
+
+def main():
+    needs_postgres()
+    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 10
+    seed = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(1 << 32)
+    assert run(rounds, seed) or run(rounds, seed + 1), "Postgres failed to decode two seeds"
 
 
 main()
