@@ -61,7 +61,10 @@ plan<protocol::broker_registration_response> controller_core::broker_registratio
     const auto id = request.broker_id;
     const auto* known = image_.broker(id);
     const bool is_same = known && known->registration.incarnation_id == request.incarnation_id;
-    const bool has_all = known && known->epoch == request.previous_broker_epoch;
+    // A process that was never unfenced acknowledged nothing, so the broker need not know its
+    // epoch.
+    const auto previous = request.previous_broker_epoch;
+    const bool has_all = known && known->served_epoch <= previous && previous <= known->epoch;
     protocol::register_broker_record record;
     record.broker_id = id;
     record.broker_epoch = is_same ? known->epoch : next_offset_.value();

@@ -96,6 +96,8 @@ std::vector<std::string> metadata_image::configured(resource_type type) const {
 
 void metadata_image::apply_one(const protocol::register_broker_record& record) {
     broker_image broker{.id = record.broker_id, .epoch = record.broker_epoch};
+    const auto* before = this->broker(record.broker_id);
+    broker.served_epoch = before && record.fenced ? before->served_epoch : broker.epoch;
     for (const auto& each : record.end_points) {
         broker.endpoints.push_back({.listener = each.name,
                                     .host = each.host,
@@ -119,6 +121,7 @@ void metadata_image::apply_one(const protocol::broker_registration_change_record
     auto& [id, broker] = *found;
     auto& stored = broker.registration;
     if (record.fenced != 0) stored.fenced = broker.fenced = record.fenced > 0;
+    if (!broker.fenced) broker.served_epoch = broker.epoch;
     if (record.in_controlled_shutdown > 0)
         stored.in_controlled_shutdown = broker.is_stopping = true;
     if (!record.log_dirs.empty()) stored.log_dirs = record.log_dirs;

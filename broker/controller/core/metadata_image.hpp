@@ -68,6 +68,8 @@ struct endpoint_image {
 struct broker_image {
     node_id id;
     std::int64_t epoch = -1;
+    // The latest epoch in which it may have been unfenced. Snapshots round it up to `epoch`.
+    std::int64_t served_epoch = -1;
     std::vector<endpoint_image> endpoints;
     std::optional<std::string> rack;
     bool fenced = false;

@@ -129,6 +129,20 @@ TEST_F(clusters, elect_an_eligible_replica_only_if_it_has_kept_its_data) {
     EXPECT_FALSE(partition().is_recovering);
 }
 
+TEST_F(clusters, keep_a_replica_eligible_across_a_registration_that_was_never_unfenced) {
+    fence({3, 2, 1});
+    core_.set_position(0, offset(20));
+    core_.broker_registration(test::registration_of({.id = 2, .epoch = 20, .previous_epoch = 2}));
+    test::join(core_, {.id = 2, .epoch = 21, .previous_epoch = 2});
+    EXPECT_EQ(partition().leader, node_id(2));
+    EXPECT_FALSE(partition().is_recovering);
+    // It has served in epoch 21, so epoch 2 no longer proves anything.
+    fence({2});
+    test::join(core_, {.id = 2, .epoch = 22, .previous_epoch = 2});
+    EXPECT_EQ(partition().leader, no_node);
+    EXPECT_EQ(partition().elr, ids({1}));
+}
+
 TEST_F(clusters, elect_uncleanly_when_the_topic_allows_it) {
     fence({3, 2, 1});
     test::join(core_, {.id = 3, .epoch = 20});
