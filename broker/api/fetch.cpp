@@ -233,19 +233,28 @@ io::task<fetch_round> read_all(request_context& context, const std::vector<fetch
     co_return round;
 }
 
-// Watches (or stops watching) the partitions on all their shards.
-io::task<void> set_watch(request_context& context, const std::vector<fetch_partition>& wishes,
-                         std::vector<std::unique_ptr<fetch_watcher>>& watchers, bool on) {
-    auto& node = context.node;
+std::vector<replication::partition_key> keys_of(const services& node,
+                                                const std::vector<fetch_partition>& wishes) {
+    std::vector<replication::partition_key> keys;
+    keys.reserve(wishes.size());
     for (const auto& wish : wishes) {
         const auto* topic = topic_of(node, wish.key);
-        if (!topic) continue;
-        auto& watcher = *watchers[node.replicas.shard_of(topic->id, wish.key.partition)];
+        if (topic) keys.push_back({.topic = topic->id, .index = wish.key.partition});
+    }
+    return keys;
+}
+
+// Watches (or stops watching) the partitions on all their shards. Both calls must use the same
+// keys: a deleted topic can leave this shard's metadata before its partitions are closed.
+io::task<void> set_watch(services& node, const std::vector<replication::partition_key>& keys,
+                         std::vector<std::unique_ptr<fetch_watcher>>& watchers, bool on) {
+    for (const auto& key : keys) {
+        auto& watcher = *watchers[node.replicas.shard_of(key.topic, key.index)];
         auto change = [&watcher, on](const replication::partition_ref& partition) {
             if (!partition) return;
             on ? partition->watch(watcher) : partition->unwatch(watcher);
         };
-        co_await on_partition(node, topic->id, wish.key.partition, std::move(change));
+        co_await on_partition(node, key.topic, key.index, std::move(change));
     }
 }
 
@@ -272,7 +281,8 @@ io::task<fetch_round> read_until_enough(request_context& context,
         const bool local = shard.shard == &node.shard;
         watchers.push_back(std::make_unique<fetch_watcher>(node.shard, who, signal, local));
     }
-    co_await set_watch(context, wishes, watchers, true);
+    const auto watched = keys_of(node, wishes);
+    co_await set_watch(node, watched, watchers, true);
     // What came between the read and the watch is seen by reading again.
     bool in_time = true;
     for (;;) {
@@ -284,7 +294,7 @@ io::task<fetch_round> read_until_enough(request_context& context,
                                     : co_await context.connection.changed.wait_until(until);
     }
     signal->waiting = nullptr;
-    co_await set_watch(context, wishes, watchers, false);
+    co_await set_watch(node, watched, watchers, false);
     co_return round;
 }
 
