@@ -48,7 +48,10 @@ io::disk_result<std::unique_ptr<partition_log>> partition_log::open(io::disk& di
 io::disk_result<void> partition_log::recovery::recover(const open_options& options) {
     if (auto found = find_segments(); !found) return found;
     const bool was_empty = segments_.empty();
-    if (was_empty) segments_.push_back(std::make_unique<segment>(disk_, directory_, start_, 0));
+    if (was_empty) {
+        segments_.push_back(std::make_unique<segment>(disk_, directory_, start_, 0));
+        log_.first_dirty_.reset();  // it may be that of a deleted topic with the same name
+    }
     bool trusted = false;
     if (options.clean) {
         const auto looked = trust_files();

@@ -86,8 +86,7 @@ void replica_manager::apply(controller::metadata_snapshot next,
                             const controller::metadata_delta& delta) {
     const auto acted_as = acting_as();
     context_.image = std::move(next);
-    for (const auto& id : delta.removed_topics)
-        remove_topic(id);
+    remove_topics(delta);
     for (const auto& id : delta.changed_topics) {
         if (const auto* topic = image().topic(id)) apply_topic(*topic);
     }
@@ -274,6 +273,11 @@ io::disk_result<void> replica_manager::reopen(const partition_ref& old,
     return {};
 }
 
+void replica_manager::remove_topics(const controller::metadata_delta& delta) {
+    for (const auto& id : delta.removed_topics)
+        remove_topic(id);
+}
+
 void replica_manager::remove_topic(const topic_id& topic) {
     const auto found = topics_.find(topic);
     if (found == topics_.end()) return;
@@ -286,6 +290,7 @@ void replica_manager::remove_topic(const topic_id& topic) {
 
 void replica_manager::remove_replica(partition_ref& replica) {
     const auto gone = std::exchange(replica, nullptr);
+    has_removed_ = true;
     commits_.forget(gone);
     to_flush_.erase(gone);
     gone->close();

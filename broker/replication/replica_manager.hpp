@@ -92,6 +92,10 @@ class replica_manager {
     // Opens the log of an offline partition again, with what the journals have of it, and puts a
     // partition with it in the place of `old`, which is closed. After a failure `old` stays.
     io::disk_result<void> reopen(const partition_ref& old, const log::journal_content& journaled);
+    // Removes the replicas of deleted topics ahead of apply(), which frees their directory names.
+    void remove_topics(const controller::metadata_delta& delta);
+    // Whether a replica has been removed since the last call.
+    bool take_has_removed() { return std::exchange(has_removed_, false); }
     // Applies a committed image: the partitions that are this shard's come and go.
     void apply(controller::metadata_snapshot next, const controller::metadata_delta& delta);
     const controller::metadata_image& image() const { return *context_.image; }
@@ -186,6 +190,7 @@ class replica_manager {
     std::shared_ptr<const log::journal_content> to_restore_;
     bool restored_all_ = true;
     bool has_lost_records_ = false;
+    bool has_removed_ = false;
     bool is_retired_ = false;
     std::set<partition_key> moved_away_;
     group_commit commits_;

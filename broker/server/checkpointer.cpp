@@ -19,15 +19,29 @@ void checkpointer::start(std::function<io::duration()> pause) {
 
 void checkpointer::schedule() {
     timer_ = home_.call_at(home_.now() + pause_(), [this] {
-        ++asked_;
-        if (!running_) tasks_.spawn(run_rounds());
+        request();
         schedule();
     });
 }
 
-io::task<bool> checkpointer::write() {
-    const auto mine = ++asked_;
+std::uint64_t checkpointer::request() {
+    const auto number = ++asked_;
     if (!running_) tasks_.spawn(run_rounds());
+    return number;
+}
+
+void checkpointer::invalidate() {
+    needed_ = request();
+}
+
+io::task<void> checkpointer::await_valid() {
+    while (done_ < needed_)
+        co_await round_over_.wait();
+    if (succeeded_ < needed_) (void)co_await write();
+}
+
+io::task<bool> checkpointer::write() {
+    const auto mine = request();
     while (done_ < mine)
         co_await round_over_.wait();
     co_return succeeded_ >= mine;

@@ -1,5 +1,8 @@
-// checkpointer: writes the checkpoint files every so often, and at once for who must know that what
-// it did is in them. Requests that come while a write runs share the next one. Owned by one shard.
+// checkpointer: writes the checkpoint files periodically and on request. Requests that arrive
+// during a write share the next one. Owned by one shard.
+//
+// Rows identify a log only by topic name and partition. The rows of a removed log must therefore
+// leave the files before another log with that name receives records.
 #pragma once
 
 #include <cstdint>
@@ -26,11 +29,16 @@ class checkpointer {
     void start(std::function<io::duration()> pause);
     // Done when rows that were read after the call are in the files; false when that failed.
     io::task<bool> write();
-    // No more writes of its own accord; comes back when none is under way.
+    // The files may have rows of a removed log. Starts a write in the background.
+    void invalidate();
+    // Waits until such rows are gone, or until a write has failed.
+    io::task<void> await_valid();
+    // Ends the periodic writes and waits for the current one.
     io::task<void> stop();
 
   private:
     void schedule();
+    std::uint64_t request();
     io::task<void> run_rounds();
 
     io::shard& home_;
@@ -38,9 +46,10 @@ class checkpointer {
     row_source rows_;
     std::function<io::duration()> pause_;
     std::unique_ptr<io::timer> timer_;
-    std::uint64_t asked_ = 0;      // calls of write()
+    std::uint64_t asked_ = 0;      // requests so far
     std::uint64_t done_ = 0;       // those whose round is over
     std::uint64_t succeeded_ = 0;  // those that a round that went well has served
+    std::uint64_t needed_ = 0;     // the request of the last invalidate()
     bool running_ = false;
     io::condition round_over_;
     io::task_group tasks_;

@@ -254,6 +254,7 @@ io::task<engine::outcome> engine::open_logs() {
     const auto leftovers =
         find_leftovers(disk, loader.image(), recovered_->removed_topics,
                        {.self = self_.node, .knows_all_deletions = !member_->log().snapshot()});
+    has_leftovers_ = !leftovers.empty();
     has_opened_logs_ = true;
     controller::metadata_publisher publisher = [this](auto image, auto delta) {
         return publish(std::move(image), std::move(delta));
@@ -319,6 +320,10 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
         }
         incarnations_.add(incarnation_, startup_.flush_on_commit);
         store_incarnations();
+        may_checkpoint_ = true;
+        if (!recovered_->clean || has_leftovers_ || !has_all_logs_) checkpoints_.invalidate();
+        co_await checkpoint_removals();
+        co_await checkpoints_.await_valid();
         auto follow = [this](shard_parts& part) {
             part.replicator->start();
             part.tasks.spawn(
@@ -349,8 +354,28 @@ io::task<void> engine::publish(controller::metadata_snapshot image,
         co_await reconfigure(
             config::apply_dynamic(startup_, dynamic_values_of(*image, self_.node)).config);
     }
+    if (!delta.changed_topics.empty()) {
+        // A new replica may need the directory name of a removed one, even of another shard.
+        if (!delta.removed_topics.empty()) {
+            auto remove = [&delta](shard_parts& part) { part.replicas->remove_topics(delta); };
+            co_await on_each_shard(remove);
+            co_await checkpoint_removals();
+        }
+        co_await checkpoints_.await_valid();
+    }
     auto apply = [&](shard_parts& part) { return part.apply(image, delta); };
     co_await on_each_shard(apply);
+    if (!delta.changed_topics.empty() || !delta.removed_topics.empty()) {
+        co_await checkpoint_removals();
+    }
+}
+
+io::task<void> engine::checkpoint_removals() {
+    if (!may_checkpoint_) co_return;
+    bool has_removed = false;
+    auto ask = [&](shard_parts& part) { has_removed |= part.replicas->take_has_removed(); };
+    co_await on_each_shard(ask);
+    if (has_removed) checkpoints_.invalidate();
 }
 
 // Applies changed options to every component except the listeners (option_changes.hpp).

@@ -75,6 +75,7 @@ class engine {
     io::task<void> on_each_shard(Call call);
     io::task<outcome> wait_until(std::function<bool()> is_done, std::string_view what);
     io::task<void> publish(controller::metadata_snapshot image, controller::metadata_delta delta);
+    io::task<void> checkpoint_removals();
     io::task<void> reconfigure(config::broker_config next);
     io::task<outcome> begin_journals(bool were_read, bool had_content);
     void store_incarnations();
@@ -99,6 +100,8 @@ class engine {
     bool has_stored_incarnation_ = false;
     bool has_opened_logs_ = false;
     bool has_all_logs_ = false;
+    bool has_leftovers_ = false;
+    bool may_checkpoint_ = false;  // the start no longer needs the checkpoints of the last run
     bool has_started_ = false;
     bool is_cancelled_ = false;
 };

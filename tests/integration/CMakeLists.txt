@@ -9,6 +9,7 @@ if(WEIR_SANITIZE STREQUAL "thread")
   set(crash_arguments 3)  # cycles; fifty in the release build
   set(crash_transactions_arguments 12)  # and thirty
   set(cluster_arguments 5)
+  set(topic_churn_arguments 60)
   set(options "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp"
               "KAFKA_WEIR_SHARDS=4")
 elseif(WEIR_SANITIZE OR WEIR_FUZZ)
@@ -16,9 +17,10 @@ elseif(WEIR_SANITIZE OR WEIR_FUZZ)
 endif()
 set(postgres_crash_arguments 8)  # cycles; thirty and more by hand
 set(tail_torture_arguments 20)  # cycles; more by hand
-set(tests_with_tsan restart kcat metrics crash crash_transactions cluster)
+set(tests_with_tsan restart kcat metrics crash crash_transactions cluster topic_churn)
 
-foreach(name restart compat crash crash_changes crash_transactions compaction
+foreach(name restart compat crash crash_changes crash_transactions compaction name_reuse
+        topic_churn
         bad_frames bad_batches bad_load bad_size config broker_options
         disk_fault disk_full docs examples pipeline_check pipeline_run kcat metrics partitions
         listeners quickstart pipeline_groups help install package
