@@ -163,8 +163,8 @@ class Rebuilt:
 def server_cannot_decode(server):
     """For a rare seed Postgres fails to decode its own WAL, for any client (docs/POSTGRES.md)."""
     try:
-        server.value("select count(*) from pg_logical_slot_peek_binary_changes('differential', null,"
-                     " null, 'proto_version', '1', 'publication_names', 'differential')",
+        server.value("select count(*) from pg_logical_slot_peek_binary_changes('differential', "
+                     "null, null, 'proto_version', '1', 'publication_names', 'differential')",
                      "differential")
     except psycopg2.InternalError as error:
         return SERVER_FAULT in str(error)
