@@ -69,6 +69,11 @@ bool partition_log::housekeep(std::int64_t wall_ms, offset high_watermark) {
                 failed(rolled.error());
                 break;
             }
+            // After a crash, only the name of this file tells where the log ends.
+            if (auto created = active().file(); !created) {
+                failed(created.error());
+                break;
+            }
         }
         if (auto removed = remove_oldest_segment(wall_ms); !removed) {
             failed(removed.error());

@@ -132,6 +132,21 @@ TEST(partition_log, retention_by_time_empties_an_old_log_and_goes_on_at_its_end)
     EXPECT_EQ(append(*log, {.count = 1})->base_offset, offset(40));
 }
 
+TEST(partition_log, a_log_emptied_by_retention_keeps_its_end_without_a_checkpoint) {
+    fault_disk disk;
+    auto options = small_segments();
+    options.config.retention_ms = 1000;
+    auto log = open_log(disk, options);
+    for (int batch = 0; batch < 20; ++batch)
+        ASSERT_TRUE(append(*log, {.count = 2}));
+    flush(*log, disk);
+    EXPECT_TRUE(log->housekeep(test_now_ms + 100'000, log->end_offset()));
+    log.reset();
+    log = open_log(disk, options);
+    EXPECT_EQ(log->start_offset(), offset(40));
+    EXPECT_EQ(append(*log, {.count = 1})->base_offset, offset(40));
+}
+
 TEST(partition_log, records_without_a_time_are_as_old_as_their_file) {
     fault_disk disk;
     disk.set_wall_ms(test_now_ms);
