@@ -348,6 +348,7 @@ bool group_commit::settle(const sync_job& job, const io::disk_result<void>& resu
         target->flushed(job.work.up_to, in_journal);
         return true;
     }
+    if (target->is_closed()) return false;  // its directory was removed during the sync
     target->flush_failed(result.error());
     is_journal_needed_ =
         is_journal_needed_ || journaled_.contains(target) || emptying_.contains(target);

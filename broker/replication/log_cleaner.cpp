@@ -112,9 +112,10 @@ io::task<bool> log_cleaner::clean(partition_ref target) {
         if (!written || !may_go_on(*target)) co_return false;
     }
     const auto begun = home_.now();
-    log::cleaning::cleaning_pass pass(
-        disk_, log.plan_cleaning(home_.wall_ms(), target->last_stable_offset()),
-        options_.key_memory);
+    auto plan = log.plan_cleaning(home_.wall_ms(), target->last_stable_offset());
+    // Retention or a truncation may have removed the segments during the write above.
+    if (plan.segments.empty()) co_return false;
+    log::cleaning::cleaning_pass pass(disk_, std::move(plan), options_.key_memory);
     const auto cuts = log.cuts();
     auto at = outcome::goes_on;
     while (at == outcome::goes_on) {

@@ -11,6 +11,7 @@
 
 #include "base/log.hpp"
 #include "broker/protocol/batch_builder.hpp"
+#include "broker/replication/log_cleaner.hpp"
 #include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
 
@@ -18,6 +19,10 @@ namespace weir::broker::replication {
 namespace {
 
 constexpr topic_id orders{.high = 1, .low = 1};
+
+io::task<bool> succeed() {
+    co_return true;
+}
 
 class replica_managers : public testing::Test {
   protected:
@@ -123,6 +128,38 @@ TEST_F(replica_managers, a_topic_with_the_name_of_a_removed_one_starts_empty) {
     const auto fresh = manager_->find(again, partition_index(0));
     EXPECT_EQ(fresh->log().directory(), "orders-0");
     EXPECT_EQ(fresh->log().end_offset(), offset(0));
+}
+
+TEST_F(replica_managers, the_cleaner_skips_a_log_that_retention_empties_during_its_checkpoint) {
+    auto& log = part(0)->log();
+    auto config = log.config();
+    config.compacted = true;
+    config.segment_bytes = 100;  // one batch
+    log.set_config(config);
+    for (int count = 1; count <= 3; ++count) {
+        protocol::batch_builder builder;
+        builder.add(1000, base::as_bytes("key"), base::as_bytes("value"));
+        auto batch = builder.finish({});
+        ASSERT_TRUE(part(0)->append(batch, {}).has_value());
+        manager_->appended(part(0));
+        ASSERT_TRUE(settles([&] { return part(0)->high_watermark() == offset(count); }));
+    }
+    config.retention_bytes = 0;
+    bool has_checkpointed = false;
+    const auto checkpoint = [&] {
+        log.set_config(config);
+        manager_->housekeep();
+        has_checkpointed = true;
+        return succeed();
+    };
+    io::blocking_thread thread(shard_, "cleaner");
+    log_cleaner cleaner(shard_, disk_, *manager_, thread, {}, checkpoint);
+    cleaner.start();
+    ASSERT_TRUE(settles([&] { return has_checkpointed; }));
+    EXPECT_GE(log.start_offset(), offset(2));
+    const auto stopped = shard_.spawn(cleaner.stop());
+    ASSERT_TRUE(settles([&] { return *stopped; }));
+    EXPECT_EQ(cleaner.counters().passes, 0U);
 }
 
 TEST_F(replica_managers, what_is_appended_in_one_turn_is_one_sync) {
@@ -316,6 +353,27 @@ TEST_F(replica_managers, a_removed_topic_is_gone_with_its_directory) {
     EXPECT_TRUE(gone->is_closed());
     EXPECT_EQ(part(0), nullptr);
     EXPECT_FALSE(disk_.has("orders-0/00000000000000000000.log"));
+}
+
+TEST_F(replica_managers, a_sync_that_fails_after_the_removal_of_its_topic_is_ignored) {
+    std::latch begun(1);
+    std::latch released(1);
+    std::atomic<bool> first = true;
+    disk_.on_sync([&](const std::string&) {
+        if (!first.exchange(false)) return;
+        begun.count_down();
+        released.wait();
+    });
+    append(0);
+    shard_.run();
+    begun.wait();
+    const auto gone = part(0);
+    manager_->remove_topics({.removed_topics = {orders}});
+    disk_.fail_syncs(ENOENT);
+    released.count_down();
+    ASSERT_TRUE(settles([&] { return manager_->flush_stats().rounds == 1; }));
+    EXPECT_FALSE(gone->log().is_offline());
+    disk_.on_sync({});
 }
 
 }  // namespace
