@@ -164,10 +164,13 @@ partition_ref replica_manager::make_partition(const controller::topic_image& top
 
 log::open_options replica_manager::options_at_start(const std::string& directory,
                                                     const log::log_config& config) {
-    log::open_options options{
-        .directory = directory, .config = config, .clean = checkpoints_->clean};
+    log::open_options options{.directory = directory, .config = config};
     const auto recovery = checkpoints_->recovery_points.find(directory);
-    if (recovery != checkpoints_->recovery_points.end()) options.recovery_point = recovery->second;
+    // A clean stop vouches only for the logs that were open, and those have a recovery point.
+    if (recovery != checkpoints_->recovery_points.end()) {
+        options.recovery_point = recovery->second;
+        options.clean = checkpoints_->clean;
+    }
     const auto start = checkpoints_->log_starts.find(directory);
     if (start != checkpoints_->log_starts.end()) options.start_offset = start->second;
     const auto dirty = checkpoints_->first_dirty.find(directory);

@@ -329,6 +329,19 @@ TEST_F(replica_managers, a_stop_syncs_everything_and_is_clean) {
     EXPECT_EQ(part(3)->high_watermark(), offset(1));
 }
 
+TEST_F(replica_managers, a_clean_stop_does_not_vouch_for_a_log_that_was_not_open) {
+    const std::string file = "orders-0/00000000000000000000.log";
+    for (int count = 0; count < 200; ++count)
+        append(0);
+    stop();
+    manager_.reset();
+    disk_.rot(file, disk_.size_of(file) / 200 - 1);  // in the first batch
+    rows_.clear();
+    image_ = {};
+    start(true, true);
+    EXPECT_EQ(part(0)->log().end_offset(), offset(0));
+}
+
 TEST_F(replica_managers, a_partition_that_cannot_be_opened_is_offline_and_the_stop_not_clean) {
     manager_.reset();
     image_ = {};
