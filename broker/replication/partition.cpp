@@ -11,6 +11,7 @@ class partition::view final : public leader_view {
         lag_ms_max = of.context_.lag_ms_max;
         end = of.log_->end_offset();
         high_watermark = of.high_watermark_;
+        log_start = of.log_->start_offset();
     }
 
     bool is_active(node_id broker, std::int64_t epoch) const override {

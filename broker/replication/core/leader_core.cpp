@@ -80,14 +80,20 @@ offset leader_core::committable(offset durable, std::size_t min_isr,
     return reached;
 }
 
+// With an earlier log start, the follower would serve deleted records if it became the leader.
+bool leader_core::has_leaders_records(const follower_state& follower,
+                                      const leader_view& view) const {
+    return follower.end >= std::max(view.high_watermark, epoch_start_) &&
+           std::max(follower.log_start, offset(0)) >= view.log_start;
+}
+
 bool leader_core::review(const leader_view& view) {
     if (pending_) return false;
     isr_change change{.wanted = {.isr = state_.isr, .partition_epoch = state_.partition_epoch}};
     for (const auto& each : followers_) {
         if (is_in_sync(each.id)) {
             if (!is_caught_up(each, view)) std::erase(change.wanted.isr, each.id);
-        } else if (!state_.is_recovering &&
-                   each.end >= std::max(view.high_watermark, epoch_start_) &&
+        } else if (!state_.is_recovering && has_leaders_records(each, view) &&
                    view.now - each.fetched_at <= view.lag_ms_max / 2 &&
                    view.is_active(each.id, each.broker_epoch)) {
             change.wanted.isr.push_back(each.id);

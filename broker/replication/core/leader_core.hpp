@@ -47,6 +47,7 @@ class leader_view {
     time_ms lag_ms_max = 30'000;
     offset end;
     offset high_watermark;
+    offset log_start;
 
     // The broker is neither fenced nor stopping, and has this epoch (KIP-903). -1 matches any.
     virtual bool is_active(node_id broker, std::int64_t epoch) const = 0;
@@ -85,6 +86,7 @@ class leader_core {
     follower_state* follower(node_id id);
 
   private:
+    bool has_leaders_records(const follower_state& follower, const leader_view& view) const;
     void commit(isr_state state, time_ms now);
 
     node_id self_;

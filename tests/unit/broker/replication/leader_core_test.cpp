@@ -56,6 +56,15 @@ TEST_F(leaders, admit_a_live_follower_that_has_reached_their_epoch) {
     EXPECT_EQ(committable(), offset(10));
 }
 
+TEST_F(leaders, admit_a_follower_only_after_it_has_deleted_the_same_records) {
+    log_start = offset(7);
+    fetch(two, 20);
+    core_.on_fetch({.follower = three, .from = offset(20), .log_start = offset(6)}, *this);
+    EXPECT_EQ(proposal(), nodes());
+    core_.on_fetch({.follower = three, .from = offset(20), .log_start = offset(7)}, *this);
+    EXPECT_EQ(proposal(), (nodes{one, two, three}));
+}
+
 TEST_F(leaders, wait_for_a_lagging_member_until_the_controller_has_removed_it) {
     fetch(two, 15);
     now += lag_ms_max + 1;
