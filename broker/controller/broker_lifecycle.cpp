@@ -181,6 +181,7 @@ io::task<void> broker_lifecycle::send_heartbeat() {
         base::log_warn("asking the controller to fence this broker until all its logs are online");
     }
     is_unfit_ = is_unfit;
+    has_stepped_down_ = has_stepped_down_ || is_unfit;
     protocol::broker_heartbeat_request request;
     request.broker_id = profile_.id;
     request.broker_epoch = epoch_;
@@ -198,7 +199,12 @@ io::task<void> broker_lifecycle::send_heartbeat() {
         const bool is_late = confirmed_at_ != io::time_point() && !is_leaving_ &&
                              sent_at - confirmed_at_ > 2 * interval_ &&
                              loader_.image().brokers().size() > 1;
-        if (!is_late || co_await gateway_.catch_up_with_leader()) confirmed_at_ = sent_at;
+        const bool is_back = has_stepped_down_ && !is_unfit && !is_leaving_;
+        const bool may_be_behind = is_late || is_back;
+        if (!may_be_behind || co_await gateway_.catch_up_with_leader()) {
+            confirmed_at_ = sent_at;
+            if (is_back) has_stepped_down_ = false;
+        }
     } else if (response.error_code == error_code::request_timed_out) {
         ++wakes_;  // the call has taken its time already
     } else if (response.error_code == error_code::stale_broker_epoch) {

@@ -44,6 +44,9 @@ class broker_lifecycle {
     const node_profile& profile() const { return profile_; }
     // When the last heartbeat that was answered was sent.
     io::time_point confirmed_at() const { return confirmed_at_; }
+    // True from a request to be fenced until the metadata shows the consequences. With an offline
+    // metadata log, the broker would otherwise believe that it still leads.
+    bool has_stepped_down() const { return has_stepped_down_; }
 
     // Stores other endpoints or labels. Leader epochs are kept.
     io::task<error_code> amend(node_profile profile);
@@ -80,6 +83,7 @@ class broker_lifecycle {
     std::uint64_t wakes_confirmed_ = 0;
     bool is_cordoned_ = false;
     bool is_unfit_ = false;
+    bool has_stepped_down_ = false;
     bool is_leaving_ = false;
     bool has_left_ = false;
     bool is_stopping_ = false;

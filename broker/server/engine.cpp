@@ -192,7 +192,7 @@ io::task<void> engine::on_each_shard(Call call) {
 
 bool engine::has_session() const {
     const std::chrono::milliseconds session(startup_.cluster.session_timeout_ms);
-    return home().now() - lifecycle_->confirmed_at() < session;
+    return !lifecycle_->has_stepped_down() && home().now() - lifecycle_->confirmed_at() < session;
 }
 
 void engine::cancel() {

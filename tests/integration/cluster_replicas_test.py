@@ -1,7 +1,8 @@
 """Goal: followers serve consumers of their rack, and copy deletions and compacted logs; a leader
-without a session does not report gaps. Method: three nodes, each in a rack of its own."""
+that may have been replaced does not report gaps. Method: three nodes, each in its own rack."""
 import glob
 import json
+import resource
 import signal
 
 import confluent_kafka
@@ -11,7 +12,7 @@ from node import wait_for
 from raw_client import RawClient, batch
 from reading import read_to_end
 
-NOT_LEADER, OUT_OF_ORDER = 6, 45
+NOT_LEADER, TOPIC_EXISTS, OUT_OF_ORDER = 6, 36, 45
 SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
 
 
@@ -65,6 +66,27 @@ def copies_deletions_and_holes(cluster):
              "the topic is gone from every disk")
 
 
+def doubts_gaps_without_metadata(cluster):
+    """Node 1 cannot write its metadata log, so it does not learn that it was replaced."""
+    cluster.create("stale", 1, replica_assignment=[[1, 2, 3]])
+    client = RawClient(cluster[1].port)
+    producer = client.init_producer_id()[1:]
+    assert client.produce("stale", 0, batch([b"a"], (*producer, 0))) == (0, 0)
+    limits = resource.prlimit(cluster[1].process.pid, resource.RLIMIT_FSIZE)
+    resource.prlimit(cluster[1].process.pid, resource.RLIMIT_FSIZE, (0, limits[1]))
+    other = RawClient(cluster[2].port)
+    wait_for(lambda: other.create_topics({"unseen": 1})["unseen"] in (0, TOPIC_EXISTS), 60,
+             "the metadata has changed")
+    wait_for(lambda: other.produce("stale", 0, batch([b"b"], (*producer, 1))) == (0, 1), 60,
+             "node 2 leads")
+    third = batch([b"c"], (*producer, 2))
+    assert client.produce("stale", 0, third)[0] == NOT_LEADER
+    resource.prlimit(cluster[1].process.pid, resource.RLIMIT_FSIZE, limits)
+    cluster[1].kill()
+    cluster[1].start()
+    cluster.await_in_sync()
+
+
 def doubts_gaps(cluster):
     cluster.create("gaps", 1, replica_assignment=[[1, 2, 3]])
     client = RawClient(cluster[1].port)
@@ -81,11 +103,14 @@ def main():
     members = [Member(number) for number in (1, 2, 3)]
     for each in members:
         each.environment["KAFKA_BROKER_RACK"] = f"rack{each.number}"
+        # A write beyond the file size limit then fails instead of ending the process.
+        each.command = ["env", "--ignore-signal=XFSZ", *each.command]
     with Cluster(members, replica_selector_class=SELECTOR, log_cleaner_backoff_ms=50,
                  auto_leader_rebalance_enable="false", broker_session_timeout_ms=4000,
                  broker_heartbeat_interval_ms=500) as cluster:
         reads_by_rack(cluster)
         copies_deletions_and_holes(cluster)
+        doubts_gaps_without_metadata(cluster)
         doubts_gaps(cluster)
 
 
