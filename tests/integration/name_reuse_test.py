@@ -48,9 +48,10 @@ def replace(node, topics):
 def fill_kill_and_check(nodes, topics, in_sync=lambda: None):
     """The last node is the one that is killed."""
     node = nodes[-1]
-    for topic, index in each_partition(topics):
-        wait_for(lambda: f'end_offset{{topic="{topic}",partition="{index}"}} 0\n'
-                 in node.page("/metrics")[1], 30, f"{topic}-{index} is replaced")
+    empty = {f'kafka_log_log_end_offset{{topic="{topic}",partition="{index}"}} 0'
+             for topic, index in each_partition(topics)}
+    wait_for(lambda: empty <= set(node.page("/metrics")[1].splitlines()), 30,
+             "all partitions are replaced")
     in_sync()
     for topic, index in each_partition(topics):
         assert leader_of(nodes, topic, index).produce(topic, index, batch(VALUES)) == (0, 0)

@@ -61,8 +61,7 @@ plan<protocol::broker_registration_response> controller_core::broker_registratio
     const auto id = request.broker_id;
     const auto* known = image_.broker(id);
     const bool is_same = known && known->registration.incarnation_id == request.incarnation_id;
-    // A process that was never unfenced acknowledged nothing, so the broker need not know its
-    // epoch.
+    // Later registrations that were never unfenced do not count: they acknowledged no records.
     const auto previous = request.previous_broker_epoch;
     const bool has_all = known && known->served_epoch <= previous && previous <= known->epoch;
     protocol::register_broker_record record;
