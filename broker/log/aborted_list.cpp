@@ -40,12 +40,14 @@ void aborted_list::truncate_from_end(offset end) {
 }
 
 void aborted_list::truncate_from_start(offset start) {
-    while (!rows_.empty() && rows_.front().last < start)
-        rows_.pop_front();
+    rows_.erase(rows_.begin(),
+                std::ranges::lower_bound(rows_, start, {}, &aborted_transaction::last));
+    if (rows_.size() < rows_.capacity() / 4) rows_.shrink_to_fit();
 }
 
 void aborted_list::erase(offset from, offset below) {
     std::erase_if(rows_, [&](const auto& row) { return row.last >= from && row.last < below; });
+    if (rows_.size() < rows_.capacity() / 4) rows_.shrink_to_fit();
 }
 
 io::disk_result<bool> aborted_list::save(io::disk& disk, const std::string& path, offset base,

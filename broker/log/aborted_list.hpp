@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <string>
 #include <vector>
 
@@ -33,7 +32,7 @@ class aborted_list {
     void truncate_from_start(offset start);
     // Forgets those whose marker is in [from, below): their records were cleaned away.
     void erase(offset from, offset below);
-    const std::deque<aborted_transaction>& rows() const { return rows_; }
+    const std::vector<aborted_transaction>& rows() const { return rows_; }
     bool empty() const { return rows_.empty(); }
 
     // Makes `path` the file of the rows with a marker in [base, next); true when there are any.
@@ -45,7 +44,7 @@ class aborted_list {
     io::disk_result<bool> load(io::disk& disk, const std::string& path, offset base, offset next);
 
   private:
-    std::deque<aborted_transaction> rows_;
+    std::vector<aborted_transaction> rows_;
 };
 
 }  // namespace weir::broker::log

@@ -54,7 +54,7 @@ cleaning::cleaning_plan partition_log::plan_cleaning(std::int64_t wall_ms, offse
     cleaning::cleaning_plan plan{.directory = directory_,
                                  .config = config_,
                                  .first_dirty = dirty_from(),
-                                 .aborted = {aborted_.rows().begin(), aborted_.rows().end()},
+                                 .aborted = aborted_.rows(),
                                  .wall_ms = wall_ms};
     std::ranges::sort(plan.aborted, {}, &aborted_transaction::first);
     const auto count = cleanable_segments(wall_ms, high_watermark);

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <expected>
 #include <memory>
 #include <optional>
@@ -294,7 +293,7 @@ class partition_log {
     std::vector<std::shared_ptr<io::file>> unsynced_;  // of sealed segments, indexes too
     std::uint64_t cuts_ = 0;
     std::int64_t active_since_ms_ = -1;
-    std::deque<doomed_file> doomed_;
+    std::vector<doomed_file> doomed_;
     std::optional<io::disk_error> offline_;
     std::string last_read_error_;
 };

@@ -46,12 +46,13 @@ bool partition_log::expired(std::size_t index, std::int64_t wall_ms, std::uint64
 bool partition_log::housekeep(std::int64_t wall_ms, offset high_watermark) {
     if (offline_) return false;
     producers_.expire(wall_ms, config_.producer_id_expiration_ms);
-    while (!doomed_.empty() && doomed_.front().remove_at_ms <= wall_ms) {
-        if (auto removed = disk_.remove(doomed_.front().path); !removed) {
+    auto kept = doomed_.begin();
+    for (; kept != doomed_.end() && kept->remove_at_ms <= wall_ms; ++kept) {
+        if (auto removed = disk_.remove(kept->path); !removed) {
             base::log_warn("{}", removed.error().message);
         }
-        doomed_.pop_front();
     }
+    doomed_.erase(doomed_.begin(), kept);
     const auto before = start_;
     const auto limit =
         static_cast<std::uint64_t>(std::max<std::int64_t>(0, config_.retention_bytes));

@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::size_t offset_digits = 20;
 constexpr std::size_t tail_batches = 256;
+constexpr std::ptrdiff_t tail_step = 32;  // dropped together, so that an append rarely moves any
 constexpr std::int32_t rebuild_interval = 4096;
 
 }  // namespace
@@ -118,8 +119,8 @@ void segment::note(const protocol::batch_view& batch, std::uint64_t position,
     }
     unindexed_ += batch.size();
     size_ = std::max(size_, position + batch.size());
+    if (tail_.size() == tail_batches) tail_.erase(tail_.begin(), tail_.begin() + tail_step);
     tail_.push_back({.base = batch.base_offset(), .position = position});
-    if (tail_.size() > tail_batches) tail_.pop_front();
 }
 
 io::disk_result<void> segment::append(const protocol::batch_view& batch, std::int32_t interval,
@@ -303,7 +304,7 @@ io::disk_result<void> segment::release() {
     file_.reset();
     if (index_saved_) {
         index_.reset();
-        tail_.clear();
+        tail_ = std::vector<tail_batch>();
     }
     return {};
 }

@@ -7,12 +7,12 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "broker/io/disk.hpp"
 #include "broker/log/batch_walker.hpp"
@@ -120,7 +120,7 @@ class segment {
     std::int64_t max_timestamp_ = -1;
     std::uint32_t max_timestamp_at_ = 0;  // relative: the last offset of the batch that has it
     std::int64_t first_timestamp_ = -1;
-    std::deque<tail_batch> tail_;  // the newest batches: consumers at the end need no disk
+    std::vector<tail_batch> tail_;  // the newest batches: consumers at the end need no disk
 };
 
 }  // namespace weir::broker::log

@@ -186,8 +186,7 @@ void partition::advance() {
     if (reached <= high_watermark_) return;
     const auto stable_before = last_stable_offset();
     high_watermark_ = reached;
-    while (!undecided_.empty() && undecided_.front().end <= reached)
-        undecided_.pop_front();
+    std::erase_if(undecided_, [reached](const auto& each) { return each.end <= reached; });
     wake_for(stable_before);
 }
 

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <expected>
 #include <memory>
 #include <optional>
@@ -235,8 +234,8 @@ class partition {
     bool closed_ = false;
     bool failure_told_ = false;
     offset high_watermark_;
-    offset leaders_high_watermark_;    // as a follower, limited to this log
-    std::deque<undecided> undecided_;  // ends above the high watermark
+    offset leaders_high_watermark_;     // as a follower, limited to this log
+    std::vector<undecided> undecided_;  // ends above the high watermark
     io::condition committed_;
     std::vector<watcher*> watchers_;
 };

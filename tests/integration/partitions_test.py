@@ -1,9 +1,10 @@
 """Goal: a node with two thousand partitions creates, describes, writes, reads and deletes them, and
 has all of them after a clean stop and after kill -9. Method: a topic of a thousand partitions and a
 hundred topics of ten, made in one request each; one record in each partition, whose place and value
-are checked."""
+are checked. The process's resident memory shows what an empty partition costs."""
 import os
 
+from attack import status_kib
 from node import Node, wait_for
 from raw_client import RawClient, batch
 
@@ -30,6 +31,19 @@ def check(client, records):
             error, high_watermark, values = found[partition]
             assert (error, high_watermark) == (0, records), (topic, partition, error)
             assert values[0] == (0, value_of(topic, partition)), (topic, partition, values[:2])
+
+
+def empty_partitions_are_small():
+    with Node() as node:
+        client = RawClient(node.port, 120)
+        assert client.create_topics({"first": 1}) == {"first": 0}
+        before = status_kib(node, "VmRSS")
+        topics = {f"empty-{number}": 1000 for number in range(4)}
+        assert client.create_topics(topics) == dict.fromkeys(topics, 0)
+        each_kib = (status_kib(node, "VmRSS") - before) / sum(topics.values())
+        print(f"an empty partition takes {each_kib:.1f} KiB")
+        assert each_kib < 3.5, each_kib
+        client.close()
 
 
 def main():
@@ -61,4 +75,5 @@ def main():
         node.stop()
 
 
+empty_partitions_are_small()
 main()
