@@ -1,8 +1,10 @@
 // weir broker: runs a standalone broker, configured by an optional file and KAFKA_* variables.
 #include <fmt/format.h>
 
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -19,10 +21,12 @@ extern char** environ;
 namespace weir::cli {
 namespace {
 
+// The file may be a pipe, as in `weir broker <(envsubst < server.properties)`.
 bool read_file(const std::string& path, config::settings& into) {
     std::ifstream in(path, std::ios::binary);
-    if (!in) {
-        fmt::print(stderr, "{}: cannot be read\n", path);
+    in.peek();  // a directory can be opened, but not read
+    if (in.fail()) {
+        fmt::print(stderr, "{}: cannot be read: {}\n", path, std::strerror(errno));
         return false;
     }
     std::ostringstream text;

@@ -13,7 +13,7 @@ void raise_descriptor_limit();
 void configure_logging(const std::string& level, bool json);
 
 // SIGINT, SIGTERM and, if asked for, SIGHUP: blocked in every thread from now on, so that only
-// sigwait sees them. SIGPIPE is ignored.
+// sigwait sees them. SIGPIPE and SIGXFSZ are ignored, so that the write returns an error instead.
 sigset_t block_signals(bool hang_up);
 
 // Whether SIGINT or SIGTERM has arrived while it was blocked.

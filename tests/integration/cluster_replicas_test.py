@@ -103,8 +103,6 @@ def main():
     members = [Member(number) for number in (1, 2, 3)]
     for each in members:
         each.environment["KAFKA_BROKER_RACK"] = f"rack{each.number}"
-        # A write beyond the file size limit then fails instead of ending the process.
-        each.command = ["env", "--ignore-signal=XFSZ", *each.command]
     with Cluster(members, replica_selector_class=SELECTOR, log_cleaner_backoff_ms=50,
                  auto_leader_rebalance_enable="false", broker_session_timeout_ms=4000,
                  broker_heartbeat_interval_ms=500) as cluster:

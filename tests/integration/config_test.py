@@ -51,6 +51,10 @@ def main():
     fails("e.properties", "controller.quorum.voters=1@a:1,1@b:2\n", ":1: controller.quorum.voters")
 
     with tempfile.TemporaryDirectory() as directory:
+        for path, reason in ((directory, "Is a directory"), (f"{directory}/none", "No such file")):
+            refused = run([path])
+            assert refused.returncode == 2, refused
+            assert refused.stderr.startswith(f"{path}: cannot be read: {reason}"), refused
         port = free_port()
         toml = os.path.join(directory, "node.toml")
         with open(toml, "w", encoding="utf-8") as out:
