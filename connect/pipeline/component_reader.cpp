@@ -231,10 +231,11 @@ class component_reader {
                 return warn(each.place, each.name,
                             fmt::format("has no effect here: {}", connects->instead));
             return error(each.place, each.name,
-                         fmt::format("is not served: {}", connects->instead));
+                         fmt::format("is not supported: {}", connects->instead));
         }
         if (is_of_listed(entries_, each.name))
-            return error(each.place, each.name, "is not served: use smt = [...] to change values");
+            return error(each.place, each.name,
+                         "is not supported: use smt = [...] to change values");
         std::vector<std::string_view> names;
         std::string below;
         for (const auto& row : rows_) {

@@ -83,7 +83,7 @@ class refuser {
             if (first == nullptr) first = type;
             auto step = step_of(name);
             if (auto why = why_not(step); !why.empty()) {
-                add(*type, fmt::format("is not served: {}", why));
+                add(*type, fmt::format("is not supported: {}", why));
             } else {
                 all.items.push_back(std::move(step));
             }
@@ -98,8 +98,8 @@ class refuser {
   private:
     static std::string summary(const document_value& steps) {
         if (!steps.items.empty())
-            return fmt::format("is not served: write smt = {}", config::written_form(steps));
-        return "is not served: write transforms as smt = [ { type = \"Flatten$Value\" } ], each "
+            return fmt::format("is not supported: write smt = {}", config::written_form(steps));
+        return "is not supported: write transforms as smt = [ { type = \"Flatten$Value\" } ], each "
                "with an optional predicate = { type = \"...\" }";
     }
 

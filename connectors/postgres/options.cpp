@@ -84,14 +84,14 @@ class settings_reader {
     void refuse() const {
         for (const auto& each : refused_options()) {
             if (from_.has(each.name))
-                wrong(each.name, "is not served: " + std::string(each.instead));
+                wrong(each.name, "is not supported: " + std::string(each.instead));
         }
         if (from_.has("topic.creation"))
             wrong("topic.creation",
-                  "is not served: use partitions to set the partition count of new topics");
+                  "is not supported: use partitions to set the partition count of new topics");
         if (from_.has("openlineage.integration"))
             wrong("openlineage.integration",
-                  "is not served: remove it; use `weir top` or /metrics to monitor the source");
+                  "is not supported: remove it; use `weir top` or /metrics to monitor the source");
     }
 
     // Ours and Debezium's name for one thing: both are a contradiction, unless ours is its default.
@@ -259,7 +259,7 @@ class settings_reader {
         const auto theirs = from_.text("publication.autocreate.mode");
         if (theirs == "no_tables")
             wrong("publication.autocreate.mode",
-                  "no_tables is not served: create the publication yourself and set "
+                  "no_tables is not supported: create the publication yourself and set "
                   "publication.mode = existing");
         if (ours == "existing" || theirs == "disabled") to.mode = publication_mode::existing;
         if (ours == "all_tables" || theirs == "all_tables") to.mode = publication_mode::all_tables;
@@ -282,7 +282,7 @@ class settings_reader {
         const auto mode = from_.text("snapshot.mode");
         if (mode == "configuration_based" || mode == "custom")
             wrong("snapshot.mode", mode +
-                                       " is not served: choose initial, always, never, "
+                                       " is not supported: choose initial, always, never, "
                                        "initial_only or when_needed");
         to.mode = word_of(mode, modes, snapshot_mode::initial);
         constexpr std::int64_t threads_default = 2;
@@ -403,7 +403,7 @@ class settings_reader {
              {"hex", binary_mode::hex}}};
         if (from_.text("time.precision.mode") == "structured")
             wrong("time.precision.mode",
-                  "structured is not served: use isostring, which keeps the whole value in one "
+                  "structured is not supported: use isostring, which keeps the whole value in one "
                   "string");
         to.decimal = word_of(from_.text("decimal.handling.mode"), decimals, to.decimal);
         to.time = word_of(from_.text("time.precision.mode"), times, to.time);

@@ -32,7 +32,7 @@ TEST(connect_keys, transforms_are_shown_as_steps_of_smt) {
     EXPECT_THAT(
         texts_of(made.errors),
         ElementsAre("p:13:1: source.a.rat: unknown key; did you mean rate?",
-                    "p:4:1: source.a.transforms: is not served: write smt = [{type = "
+                    "p:4:1: source.a.transforms: is not supported: write smt = [{type = "
                     "\"RegexRouter\", regex = \"\\\\d\", replacement = \"${env:SECRET}\"}, {type = "
                     "\"Filter\", predicate = {type = \"RecordIsTombstone\"}, negate = true}]"));
 }
@@ -44,9 +44,11 @@ TEST(connect_keys, a_transform_that_is_none_says_so) {
     EXPECT_THAT(
         texts_of(made.errors),
         ElementsAre(
-            HasSubstr("p:4:14: source.a.transforms.u.type: is not served: set format = \"flat\""),
-            "p:5:14: source.a.transforms.o.type: is not served: there is no transform \"Odd\"",
-            "p:6:14: source.a.transforms.n.field: is not served: each transform requires a type"));
+            HasSubstr(
+                "p:4:14: source.a.transforms.u.type: is not supported: set format = \"flat\""),
+            "p:5:14: source.a.transforms.o.type: is not supported: there is no transform \"Odd\"",
+            "p:6:14: source.a.transforms.n.field: is not supported: each transform requires a "
+            "type"));
 }
 
 TEST(connect_keys, what_changes_nothing_is_a_warning) {
@@ -54,16 +56,17 @@ TEST(connect_keys, what_changes_nothing_is_a_warning) {
         "name = \"x\"\nvalue.converter = \"org.apache.kafka.connect.json.JsonConverter\"\n"
         "value.converter.schemas.enable = \"False\"\n"
         "value.converter.schema.registry.url = \"http://127.0.0.1:8081\"\n");
-    EXPECT_THAT(texts_of(made.errors),
-                ElementsAre(HasSubstr("a.value.converter.schema.registry.url: is not served: ")));
+    EXPECT_THAT(
+        texts_of(made.errors),
+        ElementsAre(HasSubstr("a.value.converter.schema.registry.url: is not supported: ")));
     EXPECT_THAT(texts_of(made.warnings), ElementsAre(HasSubstr("source.a.name: has no effect")));
 }
 
 TEST(connect_keys, settings_of_listed_converters_are_not_served) {
     const auto made = read("converters = \"a, isbn\"\nisbn.type = \"x\"\nisbm.type = \"x\"\n");
     EXPECT_THAT(texts_of(made.errors),
-                ElementsAre(HasSubstr("source.a.converters: is not served: "),
-                            HasSubstr("source.a.isbn.type: is not served: "),
+                ElementsAre(HasSubstr("source.a.converters: is not supported: "),
+                            HasSubstr("source.a.isbn.type: is not supported: "),
                             HasSubstr("source.a.isbm.type: unknown key")));
 }
 

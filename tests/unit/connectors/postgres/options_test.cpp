@@ -1,6 +1,6 @@
-// Goal: our names and Debezium's come to the same settings; contradictions and what is not served
-// are said by name; names match by globs and by regular expressions.
-// Method: settings as the host gives them, from the option table; the patterns by themselves.
+// Goal: our names and Debezium's come to the same settings; contradictions and what is not
+// supported are said by name; names match by globs and by regular expressions. Method: settings as
+// the host gives them, from the option table; the patterns by themselves.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -106,16 +106,16 @@ TEST(options, take_our_own_names) {
 TEST(options, say_what_is_not_served_and_what_to_use_instead) {
     for (const auto& each : refused_options()) {
         EXPECT_THAT(problems_of({{"dsn", "x"}, {std::string(each.name), "1"}}),
-                    ElementsAre(HasSubstr(std::string(each.name) + ": is not served: ")));
+                    ElementsAre(HasSubstr(std::string(each.name) + ": is not supported: ")));
     }
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"snapshot.mode", "custom"}}),
                 ElementsAre(HasSubstr("choose initial")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"time.precision.mode", "structured"}}),
                 ElementsAre(HasSubstr("isostring")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"openlineage.integration.job.tags", "a=b"}}),
-                ElementsAre(HasSubstr("openlineage.integration: is not served")));
+                ElementsAre(HasSubstr("openlineage.integration: is not supported")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"snapshot.locking.mode.custom.name", "mine"}}),
-                ElementsAre(HasSubstr("is not served")));
+                ElementsAre(HasSubstr("is not supported")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"topic.creation.default.partitions", "8"}}),
                 ElementsAre(HasSubstr("use partitions")));
     EXPECT_THAT(problems_of({{"dsn", "x"}, {"producer.override.max.request.size", "8"}}),
