@@ -143,8 +143,7 @@ echo "the latest records of the orders topic:"
   sed 's/^/  /'
 echo "the files:"
 find "$data/files" "$data/changes" -name '[!.]*.jsonl' -printf '  %p %s bytes\n'
-"$weir" top --http "$http" --once | sed '/^$/,$d'
-echo
+"$weir" top --http "$http" --once | sed '/^\(CAPTURE\|TOPIC\)/,$d'
 echo "Kafka clients work unchanged. kcat writes three orders and reads them back:"
 printf '%s\n' 'customer-101:{"order_id": 1, "amount": 29.99}' \
   'customer-102:{"order_id": 2, "amount": 5.00}' \

@@ -258,6 +258,10 @@ typedef struct weir_host {
        host counts it and shows the reason in the task's status until a call succeeds. May be null,
        or beyond `size`. */
     void (*retrying)(void* context, weir_text reason);
+    /* Reports a lasting problem with a part of the work, such as one unreadable file, while calls
+       succeed. The task's status shows the reason until it is replaced; an empty one clears it.
+       May be null, or beyond `size`. */
+    void (*set_problem)(void* context, weir_text reason);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole

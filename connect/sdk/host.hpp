@@ -1,4 +1,4 @@
-// host: logging, metrics and retry reports for a connector's task. Thread safe.
+// host: logging, metrics and problem reports for a connector's task. Thread safe.
 #pragma once
 
 #include <cstddef>
@@ -35,6 +35,11 @@ class host {
     void retrying(std::string_view reason) const {
         if (from_ == nullptr || from_->size <= offsetof(weir_host, retrying)) return;
         if (from_->retrying != nullptr) from_->retrying(from_->context, text(reason));
+    }
+    // Reports a lasting problem with a part of the work. An empty reason clears it.
+    void set_problem(std::string_view reason) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, set_problem)) return;
+        if (from_->set_problem != nullptr) from_->set_problem(from_->context, text(reason));
     }
 
   private:

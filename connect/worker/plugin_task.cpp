@@ -56,7 +56,8 @@ plugin_host::plugin_host(const task_setup& setup)
              .context = this,
              .log = &plugin_host::log,
              .metric = &plugin_host::metric,
-             .retrying = &plugin_host::retrying};
+             .retrying = &plugin_host::retrying,
+             .set_problem = &plugin_host::set_problem};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -75,8 +76,15 @@ void plugin_host::metric(void* context, const weir_metric* sample) {
 
 void plugin_host::retrying(void* context, weir_text reason) {
     const auto* self = static_cast<const plugin_host*>(context);
+    if (!self->control_) return;  // a hook has no run
     self->metrics_->count_retry(wall_ms());
     self->control_->set_trouble(std::string(data::view(reason).substr(0, line_bytes_max)));
+}
+
+void plugin_host::set_problem(void* context, weir_text reason) {
+    const auto* self = static_cast<const plugin_host*>(context);
+    if (!self->control_) return;  // a hook has no run
+    self->control_->set_partial_trouble(std::string(data::view(reason).substr(0, line_bytes_max)));
 }
 
 template <class Table>

@@ -39,6 +39,7 @@ class plugin_host {
     static void log(void* context, std::uint32_t level, weir_text line);
     static void metric(void* context, const weir_metric* sample);
     static void retrying(void* context, weir_text reason);
+    static void set_problem(void* context, weir_text reason);
 
     std::string who_;
     std::shared_ptr<task_metrics> metrics_;

@@ -80,9 +80,15 @@ class run_control : public std::enable_shared_from_this<run_control> {
         const std::lock_guard lock(mutex_);
         write_trouble_ = std::move(what);
     }
+    // The same for a part of the connector's work. A successful call does not clear it.
+    void set_partial_trouble(std::string what) {
+        const std::lock_guard lock(mutex_);
+        partial_trouble_ = std::move(what);
+    }
     std::string trouble() const {
         const std::lock_guard lock(mutex_);
-        return write_trouble_.empty() ? trouble_ : write_trouble_;
+        if (!write_trouble_.empty()) return write_trouble_;
+        return trouble_.empty() ? partial_trouble_ : trouble_;
     }
 
     // Set before the run begins: it is at work.
@@ -97,6 +103,7 @@ class run_control : public std::enable_shared_from_this<run_control> {
     mutable std::mutex mutex_;
     std::string trouble_;
     std::string write_trouble_;
+    std::string partial_trouble_;
     std::mutex connector_mutex_;
     std::condition_variable changed_;
     std::function<void()> request_stop_;

@@ -156,6 +156,7 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
     metrics_.publish(wall_us());
     if (const auto* reads = events_ ? events_->backfilling() : nullptr)
         metrics_.publish_backfill(reads->progress());
+    host_.set_problem(backfill_problem());
     return sdk::ok();
 }
 
@@ -257,6 +258,18 @@ void postgres_source::report(const std::vector<finding>& findings) {
     }
 }
 
+std::string postgres_source::backfill_problem() const {
+    if (const auto* reads = events_ ? events_->backfilling() : nullptr) {
+        if (const auto trouble = reads->trouble(); !trouble.empty())
+            return "cannot back-fill a table: " + trouble;
+    }
+    if (forbidden_.empty()) return {};
+    const auto more = forbidden_.size() - 1;
+    return "cannot read the existing rows of " + forbidden_.front() +
+           (more > 0 ? " and " + std::to_string(more) + " more" : "") +
+           ": the role lacks SELECT on the table or USAGE on its schema";
+}
+
 // The former publication's stream is where the configured one has everything: a stream of that goes
 // on from here.
 sdk::outcome postgres_source::end_former() {
@@ -347,6 +360,7 @@ void postgres_source::begin_backfill() {
     auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()));
     tables_are_due_ |= stored_.tables != owed.known;
     stored_.tables = std::move(owed.known);
+    forbidden_ = std::move(owed.forbidden);
     for (const auto& each : owed.unread)
         report({{true, "tables",
                  "table " + each +

@@ -67,6 +67,7 @@ class postgres_source : public sdk::source {
     std::expected<surveyed_tables, open_failure> survey_beside();
     void take_other_tables();
     void report(const std::vector<finding>& findings);
+    std::string backfill_problem() const;
     void close();
     void choose_record_form();
     void tell_notices();
@@ -130,10 +131,11 @@ class postgres_source : public sdk::source {
     clock::time_point heartbeat_given_at_ = clock::now();
     std::int64_t slot_tries_ = 0;  // while somebody else had it
     std::set<std::string, std::less<>> reported_;
-    clock::time_point tables_due_;     // after a look that failed
-    clock::time_point former_since_;   // when the stream of a former publication began
-    bool lacks_publication_ = false;   // for the next open()
-    bool lacked_publication_ = false;  // it was looked for
+    std::vector<std::string> forbidden_;  // tables whose back-fill waits for a privilege
+    clock::time_point tables_due_;        // after a look that failed
+    clock::time_point former_since_;      // when the stream of a former publication began
+    bool lacks_publication_ = false;      // for the next open()
+    bool lacked_publication_ = false;     // it was looked for
 };
 
 }  // namespace weir::connectors::postgres

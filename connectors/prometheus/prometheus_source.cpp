@@ -214,13 +214,23 @@ void prometheus_source::take(const http::answer& given) {
     if (given.id >= targets_.size()) return;
     auto& target = targets_[given.id];
     target.is_scraping = false;
-    const auto problem = problem_of(given, target);
+    const auto before = std::exchange(target.problem, problem_of(given, target));
     const scrape_origin from = {target.name, target.instance, target.began_ms};
-    const bool was_up = std::exchange(target.is_up, problem.empty());
-    if (was_up && !target.is_up) host_.warn(target.name + ": " + problem);
-    if (!was_up && target.is_up) host_.info(target.name + " is up again");
-    if (target.is_up) add_records(target, from);
-    records_.add_up(target.is_up, from);
+    const bool is_up = target.problem.empty();
+    if (before.empty() && !is_up) host_.warn(target.name + ": " + target.problem);
+    if (!before.empty() && is_up) host_.info(target.name + " is up again");
+    if (before != target.problem) report_problems();
+    if (is_up) add_records(target, from);
+    records_.add_up(is_up, from);
+}
+
+void prometheus_source::report_problems() {
+    std::string first;
+    std::size_t down = 0;
+    for (const auto& each : targets_) {
+        if (!each.problem.empty() && down++ == 0) first = each.name + ": " + each.problem;
+    }
+    host_.set_problem(down > 1 ? first + "; " + std::to_string(down) + " targets are down" : first);
 }
 
 void prometheus_source::add_records(target_state& target, const scrape_origin& from) {

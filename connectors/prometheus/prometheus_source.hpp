@@ -54,7 +54,7 @@ class prometheus_source : public sdk::source {
         std::string instance;
         std::int64_t began_ms = 0;  // of the scrape under way, or of the last one
         bool is_scraping = false;
-        bool is_up = true;
+        std::string problem;       // of the last scrape; empty while the target is up
         std::size_t left_out = 0;  // samples of the last scrape
         std::string body;
         exposition parsed;
@@ -62,6 +62,7 @@ class prometheus_source : public sdk::source {
 
     void begin_scrapes(std::int64_t now_unix_ms);
     void take(const http::answer& given);
+    void report_problems();
     void add_records(target_state& target, const scrape_origin& from);
     std::string problem_of(const http::answer& given, target_state& target);
 

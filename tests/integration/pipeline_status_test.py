@@ -1,7 +1,8 @@
 """Goal: the log, REST, /health and `weir top` report a lasting problem in the same words, with its
-start and the whole backlog. Method: pipelines whose HTTP server, database or cluster is down, and
-a transform that fails on a record."""
+start and the whole backlog. Method: pipelines whose HTTP server, database or cluster is down, a
+transform that fails on a record, and sources that can read only a part of their input."""
 import json
+import os
 import re
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
@@ -34,6 +35,19 @@ retry.backoff = "50ms..200ms"
 type = "postgres"
 dsn = "postgresql://weir@127.0.0.1:PORT/shop"
 tables = ["public.orders"]
+"""
+PARTLY_READABLE = """
+[source.logs]
+type = "file"
+paths = ["{directory}/*.log", "{directory}/loop/*.log"]
+rescan = "200ms"
+topic = "logs"
+
+[source.machines]
+type = "prometheus"
+targets = ["URL"]
+interval = "1s"
+topic = "metrics"
 """
 GENERATOR = """
 [source.MODE]
@@ -124,6 +138,27 @@ def servers_are_down():
     stub.stop()
 
 
+def inputs_are_unreadable():
+    """Unlike missing permissions, a link to itself also stops root."""
+    stub = Stub(lambda _request: Reply()).start()
+    stub.stop()
+    pipeline = Pipeline(PARTLY_READABLE.replace("URL", stub.url))
+    os.symlink("loop", pipeline.path("loop"))
+    with pipeline:
+        expect_problem(pipeline, "source.logs", "cannot access .*/loop", "backlog unknown")
+        expect_problem(pipeline, "source.machines", "onnection refused", "backlog unknown")
+        with open(pipeline.path("app.log"), "w", encoding="utf-8") as log:
+            log.write("the other files are read\n")
+        wait_for(lambda: pipeline.metric("kafka_connect_source_task_source_record_write_total",
+                                         connector="logs") == 1, 30, "the line is written")
+        assert "source.logs" in problems(pipeline)
+        os.remove(pipeline.path("loop"))
+        stub.start()
+        wait_for(lambda: not problems(pipeline), 30, "both sources recover")
+        pipeline.stop()
+    stub.stop()
+
+
 def cluster_is_down():
     modes = ("exactly_once", "at_least_once")
     body = READERS + "".join(GENERATOR.replace("MODE", each) for each in modes)
@@ -146,5 +181,6 @@ def cluster_is_down():
 
 
 with ThreadPoolExecutor() as pool:
-    for done in [pool.submit(each) for each in (servers_are_down, cluster_is_down)]:
+    for done in [pool.submit(each)
+                 for each in (servers_are_down, inputs_are_unreadable, cluster_is_down)]:
         done.result()

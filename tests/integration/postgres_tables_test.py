@@ -2,13 +2,14 @@
 go on, and what is read is never older than what was streamed; an idle table holds no WAL; a busy
 table that is not captured, or another database, does not either. Method: a private Postgres with a
 writer on both tables all the time; the file is changed and SIGHUP sent; the added table is rebuilt
-from its topic. Then nothing captured is written, and the slot's confirmed_flush_lsn is watched."""
+from its topic. Then nothing captured is written, and the slot's confirmed_flush_lsn is watched.
+Last, a table that the role may not read is added to the publication."""
 import json
 import random
 import threading
 
 from node import wait_for
-from postgres_capture import Capture
+from postgres_capture import WRITTEN, Capture, debezium_access
 from postgres_server import Postgres, lsn, needs_postgres
 
 ROWS = 20000
@@ -113,6 +114,26 @@ def back_fill(server):
         capture.stop()
 
 
+def forbidden_table(server):
+    """Rows that wait for a GRANT are a problem in the task's status until they are read."""
+    server.sql("create database rights")
+    server.sql("""create role limited login replication password 'limited-secret';
+        create table granted(id int primary key); grant select on granted to limited;
+        create publication limited for table granted""", "rights")
+    options = {**debezium_access(server, "rights"), "database.user": "limited",
+               "database.password": "limited-secret", "topic.prefix": "r", "slot.name": "rights",
+               "publication": {"mode": "existing", "name": "limited"}}
+    with Capture(options) as capture:
+        capture.wait_streaming(server, "rights")
+        server.sql("create table later(id int primary key); insert into later values (1)", "rights")
+        server.sql("alter publication limited add table later", "rights")
+        wait_for(lambda: "existing rows of public.later" in capture.trace(), 60, "the problem")
+        assert capture.state() == "RUNNING"
+        server.sql("grant select on later to limited", "rights")
+        wait_for(lambda: capture.metric(WRITTEN) == 1 and not capture.trace(), 60, "the row")
+        capture.stop()
+
+
 def idle_tables(server):
     """WAL of what is not captured does not stay because of the slot."""
     server.sql("create database elsewhere")
@@ -149,6 +170,7 @@ def main():
         server.sql(TABLES, "tables")
         back_fill(server)
         idle_tables(server)
+        forbidden_table(server)
 
 
 main()

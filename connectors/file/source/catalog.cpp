@@ -280,6 +280,7 @@ void catalog::scan(const std::function<void(catalog_entry&)>& grown) {
     watch_failed_ = false;
     real_directories_.clear();
     refused_.clear();
+    problem_.clear();
     own_.resolve();
     walk_state state{.grown = grown, .listed = {}, .files = {}};
     for (const auto& each : globs_) {
@@ -287,8 +288,12 @@ void catalog::scan(const std::function<void(catalog_entry&)>& grown) {
         const auto facts = facts_of(root);
         if (facts && facts->directory) {
             walk(root, each, false, 0, state);
+            if (refused_.contains(root)) (void)list_directory(root, problem_);
         } else {
-            if (const auto why = refusal_of(root); !why.empty()) told_once(why);
+            if (auto why = refusal_of(root); !why.empty()) {
+                told_once(why);
+                problem_ = std::move(why);
+            }
             watch_above(root);
         }
     }

@@ -66,6 +66,9 @@ class catalog {
     void leave_out(const std::string& path, std::string_view foreign);
     // Whether nobody can know what became of a file: its directory may not be looked into.
     bool is_out_of_sight(const std::string& path) const;
+    // Why a directory that a pattern names cannot be listed; empty if all can. Directories that
+    // only a wildcard matches do not count, because the user did not ask for them.
+    const std::string& problem() const { return problem_; }
     catalog_entry* find(const std::string& path);
     std::map<std::string, catalog_entry>& entries() { return entries_; }
     bool notices_work() const { return watch_.works() && !watch_failed_; }
@@ -98,6 +101,7 @@ class catalog {
     own_files own_;
     std::unordered_map<std::string, std::string> real_directories_;  // of this scan
     std::unordered_set<std::string> refused_;                        // directories, in this scan
+    std::string problem_;
     rotation_rules rules_;
     log_index logs_;
     std::map<std::string, std::int64_t> since_;

@@ -122,6 +122,7 @@ void file_source::request_stop() {
 
 void file_source::show(steady_time now) {
     next_show_ = now + 1s;
+    host_.set_problem(tracker_.problem());
     const auto& lines = tracker_.lines();
     const auto& files = tracker_.counts();
     const auto as_real = [](std::uint64_t count) { return static_cast<double>(count); };

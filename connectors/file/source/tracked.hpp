@@ -46,6 +46,7 @@ struct tracked {
     bool touched = false;        // its position goes with the next batch: it is among the touched
     bool resting = false;        // has a rest that a timer completes
     bool refused = false;        // it could not be opened or read; told once
+    std::string problem;         // why the last attempt to open or read it failed
     std::uint64_t read_to = 0;   // content seen, delivered or not
     std::uint64_t rest = 0;      // bytes after the position that are not delivered yet
     bool rest_is_lines = false;  // of them some are whole lines: an event that may go on

@@ -54,6 +54,8 @@ class tracker {
     std::size_t files() const { return files_.size(); }
     std::size_t waiting() const { return waiting_.size(); }
     std::uint64_t lag_bytes() const;
+    // Why some files cannot be read now; empty if all can.
+    std::string problem() const;
 
   private:
     using generations = std::vector<tracked*>;

@@ -43,6 +43,7 @@ bool tracker::open(tracked& file) {
     auto opened = open_file(file.at.path, why);
     if (!opened.is_open()) {
         if (facts_of(file.at.path)) {
+            file.problem = why;
             failed(file, why);
         } else {
             catalog_.refresh(file.at.path, [](catalog_entry&) {});
@@ -130,6 +131,7 @@ void tracker::read_one(tracked& file, steady_time now) {
         return;
     }
     file.waiting = false;
+    file.problem.clear();
     if (!open(file)) return;
     const auto before = file.read_to;
     const auto delivered = file.at.offset;
@@ -161,7 +163,8 @@ void tracker::read_one(tracked& file, steady_time now) {
             truncated(file);
             break;
         case read_result::failed:
-            failed(file, "cannot read " + file.at.path);
+            file.problem = "cannot read " + file.at.path;
+            failed(file, file.problem);
             break;
     }
 }
@@ -270,6 +273,22 @@ void tracker::failed(tracked& file, const std::string& why) {
     file.refused = true;
     ++counts_.failures;
     host_.warn(why + " (read up to offset " + std::to_string(file.at.offset) + ")");
+}
+
+std::string tracker::problem() const {
+    auto first = catalog_.problem();
+    std::size_t others = 0;
+    for (const auto& [id, each] : files_) {
+        if (!each->here || each->problem.empty()) continue;
+        if (first.empty()) {
+            first = each->problem;
+        } else {
+            ++others;
+        }
+    }
+    if (others == 0) return first;
+    return first + "; " + std::to_string(others) +
+           (others == 1 ? " more file cannot be read" : " more files cannot be read");
 }
 
 }  // namespace weir::connectors::file

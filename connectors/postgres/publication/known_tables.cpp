@@ -59,8 +59,8 @@ class comparison {
             history_.wants_rows &&
             (!history_.only || history_.only(each.named->of.schema, each.named->of.table));
         if (!is_wanted || !is_owed(*each.table, before)) return keep(now);
-        // It stays owed until the user may read it; the findings say so.
-        if (!each.table->can_select && !each.named->can_select) return;
+        if (!each.table->can_select && !each.named->can_select)
+            return out_.forbidden.push_back(now.name);
         if (history_.can_read) {
             read(each);
             return keep(now);

@@ -32,6 +32,8 @@ struct owed_tables {
     known_tables known;  // for the position
     // They stay unknown, and are read once the server can.
     std::vector<std::string> unread;
+    // These are read once the role may read them.
+    std::vector<std::string> forbidden;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

@@ -22,6 +22,9 @@ source_rig::source_rig(const std::string& name) {
     fs::remove_all(root_);
     fs::create_directories(root_);
     host_ = {sizeof(weir_host), WEIR_ABI_VERSION, this, on_log, on_metric};
+    host_.set_problem = [](void* context, weir_text reason) {
+        static_cast<source_rig*>(context)->problem_ = sdk::view(reason);
+    };
     set("paths", std::vector<std::string>{(root_ / "*.log").string()});
     set("read_from", "beginning");
     set("max_line_bytes", 1024 * 1024);
@@ -52,6 +55,13 @@ void source_rig::set(const std::string& option, std::int64_t number) {
 void source_rig::set(const std::string& option, std::vector<std::string> list) {
     std::erase_if(settings_, [&](const auto& each) { return each.name == option; });
     settings_.push_back({.name = option, .type = WEIR_OPTION_LIST, .items = std::move(list)});
+}
+
+std::string source_rig::await_problem(const std::string& wanted) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+    while (problem_ != wanted && std::chrono::steady_clock::now() < deadline)
+        drain();
+    return problem_;
 }
 
 void source_rig::set_own_files(const std::vector<fs::path>& patterns) {

@@ -60,6 +60,8 @@ class source_rig {
     const std::vector<std::string>& log() const { return log_; }
     bool has_said(const std::string& text) const;
     double metric(const std::string& name) const;
+    // Polls until the reported problem is `wanted`, for at most ten seconds. Returns the last one.
+    std::string await_problem(const std::string& wanted);
 
   private:
     static void on_log(void* context, uint32_t level, weir_text line);
@@ -79,6 +81,7 @@ class source_rig {
     std::map<std::string, std::string> positions_;
     std::vector<std::string> log_;
     std::map<std::string, double> metrics_;
+    std::string problem_;
 };
 
 // As gzip(1) does: makes PATH.gz with the time of the file, then removes the file.

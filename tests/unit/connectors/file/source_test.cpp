@@ -395,6 +395,32 @@ TEST_F(file_source, a_file_is_read_as_soon_as_that_is_permitted) {
     EXPECT_FALSE(rig.has_said("removed or truncated"));
 }
 
+TEST_F(file_source, unreadable_files_are_a_problem_until_they_are_read_or_removed) {
+    const auto named = rig.path("named");
+    fs::create_directories(named);
+    fs::create_directories(rig.path("matched"));
+    write_file(log, "a\n");
+    write_file(rig.path("other.log"), "b\n");
+    rig.set("paths", lines{rig.path("**/*.log").string(), rig.path("named/*.log").string()});
+    for (const auto& each : {named, rig.path("matched"), log, rig.path("other.log")})
+        fs::permissions(each, fs::perms::none);
+    const auto expect_problem = [&](const std::string& wanted) {
+        const other_user somebody;
+        EXPECT_EQ(rig.await_problem(wanted), wanted);
+    };
+    rig.set("rescan", 50);
+    ASSERT_TRUE(rig.start());
+    expect_problem("cannot list " + named.string() +
+                   ": Permission denied; 2 more files cannot be read");
+    fs::permissions(named, fs::perms::all);
+    fs::remove(rig.path("other.log"));
+    expect_problem("cannot open " + log.string() + ": Permission denied");
+    fs::permissions(log, fs::perms::all);
+    expect_problem("");
+    EXPECT_EQ(rig.texts(), lines{"a"});
+    fs::permissions(rig.path("matched"), fs::perms::all);
+}
+
 TEST_F(file_source, a_damaged_compressed_file_gives_what_is_whole_and_is_told) {
     rig.set("paths", lines{rig.path("*").string()});
     auto bytes = gzipped("whole\nlines\n") + gzipped(std::string(10'000, 'x') + "\n");
