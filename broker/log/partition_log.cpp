@@ -29,6 +29,7 @@ partition_log::partition_log(io::disk& disk, batch_memory& memory, open_options 
       directory_(std::move(options.directory)),
       config_(options.config),
       first_dirty_(options.first_dirty),
+      checkpointed_start_(options.start_offset),
       start_(options.start_offset) {}
 
 std::unique_ptr<partition_log> partition_log::offline(io::disk& disk, batch_memory& memory,

@@ -286,6 +286,7 @@ class partition_log {
     producer_state producers_;
     aborted_list aborted_;
     std::optional<offset> first_dirty_;
+    offset checkpointed_start_;  // when it was opened; may be among the records of the journal
     offset start_;
     offset end_;
     offset records_end_;

@@ -25,6 +25,7 @@ io::disk_result<void> partition_log::restore(std::span<const journaled_batches> 
         if (!*follows) break;
     }
     if (end_ == before) return {};
+    start_ = std::clamp(checkpointed_start_, start_, end_);
     base::log_info(
         "{}: restored the records from offset {} to {} from the commit journal after a crash",
         directory_, before, end_ - 1);

@@ -63,6 +63,16 @@ class history {
         }
         manager_->commit_now();
     }
+    // As DeleteRecords: the new start is in the checkpoint before the client has the answer.
+    void delete_some(std::size_t index) {
+        const auto from = part(index);
+        const auto committed = from->high_watermark();
+        const offset before(static_cast<std::int64_t>(
+            random_.below(static_cast<std::uint64_t>(committed.value()) + 1)));
+        if (from->log().delete_records(before, committed) != error_code::none) return;
+        starts_[index] = from->log().start_offset().value();
+        rows_ = manager_->checkpoint_rows();
+    }
     // Until all that can be committed is.
     void settle() {
         ASSERT_TRUE(shard_.run_until([&] {
@@ -119,17 +129,23 @@ class history {
         const auto end = log.end_offset().value();
         ASSERT_GE(end, committed) << "partition " << index;
         ASSERT_LE(end, static_cast<std::int64_t>(values.size()));
-        const auto read = test::read_all(log, 0);
-        ASSERT_EQ(read.size(), static_cast<std::size_t>(end));
-        for (std::size_t at = 0; at < read.size(); ++at)
-            ASSERT_EQ(read[at], (test::read_record{static_cast<std::int64_t>(at), values[at]}));
-        values.resize(read.size());
+        auto at = starts_[index];
+        ASSERT_EQ(log.start_offset().value(), at) << "partition " << index;
+        for (const auto& each : test::read_all(log, at)) {
+            ASSERT_EQ(each, (test::read_record{at, values.at(static_cast<std::size_t>(at))}));
+            ++at;
+        }
+        ASSERT_EQ(at, end);
+        values.resize(static_cast<std::size_t>(end));
     }
 
     void start() {
         auto checkpoints = std::make_shared<recovered_checkpoints>();
-        for (const auto& row : rows_)
-            checkpoints->recovery_points[directory_of(row.topic, row.index)] = row.recovery_point;
+        for (const auto& row : rows_) {
+            const auto directory = directory_of(row.topic, row.index);
+            checkpoints->recovery_points[directory] = row.recovery_point;
+            checkpoints->log_starts[directory] = row.log_start;
+        }
         const auto policy = [](const controller::metadata_image&, const std::string&) {
             topic_policy out;
             out.log.segment_bytes = 100'000;
@@ -170,6 +186,7 @@ class history {
     test::manual_shard shard_;
     test::fault_disk disk_;
     std::array<std::vector<std::string>, partition_count> appended_;
+    std::array<std::int64_t, partition_count> starts_ = {};
     std::vector<replica_manager::checkpoint_row> rows_;
     std::vector<std::string> unsynced_directories_;
     std::unique_ptr<replica_manager> manager_;
@@ -340,6 +357,18 @@ TEST(journal, histories_with_crashes_lose_nothing) {
 }
 
 // What a file could not keep is still in the journal: the next start has it.
+TEST(journal, brings_no_deleted_records_back) {
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+        history of(seed);
+        for (int crashes = 0; crashes < 3; ++crashes) {
+            fill(of, 40);
+            for (std::size_t index = 0; index < partition_count; ++index)
+                of.delete_some(index);
+            ASSERT_NO_FATAL_FAILURE(of.crash()) << "seed " << seed;
+        }
+    }
+}
+
 TEST(journal, outlives_a_log_whose_sync_failed) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         SCOPED_TRACE(seed);
