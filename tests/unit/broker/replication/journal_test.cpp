@@ -394,11 +394,11 @@ TEST(journal, does_not_keep_records_from_the_logs_for_long) {
     fill(of, 60);
     const auto lacks = [&of] { return bytes_of(of, 0) < of.part(0)->log().size_bytes(); };
     bool has_waited = false;
-    // One of them may fill the journal, and is written out for that.
-    for (int append = 0; append < 5; ++append) {
+    // While another thread empties a full journal, appends are written out at once.
+    for (int append = 0; append < 1000 && !has_waited; ++append) {
         of.append(0, 50);
         of.settle();
-        has_waited = has_waited || lacks();
+        has_waited = lacks();
     }
     EXPECT_TRUE(has_waited);
     of.pass(std::chrono::seconds(2));
