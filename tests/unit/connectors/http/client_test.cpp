@@ -43,10 +43,10 @@ struct name_with_two_addresses {
         over = std::move(*client::make(std::move(options)));
     }
 
-    answer post(const std::string& origin = "http://twofold") {
+    answer post(const std::string& scheme = "http", const std::string& host = "twofold") {
         request what;
         what.method = "POST";
-        what.to = *parse_url(origin + ":" + std::to_string(server.port()) + "/in");
+        what.to = *parse_url(scheme + "://" + host + ":" + std::to_string(server.port()) + "/in");
         what.body = std::make_shared<const std::string>("[1]");
         over->start(std::move(what));
         const auto& answers = over->wait(10'000);
@@ -81,8 +81,8 @@ TEST(client, counts_a_handshake_as_a_part_of_connecting) {
     name_with_two_addresses here;
     const hung_server hung(here.server.port());
     // The first TLS request loads the system's certificates, which is slow on a busy machine.
-    ASSERT_EQ(here.post("https://127.0.0.1").status, 0);
-    const auto got = here.post("https://twofold");
+    ASSERT_EQ(here.post("https", "127.0.0.1").status, 0);
+    const auto got = here.post("https");
     EXPECT_EQ(got.status, 0);
     EXPECT_FALSE(got.has_reached);
     EXPECT_GE(got.took_ms, whole_ms / 2);
