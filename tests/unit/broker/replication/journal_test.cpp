@@ -69,7 +69,7 @@ class history {
         const auto committed = from->high_watermark();
         const offset before(static_cast<std::int64_t>(
             random_.below(static_cast<std::uint64_t>(committed.value()) + 1)));
-        if (from->log().delete_records(before, committed) != error_code::none) return;
+        ASSERT_EQ(from->log().delete_records(before, committed), error_code::none);
         starts_[index] = from->log().start_offset().value();
         rows_ = manager_->checkpoint_rows();
     }
@@ -356,7 +356,6 @@ TEST(journal, histories_with_crashes_lose_nothing) {
     }
 }
 
-// What a file could not keep is still in the journal: the next start has it.
 TEST(journal, brings_no_deleted_records_back) {
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
         history of(seed);
@@ -369,6 +368,7 @@ TEST(journal, brings_no_deleted_records_back) {
     }
 }
 
+// What a file could not keep is still in the journal: the next start has it.
 TEST(journal, outlives_a_log_whose_sync_failed) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         SCOPED_TRACE(seed);
