@@ -13,6 +13,7 @@ option(WEIR_PROGRAM "As a subproject, also build the program and its connectors"
 
 include(cmake/toolchain.cmake)
 include(cmake/folder.cmake)
+include(cmake/tests.cmake)
 
 # As a subproject (FetchContent), Weir has no tests, examples or install rules.
 set(folders base config broker/protocol broker/io broker/io/asio broker/log broker/raft
@@ -27,7 +28,7 @@ endif()
 if(PROJECT_IS_TOP_LEVEL)
   enable_testing()
   list(APPEND folders examples/embedded tests/support tests/conformance tests/unit tests/property
-       tests/golden tests/fuzz tests/integration tests/clients tests/differential tests/chaos
+       tests/golden tests/fuzz tests/integration tests/clients tests/differential
        tests/sim tests/bench tests/tidy)
 endif()
 foreach(folder ${folders})
@@ -37,6 +38,7 @@ foreach(folder ${folders})
 endforeach()
 include(cmake/unity.cmake)
 include(cmake/precompiled.cmake)
+include(cmake/system_headers.cmake)
 if(PROJECT_IS_TOP_LEVEL)
   include(cmake/install.cmake)
 endif()

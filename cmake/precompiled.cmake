@@ -33,11 +33,17 @@ foreach(target ${targets})
     set(kind program)
   endif()
   set(owner weir_${kind}_headers)
+  set(level "")
+  if("-O0" IN_LIST options)
+    set(owner weir_unoptimized_${kind}_headers)
+    set(level -O0)
+  endif()
   if(NOT TARGET ${owner})
     add_library(${owner} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cpp)
     set_target_properties(${owner} PROPERTIES POSITION_INDEPENDENT_CODE ${is_plugin})
     target_precompile_headers(${owner} PRIVATE ${${kind}_headers})
-    target_compile_options(${owner} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")  # for ccache
+    target_compile_options(${owner} PRIVATE ${level}
+                           "SHELL:-Xclang -fno-pch-timestamp")  # for ccache
     if(kind STREQUAL "test")
       find_package(GTest REQUIRED)
       target_link_libraries(${owner} PRIVATE GTest::gtest)  # for its definitions

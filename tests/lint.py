@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Runs clang-format and clang-tidy on C++ files, ruff on Python files, and mypy on the Python
 files outside tests. Without arguments it checks the files that changed in the day up to HEAD's
-commit, and uncommitted changes. clang-tidy needs a release build, and is not repeated on
-sources that have passed it."""
+commit, and uncommitted changes, except files whose only change is a path. clang-tidy needs a
+release build, and is not repeated on sources that have passed it."""
 import argparse
 import fcntl
 import hashlib
@@ -19,22 +19,37 @@ ROOT = Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build/release"
 PASSED = BUILD / "lint"
 DAY_SECONDS = 24 * 60 * 60
+PATH = re.compile(r"(?:\.\.|\b(?:base|broker|cli|config|connect|connectors|docs|examples|tests"
+                  r"|transforms))(?:/[\w.-]+)+")
 
 
 def output_of(*command):
     return subprocess.check_output(command, text=True)
 
 
+def changes_only_paths(patch):
+    """Whether the diff of one file only moves it, or only changes the paths that it names."""
+    lines = patch.partition("\n@@")[2].splitlines()[1:]
+    removed, added = (sorted(PATH.sub("\0", line[1:]) for line in lines if line.startswith(sign))
+                      for sign in "-+")
+    return removed == added and all("\0" in line for line in added)
+
+
 def changed_files():
     if not Path(".git").exists():
         return []
     since = int(output_of("git", "log", "-1", "--format=%ct")) - DAY_SECONDS
-    # The first commit of a shallow clone seems to add every file.
-    names = output_of("git", "log", "-z", f"--since=@{since}", "--min-parents=1", "--name-only",
-                      "--format=")
-    names += output_of("git", "diff", "-z", "--name-only", "HEAD")
-    names += output_of("git", "ls-files", "-z", "--others", "--exclude-standard")
-    return sorted(name for name in set(names.split("\0")) if os.path.isfile(name))
+    # The first commit of a shallow clone seems to add every file, so it is never the change.
+    base = (output_of("git", "rev-list", "-1", f"--before=@{since}", "HEAD") or
+            output_of("git", "rev-list", "--max-parents=0", "HEAD")).split()[0]
+    diff = ["git", "diff", "--no-ext-diff", "--no-color", "--find-renames", "--diff-filter=AMR"]
+    sources = [base, "--", "*.cpp", "*.hpp", "*.c", "*.h", "*.py"]
+    names = output_of(*diff, "-z", "--name-only", *sources).split("\0")[:-1]
+    patches = re.split(r"^diff --git ", output_of(*diff, "-U0", *sources), flags=re.M)[1:]
+    changed = [name for name, patch in zip(names, patches, strict=True)
+               if not changes_only_paths(patch)]
+    changed += output_of("git", "ls-files", "-z", "--others", "--exclude-standard").split("\0")
+    return sorted(name for name in changed if os.path.isfile(name))
 
 
 @cache

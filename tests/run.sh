@@ -1,39 +1,71 @@
 #!/usr/bin/env bash
-# Installs packages, builds the release program and the debug tests (ASan, UBSan), and runs all
-# tests and the lint. The output ends with the slowest parts and ctest's summary.
-# CTEST_ARGS is passed to ctest, for example "-R log".
+# Installs packages, builds and runs one tier of tests. tests/README.md describes the tiers.
+#   tests/run.sh                  every feature, on the release build, and the lint
+#   tests/run.sh --sanitize       the tests of C++ code under ASan and UBSan
+#   tests/run.sh --full [LABEL]   all tests, or those with the label, at their full length
+# The output ends with the slowest parts and ctest's summary. CTEST_ARGS is passed to ctest, for
+# example "-R log".
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+case "$#:$*" in
+  0:) presets=(release) ;;
+  1:--sanitize | "2:--full sanitize") presets=(debug) ;;
+  "2:--full tsan") presets=(tsan) ;;
+  1:--full) presets=(release debug tsan) ;;
+  "2:--full "*) presets=(release) ;;
+  *) echo "usage: tests/run.sh [--sanitize | --full [LABEL]]" >&2; exit 2 ;;
+esac
+label=${2:-}
+if [ -n "$label" ] && ! grep -qF "| \`$label\` |" <(sed -n '/^## Labels/,/^## /p' tests/README.md)
+then
+  echo "there is no label '$label'; tests/README.md lists the labels" >&2
+  exit 2
+fi
+
+# The folders of each build, in the order in which their tests start: the long ones first.
+code=(tests/{unit,property,golden,conformance,fuzz} examples/embedded)
+declare -A folders=([release]="tests/clients tests/sim tests/differential tests/integration"
+                    [debug]="${code[*]}" [tsan]=tests/integration)
+if [ "${1:-}" = --full ]; then
+  export WEIR_FULL=1
+  selection=(${label:+--label-regex "^$label\$"})
+  [[ $label != @(|bench) ]] || folders[release]="tests/bench ${folders[release]}"
+else
+  unset WEIR_FULL
+  selection=(--label-exclude full_only)
+fi
+folders[release]+=" ${code[*]} tests/tidy"
+
 steps=()
 timed() {
   local began=$SECONDS
   "${@:2}"
   steps+=("$((SECONDS - began)):$1")
 }
-build() {
-  cmake --preset "$1" > /dev/null
-  timed "$1 build" cmake --build --preset "$1" --target "${@:2}"
-}
-timed "package installation" ./tests/setup.sh --tests
-# The release build has the tests that run Weir as a process; the debug build has the unit tests.
-build release {cli,examples/embedded}/all \
-  tests/{integration,differential,clients,sim,bench}/all weir_lint_inputs
-build debug weir examples/embedded/all tests/{unit,property,golden,fuzz,conformance}/all
-build tsan weir_broker_only
-# One ctest run covers all three builds.
-mkdir -p build/tests
-for folder in ../debug ../release/tests/{integration,differential,clients,chaos,sim,bench} \
-              ../tsan/tests/integration; do
-  [ ! -e "build/tests/$folder/CTestTestfile.cmake" ] || echo "subdirs(\"$folder\")"
-done > build/tests/CTestTestfile.cmake
-export WEIR_BIN="$PWD/build/release/bin/weir"
-if [ -z "${CTEST_ARGS:-}" ]; then
+timed "package installation" ./tests/setup.sh "${1:---tests}"
+# One ctest run covers all builds.
+tests=build/tests
+mkdir -p $tests
+: > $tests/CTestTestfile.cmake
+for preset in "${presets[@]}"; do
+  targets=()
+  [ "$preset" != release ] || targets=(cli/all weir_lint_inputs)
+  for folder in ${folders[$preset]}; do
+    targets+=("$folder/all")
+    echo "subdirs(\"../$preset/$folder\")" >> $tests/CTestTestfile.cmake
+  done
+  cmake --preset "$preset" > /dev/null
+  timed "$preset build" cmake --build --preset "$preset" --target "${targets[@]}"
+done
+
+if [[ ${presets[0]} = release && -z $label${CTEST_ARGS:-} ]]; then
   # Uses the CPU time that the tests leave. The test "lint" then repeats only what has failed.
   nice -n 19 tests/lint.py > /dev/null 2>&1 &
   trap 'kill $! 2> /dev/null || true' EXIT
 fi
 # Three at a time on two cores, because most tests wait half of the time. Those that keep both
-# cores busy, or that measure time, count as two (PROCESSORS).
+# cores busy count as two (PROCESSORS).
 # shellcheck disable=SC2086
-ctest --test-dir build/tests --output-on-failure -j 3 ${CTEST_ARGS:-} 2>&1 |
-  python3 tests/slowest.py "${steps[@]}"
+ctest --test-dir $tests --output-on-failure --no-tests=error -j 3 "${selection[@]}" \
+  ${CTEST_ARGS:-} 2>&1 | python3 tests/slowest.py "${steps[@]}"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Installs the Debian 12 packages that build Weir and run the examples. With --tests, also those
-# that the tests need. Packages that are already installed are not requested again, so apt upgrades
-# one only if a missing package depends on its newer version.
+# Installs the Debian 12 packages that build Weir and run the examples. With --tests, --sanitize or
+# --full, also those of that tier of tests. Packages that are already installed are not requested
+# again, so apt upgrades one only if a missing package depends on its newer version.
 set -euo pipefail
 packages=(
   clang-19 lld-19 cmake ninja-build pkg-config python3 dpkg-dev file
@@ -11,11 +11,19 @@ packages=(
   libssl-dev nlohmann-json3-dev libfmt-dev libspdlog-dev libcli11-dev libpq-dev
   openssl kcat curl postgresql-15 postgresql-client-15
 )
-[ "${1:-}" != --tests ] || packages+=(
-  libclang-rt-19-dev llvm-19 clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy
-  python3-confluent-kafka python3-kafka python3-venv python3-psycopg2
-  debootstrap systemd groff-base zsh python3-yaml iproute2
+tests=(
+  clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy groff-base zsh iproute2
+  python3-confluent-kafka python3-kafka python3-venv python3-psycopg2 python3-yaml
 )
+# The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
+sanitizers=(libclang-rt-19-dev llvm-19)
+case ${1:-} in
+  "") ;;
+  --tests) packages+=("${tests[@]}") ;;
+  --sanitize) packages+=("${sanitizers[@]}") ;;
+  --full) packages+=("${tests[@]}" "${sanitizers[@]}" debootstrap systemd) ;;
+  *) echo "usage: tests/setup.sh [--tests | --sanitize | --full]" >&2; exit 2 ;;
+esac
 missing=()
 for package in "${packages[@]}"; do
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||

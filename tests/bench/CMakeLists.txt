@@ -33,26 +33,23 @@ set_target_properties(weir_floor weir_micro weir_worker_speed weir_http_sink_ben
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bench)
 
 # What ctest runs keeps the harness from rotting; its numbers mean nothing.
-add_test(NAME bench_micro COMMAND weir_micro --benchmark_min_time=0.01)
-add_test(NAME bench_http_sink COMMAND weir_http_sink_bench 50000)
-add_test(NAME bench_test COMMAND /usr/bin/python3 tests/bench/bench_test.py)
-add_test(NAME kbench_test COMMAND tests/bench/build.sh --test)
-function(quick_test name systems)
-  add_test(NAME ${name} COMMAND /usr/bin/python3 tests/bench/run.py --quick --systems ${systems}
-           --directory ${CMAKE_BINARY_DIR}/bench/${name})
+function(weir_bench_test name)
+  weir_add_test(${name} FULL_ONLY LABELS bench ENVIRONMENT WEIR_BIN=$<TARGET_FILE:weir>
+                COMMAND ${ARGN})
 endfunction()
-quick_test(bench_quick weir-commit,weir-os)
-quick_test(bench_quick_kafka weir-commit,kafka)
-add_test(NAME bench_capture COMMAND /usr/bin/python3 tests/bench/capture.py --quick
-         --directory ${CMAKE_BINARY_DIR}/bench/capture)
-add_test(NAME bench_three_nodes COMMAND /usr/bin/python3 tests/bench/three_nodes.py --quick
-         --without-kafka)
-add_test(NAME bench_tools COMMAND /usr/bin/python3 tests/bench/tools.py --runs 1)
-add_test(NAME bench_transforms COMMAND /usr/bin/python3 tests/bench/transforms.py
-         --records 20000 --repetitions 1)
-set_tests_properties(bench_micro bench_http_sink bench_test kbench_test bench_quick
-  bench_quick_kafka bench_capture bench_three_nodes bench_tools bench_transforms PROPERTIES
-  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TIMEOUT 600 LABELS bench SKIP_RETURN_CODE 77
-  ENVIRONMENT "WEIR_BIN=$<TARGET_FILE:weir>;PYTHONDONTWRITEBYTECODE=1")
-# Started early, so that it does not run alone at the end.
-set_tests_properties(bench_quick_kafka PROPERTIES COST 1 PROCESSORS 2)
+set(python /usr/bin/python3)
+set(results ${CMAKE_BINARY_DIR}/bench)
+weir_bench_test(bench_quick_kafka ${python} tests/bench/run.py --quick --systems weir-commit,kafka
+                --directory ${results}/bench_quick_kafka PROPERTIES PROCESSORS 2)
+weir_bench_test(bench_quick ${python} tests/bench/run.py --quick --systems weir-commit,weir-os
+                --directory ${results}/bench_quick)
+weir_bench_test(bench_micro weir_micro --benchmark_min_time=0.01)
+weir_bench_test(bench_http_sink weir_http_sink_bench 50000)
+weir_bench_test(bench_test ${python} tests/bench/bench_test.py)
+weir_bench_test(kbench_test tests/bench/build.sh --test)
+weir_bench_test(bench_capture ${python} tests/bench/capture.py --quick
+                --directory ${results}/capture)
+weir_bench_test(bench_three_nodes ${python} tests/bench/three_nodes.py --quick --without-kafka)
+weir_bench_test(bench_tools ${python} tests/bench/tools.py --runs 1)
+weir_bench_test(bench_transforms ${python} tests/bench/transforms.py --records 20000
+                --repetitions 1)

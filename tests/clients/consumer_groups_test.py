@@ -9,6 +9,7 @@ import sys
 from harness import HERE, Node, RecordsFile, check_log, is_installed, run
 
 sys.path.insert(0, os.path.join(HERE, "../integration"))
+from tier import FULL  # noqa: E402
 from tool_pair import Pair  # noqa: E402
 
 SHORT = {"group.consumer.min.session.timeout.ms": "3000",
@@ -118,9 +119,9 @@ def main():
         change(pair, node)
         configure(pair, node)
         print("the tools agree", flush=True)
-        if is_installed("java"):
+        if FULL and is_installed("java"):
             sys.stdout.buffer.write(run("java", "groups", node.address, file.path))
-        if is_installed("go/franz_go"):
+        if FULL and is_installed("go/franz_go"):
             sys.stdout.buffer.write(run("go/franz_go", "scenario", node.address, file.path,
                                         "franz", env={**os.environ, "GROUP_PROTOCOL": "consumer"}))
         check_log(node)

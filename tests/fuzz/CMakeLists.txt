@@ -37,6 +37,6 @@ weir_fuzz(pgoutput_fuzz pgoutput_fuzz.cpp LINK weir_connector_postgres weir_base
 
 # The driver finds what is planted.
 if(NOT WEIR_FUZZ)
-  weir_fuzz(planted_fuzz planted_fuzz.cpp LINK weir_base)
-  set_tests_properties(planted_fuzz PROPERTIES PASS_REGULAR_EXPRESSION "broken by input")
+  weir_fuzz(planted_fuzz planted_fuzz.cpp LINK weir_base
+            PROPERTIES PASS_REGULAR_EXPRESSION "broken by input")
 endif()

@@ -17,9 +17,11 @@
 
 #include "base/prng.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/support/tier.hpp"
 
 extern "C" {
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+// NOLINTNEXTLINE(bugprone-reserved-identifier): the sanitizers define it
 __attribute__((weak)) void __sanitizer_set_death_callback(void (*)());
 }
 
@@ -171,7 +173,7 @@ base::bytes read_whole(const std::string& path) {
 }
 
 struct arguments {
-    double seconds = 5;
+    double seconds = test::by_tier(1, 5);
     std::uint64_t seed = std::random_device()();
     std::vector<std::string> files;
 };

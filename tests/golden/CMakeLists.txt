@@ -7,8 +7,5 @@ weir_test(smt_golden_test smt_test.cpp notation.cpp LINK weir_smt weir_converter
 
 # The files of the last one, made again by Kafka's own classes.
 if(NOT WEIR_SANITIZE AND NOT WEIR_FUZZ)
-  add_test(NAME smt_java_test COMMAND /usr/bin/python3 tests/golden/smt_tool/java_test.py
-           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(smt_java_test PROPERTIES TIMEOUT 600 LABELS clients SKIP_RETURN_CODE 77
-    ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
+  weir_script_test(smt_java_test tests/golden/smt_tool/java_test.py FULL_ONLY LABELS kafka)
 endif()

@@ -13,6 +13,7 @@ import time
 from attack import run, status_kib
 from node import wait_for
 from raw_client import RawClient, batch
+from tier import FULL
 from wire import Connection, header, is_served, metadata_request, string
 
 MIB = 1024 * 1024
@@ -84,7 +85,7 @@ def large_requests_are_taken(node, seconds):
     data = batch([b"y" * 900_000])
     end = time.monotonic() + seconds
     rounds = 0
-    while time.monotonic() < end:
+    while time.monotonic() < end or (rounds < 3 and not FULL):
         assert client.produce("good", 0, data)[0] == 0
         rounds += 1
     client.close()

@@ -16,6 +16,7 @@ import urllib.request
 from cluster import Cluster, Member
 from node import WEIR, free_port, wait_for
 from reading import read_to_end
+from tier import check_speed
 
 EXAMPLE = "examples/cluster/cluster.toml"
 TAKEOVER_SECONDS = 3
@@ -94,7 +95,7 @@ def fails_over(place):
             await_prices(others[0])
             took = time.monotonic() - began
             print(f"node {victim.number} had {held} components; they run after {took:.2f} s")
-            assert took < TAKEOVER_SECONDS
+            check_speed(took, TAKEOVER_SECONDS, "the takeover")
             victim.start()
             cluster.await_in_sync()
             wait_for(lambda node=victim, count=held: node.components() == count, 30, "they return")
@@ -109,7 +110,7 @@ def fails_over(place):
             await_prices(others[0])
             took = time.monotonic() - began
             print(f"node {victim.number} is paused; its components run after {took:.2f} s")
-            assert took < PAUSED_SECONDS
+            check_speed(took, PAUSED_SECONDS, "the takeover")
             victim.process.send_signal(signal.SIGCONT)
             cluster.await_in_sync()
             wait_for(victim.components, 30, "they return")

@@ -17,6 +17,7 @@ from cluster import QUICK_CLIENT, Cluster, Load, Member, metric_sum, write_file
 from crash_transactions_test import Bank, check, read_committed
 from node import wait_for
 from raw_client import RawClient, batch
+from tier import by_tier, check_speed
 
 NOT_ENOUGH_REPLICAS = 19
 NODE_APIS = (1, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 73, 82)
@@ -55,7 +56,9 @@ def retried(call, *arguments, **options):
 
 
 def fails_over(gap_max):
-    with Cluster(leader_imbalance_check_interval_seconds=1) as cluster:
+    # Without the bound on time, a long session shows that a kill is noticed before it ends.
+    with Cluster(leader_imbalance_check_interval_seconds=1,
+                 **by_tier({"broker_session_timeout_ms": 600_000}, {})) as cluster:
         cluster.create("t")
         cluster.create("bank", 4)
         preferred = leaders(cluster)
@@ -70,7 +73,7 @@ def fails_over(gap_max):
             committed = len(bank.committed)
             gap = kill_and_time(cluster, each)
             print(f"node {each.number} killed: new leaders after {gap:.3f} s")
-            assert gap < gap_max
+            check_speed(gap, gap_max, "the failover")
             load.await_progress()
             wait_for(lambda n=committed: len(bank.committed) > n + 2, 60, "transactions go on")
             assert retried(group.committed, [position], 60)[0].offset == each.number

@@ -9,6 +9,7 @@ from cluster import Cluster, write_file
 from node import wait_for
 from raw_client import RawClient, batch
 from reading import read_to_end
+from tier import FULL
 from tool_pair import Pair, compare
 
 REASSIGN = "kafka-reassign-partitions.sh"
@@ -108,7 +109,8 @@ def main():
         assert b"Successfully completed" in elected.out, elected.out
         wait_for(lambda: all(each.leader == each.replicas[0] for each in cluster.partitions("t")),
                  30, "the first replicas lead")
-        java_producer_survives_a_kill(pair, cluster)
+        if FULL:
+            java_producer_survives_a_kill(pair, cluster)
         cluster.stop()
 
 

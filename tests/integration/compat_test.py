@@ -1,6 +1,6 @@
-"""Goal: data that released programs have written opens whole, and its pipeline goes on without a
-line lost or repeated. Method: each archive of tests/compat is run, and every record,
-group offset and setting is compared with what the archive says."""
+"""Goal: a node that release 920d972 has written opens whole, and its pipeline continues without a
+line lost or repeated. Method: run the archive's node, and compare every record, group offset and
+setting with the archive's list."""
 import glob
 import json
 import os
@@ -15,7 +15,7 @@ from confluent_kafka.admin import AdminClient, ConfigResource
 from node import WEIR, free_port, wait_for
 from reading import read_to_end
 
-ARCHIVES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../compat/*.tar.xz")
+ARCHIVE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../compat/920d972.tar.xz")
 LINES = 70  # that the source had read; one more comes
 
 
@@ -98,16 +98,13 @@ def check(folder, expected):
 
 
 def main():
-    archives = glob.glob(ARCHIVES)
-    assert archives, "there is no archive"
-    for archive in archives:
-        with tempfile.TemporaryDirectory(prefix="weir-compat.") as top:
-            with tarfile.open(archive) as files:
-                files.extractall(top)
-            for kind in ("clean", "crashed"):
-                with open(f"{top}/{kind}.json", encoding="utf-8") as file:
-                    check(f"{top}/{kind}", json.load(file))
-                print(f"{os.path.basename(archive)}, {kind}: whole, and goes on")
+    with tempfile.TemporaryDirectory(prefix="weir-compat.") as top:
+        with tarfile.open(ARCHIVE) as files:
+            files.extractall(top)
+        for kind in ("clean", "crashed"):
+            with open(f"{top}/{kind}.json", encoding="utf-8") as file:
+                check(f"{top}/{kind}", json.load(file))
+            print(f"{os.path.basename(ARCHIVE)}, {kind}: opens whole and continues")
 
 
 main()

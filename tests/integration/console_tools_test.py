@@ -4,13 +4,12 @@ Kafka's against one node of ours; each writes to a topic of its own and both rea
 import os
 import signal
 import subprocess
-import sys
 import tempfile
 import threading
-import time
 
 from node import Node, WEIR, wait_for
-from tool_pair import Pair, compare
+from tool_pair import Pair
+from tool_recording import Recording
 
 PRODUCER, CONSUMER = "kafka-console-producer.sh", "kafka-console-consumer.sh"
 EVERYTHING = [f"print.{each}=true" for each in
@@ -38,10 +37,10 @@ class Tools:
     def topic(self, name, partitions=1):
         self.ours("kafka-topics.sh", "--create", "--topic", name, "--partitions", str(partitions))
 
-    def read(self, topic, count, *arguments):
+    def read(self, topic, count, *arguments, **options):
         """The same from both consumers; ours is returned."""
         return self.pair.same(CONSUMER, *self.server, "--topic", topic, "--from-beginning",
-                              "--max-messages", str(count), *arguments)
+                              "--max-messages", str(count), *arguments, **options)
 
     def write_both(self, topic, text, *arguments, partitions=1):
         """Our producer writes to one topic, Kafka's to another: what is read back must agree."""
@@ -50,7 +49,7 @@ class Tools:
         ours = self.pair.ours(PRODUCER, *self.server, "--topic", topic, *arguments, text=text)
         java = self.pair.java(PRODUCER, *self.server, "--topic", topic + "-k", *arguments,
                               text=text)
-        compare(PRODUCER, java, ours)
+        self.pair.compare(PRODUCER, java, ours)
 
 
 def lesson(tools):
@@ -148,7 +147,7 @@ def coordinator_records(tools):
     count = int(run.err[-1].split()[-2])
     for name in ("OffsetsMessageFormatter", "GroupMetadataMessageFormatter"):
         run = tools.read("__consumer_offsets", count, *where, "--formatter",
-                         "org.apache.kafka.tools.consumer." + name)
+                         "org.apache.kafka.tools.consumer." + name, is_repeatable=False)
         assert b'"group":"readers"' in run.out, run.out
 
 
@@ -303,17 +302,15 @@ def settings(tools):
 
 
 def main():
-    pair = Pair()
+    pair = Pair(Recording("console_tools"))
     with Node() as node:
         tools = Tools(pair, node)
         for each in (lesson, keys_and_headers, same_partitions, places, time_out, deserializers,
                      coordinator_records, failures, sync_and_errors, endless, group_goes_on,
                      group_remembers_empty_partitions, prompt, one_record_memory, settings):
             each(tools)
-    print(f"console_tools_test: {pair.jvm_starts} starts of Kafka's tools")
+    pair.recording.finish()
 
 
 if __name__ == "__main__":
-    begin = time.monotonic()
     main()
-    print(f"{time.monotonic() - begin:.0f} s", file=sys.stderr)

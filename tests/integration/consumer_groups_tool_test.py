@@ -3,15 +3,14 @@ Method: groups with members, without, and such that are none on our node; both t
 and what one changed the other shows."""
 import contextlib
 import os
-import sys
 import tempfile
 import threading
-import time
 
 from confluent_kafka import Consumer
 
 from node import Node, wait_for
-from tool_pair import Pair, compare
+from tool_pair import Pair
+from tool_recording import Recording
 
 TOOL = "kafka-consumer-groups.sh"
 # Its partitions share no bucket of a Java map with those of "six": within a bucket Kafka's tool
@@ -24,8 +23,8 @@ class Tools:
         self.pair, self.node = pair, node
         self.server = ["--bootstrap-server", node.address]
 
-    def same(self, *arguments):
-        return self.pair.same(TOOL, *self.server, *arguments)
+    def same(self, *arguments, **options):
+        return self.pair.same(TOOL, *self.server, *arguments, **options)
 
     def ours(self, *arguments, tool=TOOL, text=None):
         run = self.pair.ours(tool, *self.server, *arguments, text=text)
@@ -98,9 +97,11 @@ def describe_live(tools):
                  Member(address, "small", ["single"])):
         wait_for(lambda: stable(tools, live=3, small=2), 60, "groups are balanced")
         wait_for(lambda: has_no_lag(tools, "live"), 60, "all offsets are committed")
-        run = tools.same("--describe", "--group", "live")
+        # The order of members follows their random ids.
+        run = tools.same("--describe", "--group", "live", is_repeatable=False)
         assert run.out.count(b"\nlive ") == 8 and b"a-client-with-a-long-name" in run.out, run.out
-        tools.same("--describe", "--group", "live", "--group", "small", "--members", "--verbose")
+        tools.same("--describe", "--group", "live", "--group", "small", "--members", "--verbose",
+                   is_repeatable=False)
         tools.same("--describe", "--all-groups", "--state", "--verbose")
         tools.same("--list", "--state", "stable,empty", "--type")
         run = tools.ours("--delete", "--group", "live")
@@ -201,7 +202,7 @@ def words(tools):
         run = pair.ours(TOOL, *arguments)
         assert run.code == 1 and run.err == [said], (arguments, run.err)
     java, ours = pair.both(TOOL, *tools.server, "--list", "--members")
-    compare(TOOL, java, ours)
+    pair.compare(TOOL, java, ours)
     assert "[members] are unavailable" in ours.err[0], ours.err
     for expression in ("orders-.*", "(", "a**", "(?<name>x)", "x{1001}"):
         run = pair.ours(TOOL, "--validate-regex", expression)
@@ -211,7 +212,7 @@ def words(tools):
 
 
 def main():
-    pair = Pair()
+    pair = Pair(Recording("consumer_groups_tool"))
     with Node() as node, tempfile.TemporaryDirectory(prefix="weir-groups.") as directory:
         tools = Tools(pair, node)
         tools.topic("six", 6, 60)
@@ -225,10 +226,8 @@ def main():
         delete(tools)
         words(tools)
         describe_live(tools)
-    print(f"consumer_groups_tool_test: {pair.jvm_starts} starts of Kafka's tool")
+    pair.recording.finish()
 
 
 if __name__ == "__main__":
-    begin = time.monotonic()
     main()
-    print(f"{time.monotonic() - begin:.0f} s", file=sys.stderr)

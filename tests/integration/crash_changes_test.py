@@ -11,8 +11,9 @@ import time
 
 from node import Node, wait_for
 from raw_client import RawClient, batch
+from tier import by_tier
 
-CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else 25
+CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(8, 25)
 DELETED = -1
 
 

@@ -10,8 +10,9 @@ import confluent_kafka
 
 from node import Node
 from reading import read_to_end
+from tier import by_tier
 
-CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else 50
+CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(10, 50)
 PARTITIONS = 3
 
 

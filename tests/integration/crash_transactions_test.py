@@ -11,8 +11,9 @@ import time
 import confluent_kafka
 from node import Node, wait_for
 from reading import read_to_end
+from tier import by_tier
 
-CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else 30
+CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(8, 30)
 PARTITIONS = 4
 WAIT = 60
 

@@ -7,17 +7,19 @@ import os
 import random
 import shutil
 import struct
-import sys
+import tarfile
 import tempfile
-import time
 
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from node import Node, wait_for
-from tool_pair import Pair
+from tier import FULL
+from tool_pair import KafkaNode, Pair
+from tool_recording import Recording
 
 TOOL = "kafka-dump-log.sh"
+ARCHIVE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../compat/920d972.tar.xz")
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 FIRST = "0" * 20
 NOISE = random.Random(1)
@@ -238,10 +240,36 @@ def check_options(pair, log):
         'bogus is not a recognized option'], run.err
 
 
+def check_archived_files(pair, directory):
+    """These files never change, so Kafka's dump of them is recorded."""
+    with tarfile.open(ARCHIVE) as archive:
+        archive.extractall(directory)
+    data = os.path.join(directory, "clean/data")
+    text = sound(dump(pair, "--print-data-log", of=files(data, "ledger-0/*.log")))
+    assert "endTxnMarker: COMMIT" in text
+    sound(dump(pair, of=files(data, "orders-0/0*")))
+    sound(dump(pair, "--offsets-decoder", of=files(data, "__consumer_offsets-*/*.log")[:2]))
+    state = files(data, "__transaction_state-*/*.log")
+    sound(dump(pair, "--transaction-log-decoder", of=state[:1]))
+    sound(dump(pair, "--cluster-metadata-decoder", "--max-bytes", "1500",
+               of=files(data, "__cluster_metadata-0/*.log")))
+
+
+def check_kafka_node(pair):
+    with KafkaNode() as kafka:
+        create(kafka.address, "t", 2, segment_bytes="1048576")
+        for codec in CODECS:
+            produce(kafka.address, "t", codec, 1000, enable_idempotence=codec == "lz4")
+        for number, how in enumerate(["commit_transaction", "abort_transaction"]):
+            transaction(kafka.address, f"tx-{number}", "t", how)
+        commit(kafka.address, "group", "t", 4000)
+        kafka.process.terminate()
+        wait_for(lambda: kafka.process.poll() is not None, 60, "Kafka has stopped")
+        check_kafka_files(pair, os.path.join(kafka.directory, "data"))
+
+
 def main():
     pair = Pair()
-    # Imported late: it ends the program where Kafka cannot be installed, as Pair does.
-    from kafka_node import KafkaNode  # pylint: disable=import-outside-toplevel
     with tempfile.TemporaryDirectory(prefix="weir-dump.") as directory:
         with Node() as node:
             load_our_node(node)
@@ -250,20 +278,12 @@ def main():
             check_damaged(pair, directory, partition)
             check_damaged_indexes(pair, directory, partition)
             check_options(pair, os.path.join(partition, FIRST + ".log"))
-        with KafkaNode() as kafka:
-            create(kafka.address, "t", 2, segment_bytes="1048576")
-            for codec in CODECS:
-                produce(kafka.address, "t", codec, 1000, enable_idempotence=codec == "lz4")
-            for number, how in enumerate(["commit_transaction", "abort_transaction"]):
-                transaction(kafka.address, f"tx-{number}", "t", how)
-            commit(kafka.address, "group", "t", 4000)
-            kafka.process.terminate()
-            wait_for(lambda: kafka.process.poll() is not None, 60, "Kafka has stopped")
-            check_kafka_files(pair, os.path.join(kafka.directory, "data"))
-    print(f"dump_log_test: {pair.jvm_starts} dumps compared")
+        if FULL:
+            check_kafka_node(pair)
+        pair.recording = Recording("dump_log")
+        check_archived_files(pair, directory)
+    pair.recording.finish()
 
 
 if __name__ == "__main__":
-    begin = time.monotonic()
     main()
-    print(f"{time.monotonic() - begin:.0f} s", file=sys.stderr)

@@ -11,6 +11,7 @@ import sys
 
 from node import WEIR, Node
 from raw_client import read_varint
+from tier import FULL
 from transaction_client import TransactionClient
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../peers"))
@@ -136,7 +137,8 @@ def the_java_client(kafka):
 
 def main():
     an_older_directory()
-    the_java_client(install())
+    if FULL:
+        the_java_client(install())
 
 
 if __name__ == "__main__":

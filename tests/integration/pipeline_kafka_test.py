@@ -14,6 +14,7 @@ from kafka_node import KafkaNode
 from node import Node, wait_for
 from pipeline_process import Pipeline, weir
 from reading import read_to_end
+from tier import FULL
 
 BODY = """
 [source.app]
@@ -151,7 +152,8 @@ POLLED = "kafka_connect_source_task_source_record_poll_total"
 
 def main():
     run_through_restarts()
-    run_against_kafka()
+    if FULL:
+        run_against_kafka()
 
 
 main()

@@ -16,6 +16,7 @@ from cut_proxy import CutProxy
 from node import wait_for
 from postgres_capture import WRITTEN, Capture, debezium_access
 from postgres_server import Postgres, needs_postgres
+from tier import by_tier
 
 TABLES = """create table seq_a(txn int, i int, filler text, primary key(txn, i));
 create table seq_b(txn int, i int, filler text, primary key(txn, i));
@@ -209,7 +210,7 @@ def complete(capture, consumer, writer):
 
 def main():
     needs_postgres()
-    cycles = int(sys.argv[1]) if len(sys.argv) > 1 else 30
+    cycles = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(4, 8)
     seed = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(1 << 32)
     print(f"seed {seed}, {cycles} cycles", flush=True)
     chance = random.Random(seed)

@@ -13,6 +13,7 @@ from node import wait_for
 from postgres_capture import Capture, debezium_access
 from postgres_random_changes import TYPES, Table
 from postgres_server import Postgres, needs_postgres
+from tier import by_tier
 
 PLACEHOLDER = "__debezium_unavailable_value"
 SERVER_FAULT = "unexpected duplicate for tablespace"
@@ -218,7 +219,7 @@ def read_to_mark(capture, reader, rebuilt, number):
 
 def main():
     needs_postgres()
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 10
+    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(3, 10)
     seed = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(1 << 32)
     assert run(rounds, seed) or run(rounds, seed + 1), "Postgres failed to decode two seeds"
 

@@ -38,9 +38,10 @@ def as_server(*command):
 
 
 class Postgres:
-    """`rules` are lines of pg_hba.conf before the others; settings as in postgresql.conf."""
+    """`rules` are lines of pg_hba.conf before the others; settings as in postgresql.conf.
+    `copy_of` is a data directory to start from, instead of an empty one."""
 
-    def __init__(self, rules="", **settings):
+    def __init__(self, rules="", copy_of=None, **settings):
         self.directory = tempfile.mkdtemp(prefix="weir-postgres.")
         self.data = os.path.join(self.directory, "data")
         self.log_path = os.path.join(self.directory, "log")
@@ -48,16 +49,27 @@ class Postgres:
         self.running = False
         if os.getuid() == 0:
             shutil.chown(self.directory, "postgres", "postgres")
-        self.initialise({**SETTINGS, **settings}, rules)
+        if copy_of:
+            self.copy(copy_of)
+        else:
+            self.initialise()
+        self.configure({**SETTINGS, **settings}, rules)
         atexit.register(self.close)
 
-    def initialise(self, settings, rules):
+    def copy(self, data):
+        shutil.copytree(data, self.data)
+        if os.getuid() == 0:
+            subprocess.run(["chown", "-R", "postgres:", self.data], check=True)
+
+    def initialise(self):
         password = os.path.join(self.directory, "password")
         with open(password, "w", encoding="ascii") as out:
             out.write(PASSWORD)
         os.chmod(password, 0o644)  # the directory is closed to others
         self.run("initdb", "-D", self.data, "-U", "postgres", "--pwfile", password, "-E", "UTF8",
                  "--locale=C.UTF-8", "--no-sync", "-A", "scram-sha-256")
+
+    def configure(self, settings, rules):
         with open(os.path.join(self.data, "postgresql.conf"), "a", encoding="ascii") as out:
             out.writelines(f"{name} = {value}\n" for name, value in settings.items())
             out.write(f"port = {self.port}\nunix_socket_directories = '{self.directory}'\n")

@@ -10,6 +10,7 @@ import confluent_kafka
 
 from node import Node, wait_for
 from raw_client import RawClient, batch
+from tier import check_speed
 from wire import string
 
 
@@ -63,7 +64,7 @@ def stop_while_a_member_waits():
         wait_for(lambda: b"PreparingRebalance" in watcher.ask(15, 0, name), 20, "a waiting member")
         begun = time.monotonic()
         node.stop()
-        assert time.monotonic() - begun < 20, "the stop waited for the member"
+        check_speed(time.monotonic() - begun, 20, "the stop with a waiting member")
         client.close()
         watcher.close()
 
@@ -87,7 +88,7 @@ def stop_while_clients_wait():
         wait_for(lambda: done in node.page("/metrics")[1], 20, "six answers")
         begun = time.monotonic()
         node.stop()
-        assert time.monotonic() - begun < 10, "the stop waited for a client"
+        check_speed(time.monotonic() - begun, 10, "the stop with waiting clients")
         assert waiting.connection.receive(), "a fetch that waited was not answered"
         lazy.close()
         waiting.close()

@@ -15,6 +15,7 @@ import sys
 from node import wait_for
 from pipeline_process import Pipeline
 from reading import read_to_end
+from tier import by_tier
 
 WRITTEN = "kafka_connect_source_task_source_record_write_total"
 PIPELINE = """
@@ -137,7 +138,7 @@ def check_files(pipeline, written):
 
 
 def main():
-    cycles = int(sys.argv[1]) if len(sys.argv) > 1 else 20
+    cycles = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(6, 20)
     seed = int(sys.argv[2]) if len(sys.argv) > 2 else random.randrange(1 << 32)
     print(f"seed {seed}, {cycles} cycles")
     chance = random.Random(seed)
@@ -161,8 +162,8 @@ def main():
                     log.rotate()
             before = pipeline.metric(WRITTEN)
             if chance.random() < 0.5:  # killed in the middle of it, or after some of it
-                wait_for(lambda: pipeline.metric(WRITTEN) > before or chance.random() < 0.05, 30,
-                         "something was written")
+                wait_for(lambda before=before: pipeline.metric(WRITTEN) > before
+                         or chance.random() < 0.05, 30, "something was written")
             pipeline.kill()
             for log in logs:
                 for _ in range(chance.randrange(3)):

@@ -1,5 +1,6 @@
-"""Two programs of the same name, ours and Apache Kafka's, run on the same input and compared: what
-they print, what they say on standard error, how they end. A JVM costs 1.5 s of CPU: use it well."""
+"""Runs a tool of ours and Apache Kafka's tool of that name on the same input, and compares their
+output, errors and exit codes. A JVM costs 1.5 s of CPU, so Kafka's tools run only with --full. In
+the default run ours takes their place, and is compared with a recording if the test has one."""
 import os
 import re
 import subprocess
@@ -8,9 +9,10 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from node import WEIR
+from tier import FULL
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../peers"))
-from kafka_node import install  # noqa: E402
+from kafka_node import KafkaNode, install  # noqa: E402,F401
 
 # The cheap compiler alone: these programs live for a second.
 JVM = "-Xmx256M -XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=off"
@@ -40,14 +42,15 @@ class Run:
 
 
 class Pair:
-    def __init__(self):
-        self.kafka = install()
-        self.jvm_starts = 0
+    def __init__(self, recording=None):
+        self.kafka = install() if FULL else None
+        self.recording = recording
         # The classes that a tool loads are kept by its first run: the others start quicker.
         self.archives = tempfile.TemporaryDirectory(prefix="weir-classes.")
 
     def java(self, tool, *arguments, text=None):
-        self.jvm_starts += 1
+        if not FULL:
+            return self.ours(tool, *arguments, text=text)
         archive = os.path.join(self.archives.name, tool + ".jsa")
         how = "SharedArchiveFile" if os.path.exists(archive) else "ArchiveClassesAtExit"
         return Run(os.path.join(self.kafka, "bin", tool), arguments, text,
@@ -58,16 +61,26 @@ class Pair:
 
     def both(self, tool, *arguments, text=None):
         """At the same time: for what changes nothing."""
+        if not FULL:
+            return (self.ours(tool, *arguments, text=text),) * 2
         with ThreadPoolExecutor(1) as pool:
             java = pool.submit(self.java, tool, *arguments, text=text)
             ours = self.ours(tool, *arguments, text=text)
             return java.result(), ours
 
-    def same(self, tool, *arguments, text=None, err=True):
+    def same(self, tool, *arguments, text=None, **options):
         """Both do the same. Returns our run."""
         java, ours = self.both(tool, *arguments, text=text)
-        compare(tool, java, ours, err)
+        self.compare(tool, java, ours, **options)
         return ours
+
+    def compare(self, tool, java, ours, err=True, is_repeatable=True):
+        """Output that differs from run to run is compared only with Kafka's tool itself."""
+        compare(tool, java, ours, err)
+        if self.recording and is_repeatable:
+            self.recording.check(" ".join((tool, *ours.arguments)), ours.code,
+                                 ours.out.decode(errors="backslashreplace"),
+                                 "\n".join(ours.err) if err else "")
 
 
 def first_difference(java, ours):

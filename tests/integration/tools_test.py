@@ -1,15 +1,14 @@
 """Goal: Kafka's command line tools that are part of the program do what Apache Kafka 4.3.1's do:
 the same standard output to the byte, the same message on standard error, the same exit code.
-Method: two nodes that are made equal; each line of CASES is run by Kafka's tool against the one and
-by the link to the program against the other, in turn, so that changes are made on both.
+Method: run the lines of CASES in order against a node, and compare the results with the recorded
+ones of Kafka's tools. With --full, Kafka's tools also run them against a second node.
 
 Only what no two runs share is made the same first: ids, times, addresses, directories, the position
 of the metadata log. Of standard error the message counts: usage texts are our own, and stack traces
 are left out. Where Kafka prints in the order of a HashMap, so do we; kafka-delete-records prints in
 an order that changes from run to run (an immutable map of Java), so its lines are sorted first.
 
-Without Java the first part still runs: no JVM takes part, and the examples of docs/TOOLS.md print
-what they say."""
+The tools must also work without Java, and the examples of docs/TOOLS.md must print their output."""
 import os
 import re
 import shlex
@@ -19,6 +18,8 @@ import sys
 import tempfile
 
 from node import WEIR, Node, free_port
+from tier import FULL
+from tool_recording import Recording
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BIN = os.path.dirname(os.path.abspath(WEIR))
@@ -248,6 +249,17 @@ def java_side(node, directory):
     return side
 
 
+def run_cases(side):
+    """The exit code, output and message of each case."""
+    first, *others = CASES.strip().splitlines()
+    seed(side.node)
+    results = {first: side.run(first)}
+    fill(side.node)
+    results |= {case: side.run(case) for case in others}
+    side.node.stop()
+    return results
+
+
 def main():
     check_links()
     with Node() as node:
@@ -259,23 +271,19 @@ def main():
         for name, content in FILES.items():
             with open(os.path.join(directory, name), "w", encoding="utf-8") as out:
                 out.write(content)
-        with Node() as theirs, Node() as ours:
-            kafka = java_side(theirs, directory)
-            weir = Side(ours, BIN, directory)
-            for node in (theirs, ours):
-                seed(node)
-            failures = 0
-            for index, case in enumerate(CASES.strip().splitlines()):
-                expected, found = kafka.run(case), weir.run(case)
-                if expected != found:
-                    failures += 1
-                    print(f"{case}\n  kafka: {expected}\n  weir:  {found}")
-                if index == 0:
-                    for node in (theirs, ours):
-                        fill(node)
-            assert failures == 0, f"{failures} differ"
-            theirs.stop()
-            ours.stop()
+        with Node() as node:
+            found = run_cases(Side(node, BIN, directory))
+        if FULL:
+            with Node() as node:
+                expected = run_cases(java_side(node, directory))
+            different = [case for case in found if found[case] != expected[case]]
+            for case in different:
+                print(f"{case}\n  kafka: {expected[case]}\n  weir:  {found[case]}")
+            assert not different, f"{len(different)} differ"
+        recording = Recording("tools", [(r"^(__consumer_offsets:\d+:)\d+", r"\1N")])
+        for case, result in found.items():
+            recording.check(case, *result)
+        recording.finish()
     finally:
         shutil.rmtree(directory, ignore_errors=True)
 

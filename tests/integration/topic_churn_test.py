@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from node import Node
 from raw_client import RawClient, batch
+from tier import by_tier
 
 PARTITIONS = 8
 # Success, OFFSET_OUT_OF_RANGE, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER
@@ -34,7 +35,7 @@ def repeat(node, request, partition, done):
 
 
 def main():
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 200
+    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(50, 200)
     done = threading.Event()
     with Node(weir_shards=4) as node, ThreadPoolExecutor(2 * PARTITIONS) as pool:
         admin = RawClient(node.port)

@@ -9,11 +9,14 @@ import re
 import time
 
 from node import Node
-from tool_pair import Pair, compare
+from tier import FULL
+from tool_pair import Pair
+from tool_recording import Recording
 from transaction_client import TransactionClient
 
 LIMIT_MS = 20
 BEGUN_S = 1_700_000_000  # by the records of TransactionClient
+MASKS = ((r"Epoch: \d+", "Epoch: N"), (r"\t\d{7,8} *\t$", "\tMINUTES"))
 
 
 def minutes_open():
@@ -27,7 +30,7 @@ def same(pair, node, tool, *arguments, err=True):
     while minute != minutes_open():
         minute = minutes_open()
         java, ours = pair.both(*line)
-    compare(line[0], java, ours, err)
+    pair.compare(line[0], java, ours, err)
     return ours
 
 
@@ -37,7 +40,7 @@ def in_turn(pair, node, tool, *arguments, undo):
     java = pair.java(*line)
     undo()
     ours = pair.ours(*line)
-    compare(line[0], java, ours)
+    pair.compare(line[0], java, ours)
     return ours
 
 
@@ -174,7 +177,7 @@ def hanging(pair, node, client):
     row = same(pair, node, "transactions", "find-hanging", *where).out.decode().split("\n")[1]
     ours = pair.ours("kafka-transactions.sh", "--bootstrap-server", node.address, "abort", *where,
                      "--start-offset", row.split()[5])
-    compare("kafka-transactions.sh", java, ours)
+    pair.compare("kafka-transactions.sh", java, ours)
     same(pair, node, "transactions", "find-hanging", *where)
     # The same by what an older broker tells of it.
     hang("lost-again", 1)
@@ -183,7 +186,7 @@ def hanging(pair, node, client):
     ours = pair.ours("kafka-transactions.sh", "--bootstrap-server", node.address, "abort", *where,
                      "--producer-id", fields[2], "--producer-epoch", fields[3],
                      "--coordinator-epoch", fields[4])
-    compare("kafka-transactions.sh", java, ours)
+    pair.compare("kafka-transactions.sh", java, ours)
     told = same(pair, node, "transactions", "describe-producers", *where).out.decode()
     assert all(line.split()[5] == "None" for line in told.strip().split("\n")[1:]), told
 
@@ -220,7 +223,7 @@ def speed(pair, node):
 
 
 def main():
-    pair = Pair()
+    pair = Pair(Recording("transaction_tools", MASKS))
     with Node(transaction_partition_verification_enable="false") as node:
         client = TransactionClient(node.port)
         client.create("t", 3)
@@ -229,9 +232,10 @@ def main():
         terminating(pair, node, client)
         elections(pair, node, node.directory)
         features(pair, node, client)
-        speed(pair, node)
+        if FULL:
+            speed(pair, node)
         node.stop()
-    print(f"{pair.jvm_starts} starts of a JVM")
+    pair.recording.finish()
 
 
 if __name__ == "__main__":

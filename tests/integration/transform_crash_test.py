@@ -16,6 +16,7 @@ from kafka_node import KafkaNode
 from node import Node, wait_for
 from pipeline_process import Pipeline, weir
 from reading import read_to_end
+from tier import FULL
 
 BODY = """
 [transform.t]
@@ -114,8 +115,9 @@ def main():
     embedded()
     with Node() as node:
         two_workers(node, "built-in")
-    with KafkaNode() as kafka:
-        two_workers(kafka, "librdkafka")
+    if FULL:
+        with KafkaNode() as kafka:
+            two_workers(kafka, "librdkafka")
 
 
 main()

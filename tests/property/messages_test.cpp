@@ -5,9 +5,11 @@
 
 #include "broker/protocol/messages/all.hpp"
 #include "tests/property/random_values.hpp"
+#include "tests/support/tier.hpp"
 
 namespace weir::broker::protocol {
 
+// NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is a type
 #define X(type) void fill(type& value, int version, random_values& random);
 #include "broker/protocol/messages/all.tbl"
 #undef X
@@ -102,7 +104,7 @@ void refuse_prefixes(const message_case& of, std::int16_t version, std::uint64_t
 }
 
 TEST(message_properties, every_message_of_every_version_comes_back_as_it_was) {
-    constexpr int rounds = 200;
+    const int rounds = test::by_tier(20, 200);
     for (const auto& each : cases) {
         for (auto version = each.min_version; version <= each.max_version; ++version) {
             for (int round = 0; round < rounds; ++round) {

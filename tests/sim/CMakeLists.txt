@@ -25,8 +25,9 @@ if(WEIR_SANITIZE OR WEIR_FUZZ)
   set_target_properties(weir_simulation weir_sim weir_sim_planted PROPERTIES EXCLUDE_FROM_ALL ON)
   return()
 endif()
-add_test(NAME sim_seeds COMMAND weir_sim 1 2000 2)
-add_test(NAME sim_test COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/sim_test.py
-                               $<TARGET_FILE:weir_sim> $<TARGET_FILE:weir_sim_planted>)
-set_tests_properties(sim_seeds PROPERTIES PROCESSORS 2)
-set_tests_properties(sim_seeds sim_test PROPERTIES TIMEOUT 600 LABELS sim)
+weir_add_test(sim_seeds LABELS sim cluster COMMAND weir_sim 1 300)
+weir_add_test(sim_more_seeds FULL_ONLY LABELS sim cluster COMMAND weir_sim 301 1700 2
+              PROPERTIES PROCESSORS 2)
+weir_add_test(sim_test LABELS sim cluster
+  COMMAND /usr/bin/python3 tests/sim/sim_test.py $<TARGET_FILE:weir_sim>
+          $<TARGET_FILE:weir_sim_planted>)

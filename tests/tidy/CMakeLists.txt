@@ -1,7 +1,6 @@
 # The rules of STYLE that a program can check; tests/tidy/rules.toml holds them.
-add_test(NAME tidy COMMAND /usr/bin/python3 tests/tidy/tidy.py
-         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(tidy PROPERTIES TIMEOUT 300 ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
+weir_add_test(tidy LABELS lint COMMAND /usr/bin/python3 tests/tidy/tidy.py)
+weir_add_test(lint_test LABELS lint COMMAND /usr/bin/python3 tests/tidy/lint_test.py)
 
 # What tests/lint.py needs from the release build.
 add_library(weir_own_code MODULE EXCLUDE_FROM_ALL own_code.cpp)
@@ -10,5 +9,4 @@ set_target_properties(weir_own_code PROPERTIES CXX_STANDARD 17)  # as LLVM's hea
 add_custom_target(weir_lint_inputs)
 add_dependencies(weir_lint_inputs weir_own_code weir_headers weir_protocol)
 # Runs last: tests/run.sh has started the same work in the background.
-add_test(NAME lint COMMAND nice tests/lint.py WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(lint PROPERTIES TIMEOUT 3000 COST -1)
+weir_add_test(lint LABELS lint COMMAND nice tests/lint.py TIMEOUT 3000 PROPERTIES COST -1)

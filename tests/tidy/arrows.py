@@ -101,7 +101,7 @@ def generated_for(files):
 def is_built(files, folder, name):
     """The nearest CMakeLists.txt above names the file, relative to itself."""
     relative = name
-    if f"/{folder}/{name}" in files.get("cmake/folder.cmake", ""):
+    if f"/{folder}/{name}" in files.get("cmake/tests.cmake", ""):
         return True  # added to every target of a kind
     while True:
         build = files.get(f"{folder}/CMakeLists.txt" if folder else "CMakeLists.txt")
@@ -115,11 +115,11 @@ def is_built(files, folder, name):
 
 
 def is_named(name, named):
-    """Run by its name, imported, or a test in a foreach of names without `_test`."""
+    """Run by its name, imported, or in a list of integration tests without `_test`."""
     stem = name.rsplit(".", 1)[0]
     ways = [re.escape(name), rf"(import|from) {stem}\b"]
     if stem.endswith("_test"):
-        ways.append(rf"\b{stem.removesuffix('_test')}\b[^()]*\)\n.*{{name}}_test")
+        ways.append(rf"weir_integration_tests\(\S+\s[^()]*\b{stem.removesuffix('_test')}\b")
     return any(re.search(way, named) for way in ways)
 
 

@@ -13,6 +13,7 @@
 #include <future>
 
 #include "connect/http/client.hpp"
+#include "tests/support/tier.hpp"
 
 namespace weir::connect::http {
 namespace {
@@ -249,7 +250,7 @@ TEST(http_server, hundreds_of_clients_at_once_are_all_answered) {
 }
 
 TEST(http_server, stopping_does_not_wait_longer_than_it_may) {
-    const auto server = started({.request_timeout = 60s});
+    const auto server = started({.request_timeout = 1h});
     raw idle(server->port());
     idle.say(get_hello);
     idle.read("hello");
@@ -259,7 +260,7 @@ TEST(http_server, stopping_does_not_wait_longer_than_it_may) {
     stuck.say("GET /hello HTT");
     const auto begin = std::chrono::steady_clock::now();
     server->stop(300ms);
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, 10s);
+    EXPECT_SPEED(std::chrono::steady_clock::now() - begin, 10s);
     EXPECT_TRUE(idle.read().ends_with("hello"));
     EXPECT_TRUE(stuck.read().ends_with("hello"));
 }

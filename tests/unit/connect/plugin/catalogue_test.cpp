@@ -2,6 +2,7 @@
 // used all the same. Method: real shared objects of plugins/, scanned by this program, which is
 // also the one that tries them (main).
 #include "connect/plugin/catalogue.hpp"
+#include "tests/support/tier.hpp"
 
 #include <gtest/gtest.h>
 
@@ -58,7 +59,7 @@ TEST(catalogue, one_that_hangs_is_given_up_at_the_deadline) {
     const auto begin = std::chrono::steady_clock::now();
     EXPECT_EQ(probe({plugins + "/broken/hanging.so"}, {.deadline = std::chrono::seconds(1)})[0],
               "the plugin hangs: loading took longer than 1 s");
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));
+    EXPECT_SPEED(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));
 }
 
 // It says nothing, and its process ends well: only the word at the end tells it apart.

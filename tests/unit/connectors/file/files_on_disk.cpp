@@ -7,6 +7,7 @@
 #include <iterator>
 #include <stdexcept>
 
+#include "tests/support/tier.hpp"
 #include "tests/unit/connectors/file/files.hpp"
 
 namespace weir::test {
@@ -82,7 +83,7 @@ bool has_own_time() {
     return false;
 }
 std::uint64_t histories_by_default() {
-    return 30;
+    return by_tier(10, 30);
 }
 
 }  // namespace weir::test

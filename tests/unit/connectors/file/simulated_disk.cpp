@@ -10,6 +10,7 @@
 
 #include "base/prng.hpp"
 #include "connectors/file/source/disk.hpp"
+#include "tests/support/tier.hpp"
 #include "tests/unit/connectors/file/files.hpp"
 
 namespace weir {
@@ -178,7 +179,7 @@ bool has_own_time() {
     return true;
 }
 std::uint64_t histories_by_default() {
-    return 100;
+    return by_tier(20, 100);
 }
 
 }  // namespace test

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "tests/support/tier.hpp"
 #include "tests/unit/connectors/file/source_rig.hpp"
 
 namespace weir::test {
@@ -537,15 +538,15 @@ TEST_F(file_source, an_append_is_noticed_at_once_and_a_stop_ends_a_poll) {
     run();
     std::thread writer([&] { append(log, "b\n"); });
     const auto begin = std::chrono::steady_clock::now();
-    rig.poll(std::chrono::seconds(10));
+    rig.poll(std::chrono::hours(1));
     rig.commit();
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(5));
+    EXPECT_SPEED(std::chrono::steady_clock::now() - begin, std::chrono::seconds(5));
     writer.join();
     EXPECT_EQ(rig.texts().size(), 2U);
     std::thread stopper([&] { rig.request_stop(); });
-    rig.poll(std::chrono::seconds(10));
+    rig.poll(std::chrono::hours(1));
     stopper.join();
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(8));
+    EXPECT_SPEED(std::chrono::steady_clock::now() - begin, std::chrono::seconds(8));
 }
 
 TEST_F(file_source, an_edited_position_is_where_reading_goes_on) {

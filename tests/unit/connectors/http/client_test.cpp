@@ -7,6 +7,7 @@
 #include <chrono>
 #include <optional>
 
+#include "tests/support/tier.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
 namespace weir::connectors::http {
@@ -14,7 +15,8 @@ namespace {
 
 using tcp = boost::asio::ip::tcp;
 
-constexpr std::int64_t whole_ms = 1200;  // of which each address has half
+// Each address has half. The default run leaves a slow machine more time for the second one.
+const std::int64_t whole_ms = test::by_tier(8000, 1200);
 
 // Connections wait in the queue of its socket for ever.
 class hung_server {
@@ -49,7 +51,7 @@ struct name_with_two_addresses {
         what.to = *parse_url(scheme + "://" + host + ":" + std::to_string(server.port()) + "/in");
         what.body = std::make_shared<const std::string>("[1]");
         over->start(std::move(what));
-        const auto& answers = over->wait(10'000);
+        const auto& answers = over->wait(30'000);
         return answers.empty() ? answer{.failure = "none came"} : answers.front();
     }
 
@@ -69,11 +71,11 @@ TEST(client, gives_an_address_that_hangs_its_part_of_the_time_and_stays_with_the
     const auto first = here.post();
     EXPECT_EQ(first.status, 200) << first.failure;
     EXPECT_GE(first.took_ms, whole_ms / 2);
-    EXPECT_LT(first.took_ms, whole_ms);
+    EXPECT_SPEED(first.took_ms, whole_ms);
     here.over->abandon();  // and its connections
     const auto second = here.post();
     EXPECT_EQ(second.status, 200) << second.failure;
-    EXPECT_LT(second.took_ms, whole_ms / 2);
+    EXPECT_SPEED(second.took_ms, whole_ms / 2);
 }
 
 // Its TLS handshake hangs; the other one has no TLS and says so at once.
@@ -86,7 +88,7 @@ TEST(client, counts_a_handshake_as_a_part_of_connecting) {
     EXPECT_EQ(got.status, 0);
     EXPECT_FALSE(got.has_reached);
     EXPECT_GE(got.took_ms, whole_ms / 2);
-    EXPECT_LT(got.took_ms, whole_ms);
+    EXPECT_SPEED(got.took_ms, whole_ms);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 
 #include "connectors/http/gzip.hpp"
 #include "connectors/http/http_sink.hpp"
+#include "tests/support/tier.hpp"
 #include "tests/unit/connectors/http/component.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
@@ -187,7 +188,7 @@ TEST(http_sink, stops_soon_and_gives_back_what_was_not_answered) {
     const auto begin = std::chrono::steady_clock::now();
     sink.request_stop();
     putting.join();
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(6));
+    EXPECT_SPEED(std::chrono::steady_clock::now() - begin, std::chrono::seconds(6));
     EXPECT_EQ(count_of(results, WEIR_RETRY), 100U);
 }
 

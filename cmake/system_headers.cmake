@@ -1,0 +1,18 @@
+# Rebuilds everything after an upgrade of a system header or of the compiler. A package gives its
+# files the time at which it was built, so Ninja takes the old objects for current, and clang then
+# refuses the precompiled headers. Every source includes an empty stamp, which system_headers.py
+# touches at the start of a build if it finds such a change.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(stamp ${PROJECT_BINARY_DIR}/system_headers.h)
+weir_targets_below(${PROJECT_SOURCE_DIR} targets)
+add_custom_target(weir_system_headers BYPRODUCTS ${stamp}
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_LIST_DIR}/system_headers.py ${stamp}
+          ${CMAKE_CXX_COMPILER} ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES}
+  COMMENT "Checking the system headers" VERBATIM)
+foreach(target ${targets})
+  get_target_property(type ${target} TYPE)
+  if(NOT type MATCHES "UTILITY|INTERFACE_LIBRARY")
+    target_compile_options(${target} PRIVATE "--include=${stamp}")
+    add_dependencies(${target} weir_system_headers)
+  endif()
+endforeach()
