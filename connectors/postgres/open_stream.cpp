@@ -175,6 +175,7 @@ class opener {
         const bool snapshots = settings_.snapshot.mode != snapshot_mode::never;
         if (!stored_ && has_slot_ && !is_ours_ && snapshots)
             return for_good(standing_in_the_way(settings_.slot.name));
+        if (verdict.is == kind::wait && is_ours_) end_silent_reader(now.slot->active_pid);
         if (verdict.is == kind::wait || verdict.is == kind::promote)
             return std::unexpected(open_failure{
                 .text = verdict.text, .retriable = true, .is_in_use = verdict.is == kind::wait});
@@ -197,6 +198,17 @@ class opener {
         if (verdict.is == kind::create || !verdict.from.is_set()) return make_slot(false);
         out_.at.at = verdict.from;
         return {};
+    }
+
+    // A node that froze or lost its network keeps the slot until wal_sender_timeout, if that is
+    // set.
+    void end_silent_reader(std::int64_t pid) {
+        const auto silence = settings_.status_interval + std::chrono::seconds(2);
+        const auto ended = out_.catalogue->query(end_silent_sender(pid, silence));
+        if (!ended || ended->size() == 0) return;
+        host_.warn("terminated process " + std::to_string(pid) +
+                   " on the server: it held the slot for an earlier run of this source, which no "
+                   "longer answers");
     }
 
     step find_publication(server_situation& now) {

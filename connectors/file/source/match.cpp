@@ -221,7 +221,12 @@ class matching {
     // Another file at the log's own path, with all that was delivered: somebody wrote it anew.
     bool is_written_anew(std::size_t each, const seen_file& file) {
         const auto& at = known_[each].at;
-        return !at.gone && at.offset > head_bytes && all_.of(at.log).positions.back() == each &&
+        // Each machine sees shared storage under a device number of its own.
+        const bool is_shared = file.file.device != at.file.device &&
+                               file.file.inode == at.file.inode &&
+                               file.file.born_ns == at.file.born_ns;
+        return !at.gone && (at.offset > head_bytes || is_shared) &&
+               all_.of(at.log).positions.back() == each &&
                bytes_.compare(at, file) == likeness::continues && is_alone(at, file);
     }
     // A deleted file that is still read: it was compressed, or moved to another disk.

@@ -28,6 +28,14 @@ std::string drop_slot(std::string_view name) {
     return "SELECT pg_drop_replication_slot(" + connection::literal(name) + ")";
 }
 
+std::string end_silent_sender(std::int64_t pid, std::chrono::milliseconds silence) {
+    return "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid = " +
+           std::to_string(pid) +
+           " AND usename = session_user AND application_name = current_setting('application_name')"
+           " AND greatest(reply_time, backend_start) < clock_timestamp() - interval '" +
+           std::to_string(silence.count()) + " ms'";
+}
+
 std::string start_replication(const source_settings& settings, std::int32_t server_version,
                               std::string_view publication, lsn from) {
     std::vector<std::pair<std::string, std::string>> parameters = {

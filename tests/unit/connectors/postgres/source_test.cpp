@@ -394,6 +394,23 @@ TEST_F(source_on_server, a_slot_in_use_is_waited_for) {
     EXPECT_THAT(other.error(), HasSubstr("is in use"));
 }
 
+// The first run reports so rarely that it looks frozen to the second.
+TEST_F(source_on_server, a_slot_is_taken_from_an_earlier_run_that_is_silent) {
+    rows(1, 1);
+    rig_->set("status.update.interval.ms", "50000");
+    ASSERT_TRUE(rig_->start());
+    ASSERT_TRUE(rig_->wait_for(1)) << rig_->error();
+    source_rig other(server_->dsn("captured"));
+    other.positions() = rig_->positions();
+    other.set("status.update.interval.ms", "100");
+    ASSERT_TRUE(other.start());
+    rows(2, 2);
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(40);
+    while (!other.poll() && std::chrono::steady_clock::now() < deadline)
+        ASSERT_EQ(other.status(), WEIR_RETRY) << other.error();
+    EXPECT_TRUE(other.wait_for(1)) << other.error();
+}
+
 TEST_F(source_on_server, a_table_that_is_added_is_read_beside_the_stream) {
     must(*sql_, "CREATE TABLE b (id int PRIMARY KEY, v text)");
     must(*sql_, "INSERT INTO b SELECT g, 'b' FROM generate_series(1, 100) g");
