@@ -217,14 +217,21 @@ std::size_t group_consumer::poll(poll_times times, std::size_t count_max, messag
 }
 
 client_result<void> group_consumer::commit(const std::vector<assignment>& next,
-                                           milliseconds timeout) {
+                                           milliseconds timeout,
+                                           const std::function<bool()>& gives_up) {
     if (next.empty()) return {};
     const auto list = list_of(next);
     auto* client = state_->client->get();
     const queue_owner queue(rd_kafka_queue_new(client));
     const auto asked = rd_kafka_commit_queue(client, list.get(), queue.get(), nullptr, nullptr);
     if (asked != RD_KAFKA_RESP_ERR_NO_ERROR) return std::unexpected(error_of(asked));
-    const event_owner event(rd_kafka_queue_poll(queue.get(), static_cast<int>(timeout.count())));
+    constexpr milliseconds slice{200};
+    event_owner event;
+    for (auto left = timeout; !event && left.count() > 0; left -= slice) {
+        event.reset(
+            rd_kafka_queue_poll(queue.get(), static_cast<int>(std::min(left, slice).count())));
+        if (gives_up && gives_up()) break;
+    }
     if (!event) return std::unexpected(error_of(RD_KAFKA_RESP_ERR__TIMED_OUT));
     auto error = rd_kafka_event_error(event.get());
     const auto* answer = rd_kafka_event_topic_partition_list(event.get());

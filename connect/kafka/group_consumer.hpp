@@ -39,7 +39,8 @@ class group_consumer {
     };
     std::size_t poll(poll_times times, std::size_t count_max, message_batch& into);
     // Reading begins at these offsets if the group's process ends now.
-    client_result<void> commit(const std::vector<assignment>& next, milliseconds timeout);
+    client_result<void> commit(const std::vector<assignment>& next, milliseconds timeout,
+                               const std::function<bool()>& gives_up = {});
     void pause(const std::vector<assignment>& partitions);
     void resume(const std::vector<assignment>& partitions);
     // The end of a partition as of the last answer of its leader; nothing before the first one.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "connect/kafka/offsets.hpp"
 #include "connect/stores/position_json.hpp"
 
 namespace weir::connect::stores {
@@ -40,16 +41,10 @@ class reader {
         }
     }
 
-    // Where reading ends is what the leader said with its first answer.
-    bool is_done(const kafka::consumer& from, const std::vector<std::int32_t>& partitions) {
-        return std::ranges::all_of(partitions, [&](std::int32_t each) {
-            if (!reached_.contains(each)) return false;
-            if (!ends_.contains(each)) {
-                const auto high = from.high_watermark(std::string(positions_topic), each);
-                if (!high) return false;
-                ends_[each] = *high;
-            }
-            return reached_[each] >= ends_[each];
+    bool has_reached(const std::vector<kafka::assignment>& ends) const {
+        return std::ranges::all_of(ends, [this](const auto& each) {
+            const auto found = reached_.find(each.partition);
+            return found != reached_.end() && found->second >= each.offset;
         });
     }
 
@@ -59,7 +54,6 @@ class reader {
   private:
     const std::string& component_;
     std::map<std::int32_t, std::int64_t> reached_;
-    std::map<std::int32_t, std::int64_t> ends_;
     std::map<std::string, std::pair<std::int64_t, std::int32_t>> newest_;
 };
 
@@ -78,29 +72,53 @@ void set_up(std::vector<std::pair<std::string, std::string>>& settings) {
                                      {"queued.max.messages.kbytes", "4096"}});
 }
 
+// The high watermarks, which may lie beyond open transactions. A Fetch response also has them, but
+// only ListOffsets waits until a new leader knows all that was committed (KIP-207).
+kafka::client_result<std::vector<kafka::assignment>> find_ends(
+    read_options options, const std::function<bool()>& is_late) {
+    constexpr kafka::milliseconds call_time_max(1000);
+    constexpr kafka::milliseconds retry_pause(20);
+    options.client.settings.emplace_back("isolation.level", "read_uncommitted");
+    auto opened = kafka::consumer::create(std::move(options.client), {});
+    if (!opened) return std::unexpected(opened.error());
+    const std::string topic(positions_topic);
+    for (; !is_late(); (*opened)->poll(retry_pause, 1, [](const auto&) {})) {
+        const auto info = (*opened)->topic(topic, call_time_max);
+        if (!info || info->error_code != 0 || info->partitions.empty()) continue;
+        std::vector<kafka::assignment> ends;
+        for (const auto each : info->partitions)
+            ends.push_back({.topic = topic, .partition = each, .offset = kafka::from_end});
+        auto found = kafka::offsets_at_times(**opened, std::move(ends), call_time_max);
+        const auto is_known = [](const auto& each) { return each.offset >= 0; };
+        if (found && std::ranges::all_of(*found, is_known)) return found;
+    }
+    return std::unexpected(timed_out());
+}
+
 }  // namespace
 
 kafka::client_result<positions> read_positions(read_options options) {
-    const auto deadline = clock::now() + options.timeout;
+    const auto is_late = [deadline = clock::now() + options.timeout, stop = options.stop] {
+        return clock::now() > deadline || (stop && stop());
+    };
     reader into(options.component);
     set_up(options.client.settings);
+    const auto ends = find_ends(options, is_late);
+    if (!ends) return std::unexpected(ends.error());
     auto opened = kafka::consumer::create(std::move(options.client),
                                           [&into](const auto& what) { into.on_problem(what); });
     if (!opened) return std::unexpected(opened.error());
     auto& from = **opened;
-    const std::string topic(positions_topic);
-    const auto info = from.topic(topic, options.timeout);
+    // The client learns the leaders now, and not at its next periodic refresh.
+    const auto info = from.topic(std::string(positions_topic), options.timeout);
     if (!info) return std::unexpected(info.error());
-    if (info->error_code != 0 || info->partitions.empty()) return std::unexpected(timed_out());
-    std::vector<kafka::assignment> all;
-    for (const auto each : info->partitions)
-        all.push_back({.topic = topic, .partition = each, .offset = kafka::from_beginning});
+    auto all = *ends;
+    for (auto& each : all)
+        each.offset = kafka::from_beginning;
     if (auto assigned = from.assign(all); !assigned) return std::unexpected(assigned.error());
-    while (!into.is_done(from, info->partitions)) {
+    while (!into.has_reached(*ends)) {
         if (into.failed) return std::unexpected(*into.failed);
-        if (clock::now() > deadline || (options.stop && options.stop())) {
-            return std::unexpected(timed_out());
-        }
+        if (is_late()) return std::unexpected(timed_out());
         from.poll(kafka::milliseconds(50), 1000, [&into](const auto& each) { into.visit(each); });
     }
     from.close();

@@ -113,10 +113,7 @@ template <class Table>
 void plugin_task<Table>::destroy() {
     if (task_ == nullptr) return;
     setup_.control->on_ask_end(nullptr);
-    if (setup_.control->is_given_up()) {
-        (void)host_.release();  // the connector may have threads that still use it
-        return;
-    }
+    // Also in an abandoned run: the task may hold a slot or a lock that its successor needs.
     table_.destroy(std::exchange(task_, nullptr));
 }
 

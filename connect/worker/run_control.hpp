@@ -37,6 +37,7 @@ class run_control : public std::enable_shared_from_this<run_control> {
     void ask_end() {
         {
             const std::lock_guard lock(mutex_);
+            if (!ending_) ending_since_ = std::chrono::steady_clock::now();
             ending_ = true;
         }
         changed_.notify_all();
@@ -56,6 +57,13 @@ class run_control : public std::enable_shared_from_this<run_control> {
     bool is_paused() const { return paused_; }
     // Nobody waits for this run any more: it lets go of everything as it is.
     bool is_given_up() const { return given_up_; }
+    // The run must stop waiting for the cluster, so that it has closed its connector before it
+    // would be abandoned.
+    bool is_out_of_time(milliseconds stop_timeout) const {
+        const std::lock_guard lock(mutex_);
+        const auto spent = std::chrono::steady_clock::now() - ending_since_;
+        return given_up_ || (ending_ && spent > stop_timeout / 3);
+    }
     // Waits for `at_most`, or until it is asked to end, to pause or to go on.
     void wait(std::chrono::microseconds at_most) {
         std::unique_lock lock(mutex_);
@@ -104,6 +112,7 @@ class run_control : public std::enable_shared_from_this<run_control> {
     std::string trouble_;
     std::string write_trouble_;
     std::string partial_trouble_;
+    std::chrono::steady_clock::time_point ending_since_;
     std::mutex connector_mutex_;
     std::condition_variable changed_;
     std::function<void()> request_stop_;

@@ -96,7 +96,9 @@ read_result sink_reader::commit_offsets() {
         return std::unexpected(may_heal("cannot write dead letters: " + durable.error().text));
     }
     const auto began = std::chrono::steady_clock::now();
-    const auto done = consumer().commit(offsets, setup_.options->request_timeout);
+    const auto done = consumer().commit(offsets, setup_.options->request_timeout, [this] {
+        return setup_.control->is_out_of_time(setup_.options->stop_timeout);
+    });
     auto& metrics = *setup_.metrics;
     if (!done) {
         // Somebody else has the partitions by now, or the coordinator is away: they come again.

@@ -210,7 +210,7 @@ write_result topic_writer::send(std::span<const kafka::record> records, std::uin
         if (error) return std::unexpected(end_of(*error));
         // The queue is full: whoever is upstream waits, too.
         if (records.empty()) break;
-        if (setup_.control->is_given_up()) return std::unexpected(asked());
+        if (is_out_of_time()) return std::unexpected(may_heal("the cluster accepts no records"));
         if (auto served = serve(queue_wait); !served) return served;
         if (is_transactional()) watch_progress(queued_, true);
     }
@@ -226,7 +226,10 @@ write_result topic_writer::send_offsets(const kafka::membership& of,
 }
 
 write_result topic_writer::flush(milliseconds timeout) {
-    const bool flushed = producer_->flush(timeout);
+    const auto until = steady_ms() + timeout.count();
+    bool flushed = producer_->flush(std::min(timeout, silent_wait_max));
+    while (!flushed && !failed_ && steady_ms() < until && !is_out_of_time())
+        flushed = producer_->flush(silent_wait_max);
     if (failed_) return std::unexpected(end_of(*failed_));
     if (!flushed)
         return std::unexpected(
@@ -245,11 +248,13 @@ void topic_writer::tell_trouble(const std::string& what) {
             : "");
 }
 
-// Waits for the commit as long as the broker may need; only a run that was given up, or one that is
-// to end and has waited for the time of a request, does not.
+bool topic_writer::is_out_of_time() const {
+    return setup_.control->is_out_of_time(setup_.options->stop_timeout);
+}
+
+// Waits for the commit as long as the cluster needs, unless the run has to end.
 write_result topic_writer::commit() {
     if (!in_transaction_) return {};
-    const auto patient_until = steady_ms() + setup_.options->request_timeout.count();
     for (;;) {
         auto done = producer_->commit_transaction(
             std::min(setup_.options->request_timeout, silent_wait_max));
@@ -261,8 +266,7 @@ write_result topic_writer::commit() {
         }
         auto error = done.error();
         if (failed_) error.text = failed_->text;
-        const bool may_wait = !setup_.control->is_ending() || steady_ms() < patient_until;
-        if (error.retriable && !error.needs_abort && may_wait) {
+        if (error.retriable && !error.needs_abort && !is_out_of_time()) {
             tell_trouble(error.text);
             continue;
         }
@@ -295,7 +299,9 @@ void topic_writer::watch_progress(std::uint64_t progress, bool is_waiting) {
 
 void topic_writer::abort() {
     if (!producer_ || !in_transaction_) return;
-    const auto done = producer_->abort_transaction(setup_.options->request_timeout);
+    // If this fails, the next producer with this id aborts the transaction.
+    const auto done =
+        producer_->abort_transaction(std::min(setup_.options->request_timeout, silent_wait_max));
     if (!done)
         base::log_info("{}: cannot abort the transaction: {}", task_name(setup_),
                        done.error().text);

@@ -63,6 +63,7 @@ class topic_writer {
     write_result make_topics(std::span<const kafka::record> records);
     std::size_t fitting(std::int64_t batch_bytes_max) const;
     write_result begin();
+    bool is_out_of_time() const;
     void tell_trouble(const std::string& what);
     void watch_progress(std::uint64_t progress, bool is_waiting);
     run_end end_of(const kafka::client_error& error) const;
