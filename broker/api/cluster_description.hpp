@@ -13,6 +13,15 @@ inline const controller::endpoint_image* live_endpoint(const request_context& co
     return broker && !broker->fenced ? broker->endpoint(context.connection.listener) : nullptr;
 }
 
+// Clients send admin requests to this broker, so it must be one that they can reach.
+inline node_id controller_for(const request_context& context) {
+    if (live_endpoint(context, context.node.self)) return context.node.self;
+    for (const auto& [id, broker] : context.node.image().brokers()) {
+        if (live_endpoint(context, id)) return id;
+    }
+    return no_node;
+}
+
 // Fills a partition of a Metadata or DescribeTopicPartitions response.
 template <class Answer>
 void describe_replicas(const request_context& context, const controller::partition_image& partition,
@@ -39,7 +48,7 @@ void point_to_leader(const request_context& context, const controller::topic_ima
     const auto& image = context.node.image();
     const auto* partition = is_stale && topic ? image.partition(topic->id, index) : nullptr;
     const auto* endpoint = partition ? live_endpoint(context, partition->leader) : nullptr;
-    if (!endpoint) return;
+    if (!endpoint || context.node.replicas.context().is_deposed) return;
     const auto leader = partition->leader;
     answer.current_leader = {.leader_id = leader, .leader_epoch = partition->leader_epoch};
     const auto is_leader = [leader](const auto& each) { return each.node_id == leader; };

@@ -4,6 +4,7 @@
 //   v7    the answer has the topic id
 #include "broker/api/controller_access.hpp"
 #include "broker/api/describe_config.hpp"
+#include "broker/api/internal_topics.hpp"
 #include "broker/protocol/messages/create_topics_request.hpp"
 #include "broker/protocol/messages/create_topics_response.hpp"
 
@@ -13,7 +14,15 @@ io::task<protocol::create_topics_response> create_topics(request_context& contex
                                                          protocol::create_topics_request request) {
     auto& node = context.node;
     std::map<std::string, controller::config_values> overrides;
-    for (const auto& topic : request.topics) {
+    constexpr std::int16_t first_version_with_defaults = 4;
+    const bool takes_defaults = context.listener == listener_kind::clients &&
+                                context.version >= first_version_with_defaults;
+    for (auto& topic : request.topics) {
+        if (takes_defaults && topic.assignments.empty()) {
+            if (topic.num_partitions == -1) topic.num_partitions = partitions_by_default(node);
+            if (topic.replication_factor == -1)
+                topic.replication_factor = replicas_by_default(node);
+        }
         for (const auto& each : topic.configs) {
             if (each.value) overrides[topic.name].insert_or_assign(each.name, *each.value);
         }

@@ -4,7 +4,7 @@
 #include <string>
 #include "broker/api/authorized_operations.hpp"
 
-#include "broker/api/request_context.hpp"
+#include "broker/api/cluster_description.hpp"
 #include "broker/protocol/messages/describe_cluster_request.hpp"
 #include "broker/protocol/messages/describe_cluster_response.hpp"
 
@@ -35,7 +35,8 @@ io::task<protocol::describe_cluster_response> describe_cluster(
     response.cluster_authorized_operations =
         request.include_cluster_authorized_operations ? cluster_operations : operations_not_asked;
     response.cluster_id = context.node.cluster_id;
-    response.controller_id = of_controllers ? context.node.quorum.leader() : context.node.self;
+    response.controller_id =
+        of_controllers ? context.node.quorum.leader() : controller_for(context);
     if (of_controllers) {
         for (const auto& [id, address] : context.node.quorum.settings().voters)
             response.brokers.push_back(

@@ -162,6 +162,12 @@ io::task<network::response> serve_frame(services& node, origin from,
         co_return unknown_api_versions(header);
     }
     if (!known) co_return refuse_frame(connection, header, "this version is not supported");
+    // This broker's metadata would lead the client back to it, so the client has to ask another.
+    const bool asks_leader =
+        header.key == protocol::api_key::produce || header.key == protocol::api_key::fetch;
+    if (from == origin::clients && node.replicas.context().is_deposed && !asks_leader) {
+        co_return closing();
+    }
     header.client_id = body.get_nullable_string(false).value_or("");
     if (protocol::request_header_version(header.key, header.version) >= 2) body.skip_tags();
     if (body.failed()) co_return refuse_frame(connection, header, "the header is malformed");

@@ -24,8 +24,8 @@ protocol::create_topics_request::creatable_topic with_defaults(const services& n
                                                                const std::string& name) {
     protocol::create_topics_request::creatable_topic topic;
     topic.name = name;
-    topic.num_partitions = -1;
-    topic.replication_factor = -1;
+    topic.num_partitions = partitions_by_default(node);
+    topic.replication_factor = replicas_by_default(node);
     const auto set = [&topic](const char* key, const std::string& value) {
         auto& config = topic.configs.emplace_back();
         config.name = key;
@@ -54,6 +54,15 @@ protocol::create_topics_request::creatable_topic with_defaults(const services& n
 }
 
 }  // namespace
+
+std::int32_t partitions_by_default(const services& node) {
+    return node.config.written.find("num.partitions") ? node.config.num_partitions : -1;
+}
+
+std::int16_t replicas_by_default(const services& node) {
+    const bool is_set = node.config.written.find("default.replication.factor") != nullptr;
+    return is_set ? node.config.default_replication_factor : std::int16_t{-1};
+}
 
 bool is_internal_topic(std::string_view name) {
     return name == offsets_topic || name == transactions_topic;

@@ -22,6 +22,7 @@ outsiders find_outsiders(const replication::replica_manager& replicas, shard_job
     outsiders found;
     for (auto& job : jobs) {
         job.ended_before.reset();
+        job.ended_while_open.reset();
         const auto batch = protocol::batch_view::parse(job.batch);
         const auto partition = replicas.find(job.topic, job.index);
         if (!batch || !batch->is_transactional() || !partition) continue;
@@ -31,7 +32,10 @@ outsiders find_outsiders(const replication::replica_manager& replicas, shard_job
             found.several_producers || (found.producer && *found.producer != producer);
         found.producer = producer;
         const auto known = partition->log().producers().find(producer.id);
-        if (known.open_since != no_offset && known.epoch == producer.epoch) continue;
+        if (known.open_since != no_offset && known.epoch == producer.epoch) {
+            job.ended_while_open = known.transactions_ended;
+            continue;
+        }
         if (producer.epoch < known.epoch) continue;  // the partition will refuse it
         job.ended_before = known.transactions_ended;
         found.any = true;

@@ -86,7 +86,7 @@ io::task<protocol::metadata_response> metadata(request_context& context,
     describe_brokers(context, response);
     const auto& image = context.node.image();
     response.cluster_id = context.node.cluster_id;
-    response.controller_id = context.node.self;
+    response.controller_id = controller_for(context);
     response.cluster_authorized_operations =
         request.include_cluster_authorized_operations ? cluster_operations : operations_not_asked;
     const bool operations = request.include_topic_authorized_operations;

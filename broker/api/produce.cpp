@@ -19,10 +19,14 @@ using answer_partition = protocol::produce_response::partition_produce_response;
 
 // The transaction has ended since the batch's partition joined it.
 bool came_too_late(const replication::partition& partition, const append_job& job) {
+    const auto before = job.ended_before ? job.ended_before : job.ended_while_open;
+    if (!before) return false;
     const auto batch = protocol::batch_view::parse(job.batch);
     if (!batch) return false;
     const auto known = partition.log().producers().find(batch->producer_id());
-    return known.transactions_ended != *job.ended_before;
+    // With a newer epoch, the log itself rejects the batch, and with the error that clients expect.
+    if (!job.ended_before && known.epoch > batch->producer_epoch()) return false;
+    return known.transactions_ended != *before;
 }
 
 // Runs on the partition's shard.
@@ -40,7 +44,7 @@ void append_one(replication::replica_manager& replicas, append_job& job, std::in
         answer.error_code = error_code::not_enough_replicas;
         return;
     }
-    if (job.ended_before && came_too_late(*partition, job)) {
+    if (came_too_late(*partition, job)) {
         answer.error_code = error_code::invalid_txn_state;
         answer.error_message = "The transaction ended before the records could be appended.";
         return;

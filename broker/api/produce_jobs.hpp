@@ -24,6 +24,8 @@ struct append_job {
     // Of a batch whose partition had to join the transaction: how many transactions the producer
     // had ended there before. One more meanwhile, and the batch comes too late.
     std::optional<std::uint32_t> ended_before;
+    // The same for a partition that was in the transaction, while others of the request joined.
+    std::optional<std::uint32_t> ended_while_open;
     // The outcome.
     replication::partition_ref appended_to;
     replication::commit_point committed_at;

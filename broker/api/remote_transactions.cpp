@@ -1,5 +1,6 @@
 // The requests that a transaction needs between brokers: AddPartitionsToTxn to its coordinator, and
 // WriteTxnMarkers to the leaders of its partitions.
+#include <algorithm>
 #include <map>
 
 #include "broker/api/transaction_access.hpp"
@@ -84,7 +85,9 @@ io::task<added> ask_anywhere_to_add(services& node, add_wish wish, joining how) 
         {.min = first_version_for_brokers});
     const auto response = co_await std::move(calling);
     if (!response) co_return added(std::unexpected(error_code::coordinator_not_available));
-    co_return outcome_of(*response, verifies);
+    auto outcome = outcome_of(*response, verifies);
+    if (!outcome) node.coordinator_links.to(leader).doubt_peer();
+    co_return outcome;
 }
 
 io::task<std::vector<error_code>> mark_remotely(services& node, node_id leader,
@@ -114,6 +117,9 @@ io::task<std::vector<error_code>> mark_remotely(services& node, node_id leader,
     errors.reserve(partitions.size());
     for (const auto& each : partitions)
         errors.push_back(answered.try_emplace(each, error_code::network_exception).first->second);
+    if (std::ranges::count(errors, error_code::not_leader_or_follower) == std::ssize(errors)) {
+        node.marker_links.to(leader).doubt_peer();
+    }
     co_return errors;
 }
 

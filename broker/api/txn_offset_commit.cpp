@@ -41,13 +41,19 @@ std::vector<response_topic> refuse_unknown(const services& node, request_type& r
 }
 
 // Makes the group part of the transaction, or asks whether it is.
-io::task<error_code> add_group(request_context& context, const request_type& request) {
+io::task<error_code> add_group(request_context& context, const request_type& request,
+                               transactional_writer& writer) {
     using namespace coordinator::transaction;
     constexpr std::int16_t first_version_that_adds = 5;
     constexpr std::int16_t first_version_with_abortable = 4;
     const bool adds = context.version >= first_version_that_adds;
     const auto index = partition_of_group(context.node, request.group_id);
     if (!index) co_return index.error();
+    // From version 5 on, the end of a transaction raises the epoch.
+    if (!adds) {
+        writer.ended_before =
+            co_await transactions_ended(context.node, *index, request.producer_id);
+    }
     const add_wish wish{.transactional_id = request.transactional_id,
                         .producer = {.id = request.producer_id, .epoch = request.producer_epoch},
                         .partitions = {{.topic = coordinator::offsets_topic, .partition = *index}},
@@ -78,7 +84,9 @@ io::task<response_type> txn_offset_commit(request_context& context, request_type
         return response;
     };
     response_type response;
-    auto joining = add_group(context, *known);
+    transactional_writer writer{
+        .producer = {.id = known->producer_id, .epoch = known->producer_epoch}};
+    auto joining = add_group(context, *known, writer);
     const auto refused = co_await std::move(joining);
     if (refused != error_code::none) {
         response = failed(refused);
@@ -87,8 +95,7 @@ io::task<response_type> txn_offset_commit(request_context& context, request_type
             core.commit_with_transaction(token, *known, now, out);
         };
         auto asking =
-            ask_for<response_type>(node, known->group_id, std::move(step), failed,
-                                   {.id = known->producer_id, .epoch = known->producer_epoch});
+            ask_for<response_type>(node, known->group_id, std::move(step), failed, writer);
         response = co_await std::move(asking);
     }
     merge_topics(response.topics, std::move(unknown));

@@ -9,6 +9,7 @@ namespace {
 
 // A label travels as a supported feature, which Kafka's controller stores without knowing it.
 constexpr std::string_view label_prefix = "weir.label.";
+constexpr std::string_view default_prefix = "weir.default.";
 constexpr auto call_time_max = std::chrono::seconds(2);
 constexpr auto short_pause = std::chrono::milliseconds(20);
 constexpr auto registration_pause = std::chrono::milliseconds(250);
@@ -29,6 +30,8 @@ Request registration_of(const node_profile& profile) {
     }
     for (const auto& each : profile.labels)
         request.features.push_back({.name = std::string(label_prefix) + each});
+    for (const auto& each : profile.defaults)
+        request.features.push_back({.name = std::string(default_prefix) + each});
     return request;
 }
 
@@ -39,6 +42,16 @@ bool has_label(const broker_image& broker, std::string_view label) {
         return each.name.starts_with(label_prefix) &&
                std::string_view(each.name).substr(label_prefix.size()) == label;
     });
+}
+
+std::vector<std::string> defaults_of(const broker_image& broker) {
+    std::vector<std::string> found;
+    for (const auto& each : broker.registration.features) {
+        if (each.name.starts_with(default_prefix)) {
+            found.push_back(each.name.substr(default_prefix.size()));
+        }
+    }
+    return found;
 }
 
 io::task<bool> register_controller(controller_gateway& gateway, node_profile profile) {
@@ -174,11 +187,31 @@ io::task<error_code> broker_lifecycle::send_registration() {
     co_return error;
 }
 
+// The controller has answered a heartbeat.
+io::task<void> broker_lifecycle::confirm(io::time_point sent_at) {
+    // After missed heartbeats, this broker may have been fenced without knowing it yet.
+    const bool is_late = confirmed_at_ != io::time_point() &&
+                         sent_at - confirmed_at_ > 2 * interval_ &&
+                         loader_.image().brokers().size() > 1;
+    const bool may_be_behind = (is_late || has_stepped_down_) && !is_leaving_;
+    const bool is_current = !may_be_behind || co_await gateway_.catch_up_with_leader();
+    if (is_current) confirmed_at_ = sent_at;
+    if (is_leaving_) co_return;
+    if (is_current && !is_unfit_) has_stepped_down_ = false;
+    const bool is_deposed = has_stepped_down_ && !is_current;
+    if (std::exchange(is_deposed_, is_deposed) == is_deposed) co_return;
+    if (is_deposed) {
+        base::log_warn("sending clients to other brokers until this one can read the metadata");
+    }
+    co_await hooks_.on_deposed(is_deposed);
+}
+
 io::task<void> broker_lifecycle::send_heartbeat() {
     const auto wakes = wakes_sent_ = wakes_;
-    const bool is_unfit = co_await hooks_.is_unfit();
+    const auto reason = co_await hooks_.why_unfit();
+    const bool is_unfit = !reason.empty();
     if (is_unfit && !is_unfit_) {
-        base::log_warn("asking the controller to fence this broker until all its logs are online");
+        base::log_warn("asking the controller to fence this broker: {}", reason);
     }
     is_unfit_ = is_unfit;
     has_stepped_down_ = has_stepped_down_ || is_unfit;
@@ -195,16 +228,7 @@ io::task<void> broker_lifecycle::send_heartbeat() {
     if (response.error_code == error_code::none) {
         wakes_confirmed_ = wakes;
         has_left_ = response.should_shut_down;
-        // After missed heartbeats, this broker may have been fenced without knowing it yet.
-        const bool is_late = confirmed_at_ != io::time_point() && !is_leaving_ &&
-                             sent_at - confirmed_at_ > 2 * interval_ &&
-                             loader_.image().brokers().size() > 1;
-        const bool is_back = has_stepped_down_ && !is_unfit && !is_leaving_;
-        const bool may_be_behind = is_late || is_back;
-        if (!may_be_behind || co_await gateway_.catch_up_with_leader()) {
-            confirmed_at_ = sent_at;
-            if (is_back) has_stepped_down_ = false;
-        }
+        co_await confirm(sent_at);
     } else if (response.error_code == error_code::request_timed_out) {
         ++wakes_;  // the call has taken its time already
     } else if (response.error_code == error_code::stale_broker_epoch) {

@@ -16,19 +16,25 @@ struct node_profile {
     std::vector<endpoint_image> endpoints;
     // Names that other nodes can look up in the metadata (has_label).
     std::vector<std::string> labels;
+    // The defaults for new topics, such as "num.partitions=6" (defaults_of).
+    std::vector<std::string> defaults;
     // The epoch of the previous process, if all that it acknowledged is still on the disk.
     std::int64_t previous_epoch = -1;
 };
 
 bool has_label(const broker_image& broker, std::string_view label);
+// Empty for brokers of Kafka and of earlier releases.
+std::vector<std::string> defaults_of(const broker_image& broker);
 // Registers a voter, as Kafka's controllers and tools expect. False if it is to be tried again.
 io::task<bool> register_controller(controller_gateway& gateway, node_profile profile);
 
 struct lifecycle_hooks {
     // Runs before the broker takes any role in a new broker epoch.
     std::function<void()> on_registered;
-    // Whether the broker has replicas that cannot work, so that others have to take over.
-    std::function<io::task<bool>()> is_unfit;
+    // Why other brokers have to take over all partitions; empty if there is no reason.
+    std::function<io::task<std::string>()> why_unfit;
+    // Whether the broker is fenced and its metadata does not show the consequences.
+    std::function<io::task<void>(bool)> on_deposed;
 };
 
 class broker_lifecycle {
@@ -64,6 +70,7 @@ class broker_lifecycle {
     io::task<void> run();
     io::task<error_code> send_registration();
     io::task<void> send_heartbeat();
+    io::task<void> confirm(io::time_point sent_at);
     io::task<void> pause(io::duration time);
     const broker_image* own_entry() const;
     bool is_heartbeat_due() const;
@@ -84,6 +91,7 @@ class broker_lifecycle {
     bool is_cordoned_ = false;
     bool is_unfit_ = false;
     bool has_stepped_down_ = false;
+    bool is_deposed_ = false;
     bool is_leaving_ = false;
     bool has_left_ = false;
     bool is_stopping_ = false;

@@ -94,6 +94,7 @@ io::task<std::optional<Response>> controller_gateway::attempt(const Request& req
             links_.to(to).call<Response>(quorum_.settings().voters.at(to), request, options);
         auto answer = co_await std::move(calling);
         if (answer) response = std::move(answer->body);
+        if (response && is_misdirected(*response)) links_.to(to).doubt_peer();
     } else if constexpr (std::is_same_v<Request, protocol::describe_quorum_request>) {
         response = raft::answer(quorum_, request);
     } else {

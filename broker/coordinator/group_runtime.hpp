@@ -30,8 +30,9 @@ class group_runtime {
     // Runs a step that reads; its result counts when all it may have seen is committed.
     io::task<error_code> read(std::function<void(const group::group_core&)> call);
 
-    // The partition knows a newer epoch of this producer.
-    bool is_fenced(const log_producer& producer) const { return log_.is_fenced(producer); }
+    log::known_producer find_producer(producer_id id) const {
+        return log_.partition()->log().producers().find(id);
+    }
     // A marker of the producer's transaction was appended to the partition.
     void end_transaction(producer_id producer, bool commits);
 

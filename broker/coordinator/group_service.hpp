@@ -27,8 +27,9 @@ class group_service {
                   const group_service_options& options);
 
     // As runtime_table.
-    std::expected<std::shared_ptr<group_runtime>, error_code> coordinator(partition_index index) {
-        return runtimes_.at(index);
+    std::expected<std::shared_ptr<group_runtime>, error_code> coordinator(
+        partition_index index, access how = access::write) {
+        return runtimes_.at(index, how);
     }
     std::vector<std::shared_ptr<group_runtime>> all() { return runtimes_.all(); }
     bool is_loading() const { return runtimes_.is_loading(); }

@@ -15,6 +15,8 @@
 
 namespace weir::broker::coordinator {
 
+enum class access : std::uint8_t { write, read };
+
 template <class Runtime>
 class runtime_table {
   public:
@@ -28,21 +30,25 @@ class runtime_table {
     // The coordinator of one partition, loaded when it is first used. A long log is read in steps,
     // with COORDINATOR_LOAD_IN_PROGRESS meanwhile. NOT_COORDINATOR when this node does not lead it
     // or its log is offline, or after stop(); COORDINATOR_NOT_AVAILABLE when it cannot be loaded or
-    // has too few replicas in sync.
-    std::expected<runtime_ref, error_code> at(partition_index index) {
+    // has too few replicas in sync for a write.
+    std::expected<runtime_ref, error_code> at(partition_index index, access how = access::write) {
         if (stopped_) return std::unexpected(error_code::not_coordinator);
-        const auto found = runtimes_.find(index);
-        if (found != runtimes_.end() && !found->second->is_failed()) return found->second;
-        if (loading_.contains(index))
-            return std::unexpected(error_code::coordinator_load_in_progress);
         const auto* topic = replicas_.image().topic(topic_);
         if (!topic) return std::unexpected(error_code::coordinator_not_available);
         auto partition = replicas_.find(topic->id, index);
         const bool led = partition && partition->check_leader(no_leader_epoch) == error_code::none;
         if (!led) return std::unexpected(error_code::not_coordinator);
-        if (!partition->has_enough_replicas()) {
+        // Until the high watermark has reached this epoch, an earlier leader may have committed
+        // more.
+        const bool may_read = how == access::read &&
+                              partition->high_watermark() >= partition->leadership()->epoch_start();
+        if (!partition->has_enough_replicas() && !may_read) {
             return std::unexpected(error_code::coordinator_not_available);
         }
+        const auto found = runtimes_.find(index);
+        if (found != runtimes_.end() && !found->second->is_failed()) return found->second;
+        if (loading_.contains(index))
+            return std::unexpected(error_code::coordinator_load_in_progress);
         loading_[index] = {.runtime = make_(std::move(partition)), .begun = home_.now()};
         return load(index);
     }

@@ -38,6 +38,7 @@ state_log::state_log(io::shard& home, replication::replica_manager& replicas,
       replicas_(replicas),
       partition_(std::move(partition)),
       term_(partition_->term()),
+      is_read_only_(!partition_->has_enough_replicas()),
       on_failure_(std::move(failed)),
       committed_(home) {
     partition_->watch(*this);
@@ -47,13 +48,17 @@ state_log::~state_log() {
     partition_->unwatch(*this);
 }
 
+offset state_log::end() const {
+    return is_read_only_ ? partition_->high_watermark() : partition_->log().end_offset();
+}
+
 std::expected<bool, error_code> state_log::load_some(const visitor& each) {
     if (is_failed()) return std::unexpected(failed_);
     auto& log = partition_->log();
     loaded_ = std::max(loaded_, log.start_offset());
-    for (std::uint32_t bytes = 0; loaded_ < log.end_offset();) {
+    for (std::uint32_t bytes = 0; loaded_ < end();) {
         if (bytes >= read_bytes) return false;
-        const auto slice = log.read(loaded_, read_bytes, log.end_offset(), true);
+        const auto slice = log.read(loaded_, read_bytes, end(), true);
         if (!slice) return std::unexpected(slice.error());
         if (slice->length == 0) break;  // the last records were compacted away (KAFKA-9065)
         bytes += slice->length;
@@ -71,18 +76,14 @@ std::expected<bool, error_code> state_log::load_some(const visitor& each) {
     return true;
 }
 
-bool state_log::is_fenced(const log_producer& producer) const {
-    return partition_->log().producers().find(producer.id).epoch > producer.epoch;
-}
-
 void state_log::append(std::span<const log_record> records, const log_producer& of) {
-    if (records.empty() || is_failed()) return;
+    if (records.empty() || is_failed() || is_read_only_) return;
     write(records, of);
     replicas_.appended(partition_);
 }
 
 void state_log::append_unhurried(std::span<const log_record> records) {
-    if (records.empty() || is_failed()) return;
+    if (records.empty() || is_failed() || is_read_only_) return;
     write(records, {});
     // Followers sync the records in any case, and their high watermark waits for the leader.
     if (!partition_->is_sole_replica()) return replicas_.appended(partition_);
@@ -114,14 +115,14 @@ void state_log::write(std::span<const log_record> records, const log_producer& o
 
 void state_log::when_committed(work call) {
     if (is_failed()) return;
-    const auto until = partition_->log().end_offset();
+    const auto until = end();
     if (until <= partition_->high_watermark()) return call();
     replicas_.hurry();
     held_.push_back({.until = until, .call = std::move(call)});
 }
 
 io::task<error_code> state_log::committed() {
-    const auto until = partition_->log().end_offset();
+    const auto until = end();
     if (partition_->high_watermark() < until) replicas_.hurry();
     while (partition_->high_watermark() < until && !is_failed())
         co_await committed_.wait();
@@ -141,7 +142,9 @@ void state_log::partition_advanced() {
         due();
     }
     committed_.notify_all();
-    if (!partition_->has_enough_replicas()) fail(error_code::coordinator_not_available);
+    if (partition_->has_enough_replicas() == is_read_only_) {
+        fail(error_code::coordinator_not_available);
+    }
 }
 
 void state_log::fail(error_code error) {

@@ -39,8 +39,6 @@ class state_log final : private replication::watcher {
     void append(std::span<const log_record> records, const log_producer& of = {});
     // The same, for records that nobody waits for: they become durable with the next ones, or soon.
     void append_unhurried(std::span<const log_record> records);
-    // The partition knows a newer epoch of this producer.
-    bool is_fenced(const log_producer& producer) const;
     // Calls when all that was appended so far is committed: at once when it is. Never after a
     // failure.
     void when_committed(work call);
@@ -60,6 +58,7 @@ class state_log final : private replication::watcher {
     };
 
     void partition_advanced() override;
+    offset end() const;
     void write(std::span<const log_record> records, const log_producer& of);
 
     io::shard& home_;
@@ -67,6 +66,8 @@ class state_log final : private replication::watcher {
     replication::partition_ref partition_;
     std::uint64_t term_;
     offset loaded_;
+    // Below min.insync.replicas it has only the committed records, and drops all appends.
+    bool is_read_only_;
     std::function<void()> on_failure_;
     error_code failed_ = error_code::none;
     std::deque<held_call> held_;

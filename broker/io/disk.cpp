@@ -39,6 +39,10 @@ bool is_passing(const disk_error& error) {
     }
 }
 
+bool is_io_error(const disk_error& error) {
+    return error.code == EIO || error.code == EROFS || error.code == ETIMEDOUT;
+}
+
 bool has_room(disk& on) {
     constexpr std::uint64_t enough = std::uint64_t{16} << 20;
     constexpr std::uint64_t part_of_small_disk = 64;

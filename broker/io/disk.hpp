@@ -25,6 +25,8 @@ using disk_result = std::expected<T, disk_error>;
 // What was short and may be there again later (space, quota, descriptors, memory), or was given up
 // together with something else. Any other error says that the disk itself has failed.
 bool is_passing(const disk_error& error);
+// An error of the device or its connection, which may work again later.
+bool is_io_error(const disk_error& error);
 
 // An open file. Thread safe: positions are in the calls. Closed when destroyed.
 class file {

@@ -71,9 +71,13 @@ io::disk_result<bool> aborted_list::save(io::disk& disk, const std::string& path
         if (auto removed = disk.remove(path); !removed) return std::unexpected(removed.error());
         return false;
     }
-    if (auto saved = io::overwrite_file(disk, path, file); !saved) {
-        return std::unexpected(saved.error());
-    }
+    // The file is not emptied first: if the write fails, a snapshot still needs the old rows.
+    const auto opened = disk.open(path, io::open_mode::create);
+    if (!opened) return std::unexpected(opened.error());
+    const std::array pieces = {base::bytes_view(file)};
+    auto saved = (*opened)->write_at(0, pieces);
+    if (saved) saved = (*opened)->truncate(file.size());
+    if (!saved) return std::unexpected(saved.error());
     return true;
 }
 

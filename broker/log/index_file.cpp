@@ -1,6 +1,7 @@
 #include "broker/log/index_file.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/endian.hpp"
 
@@ -83,6 +84,14 @@ std::optional<segment_index> load_index(io::disk& disk, const std::string& stem,
     }
     if (!in_order(index, log_size)) return std::nullopt;
     return index;
+}
+
+std::uint64_t last_indexed_position(io::disk& disk, const std::string& stem) {
+    std::array<std::byte, sizeof(std::uint32_t)> position{};
+    const auto file = disk.open(stem + ".index", io::open_mode::read);
+    const auto size = file ? (*file)->size().value_or(0) : 0;
+    if (size < position.size() || !(*file)->read_at(size - position.size(), position)) return 0;
+    return base::load_be<std::uint32_t>(position.data());
 }
 
 }  // namespace weir::broker::log

@@ -45,5 +45,7 @@ io::disk_result<void> save_index(io::disk& disk, const std::string& stem,
 // Reads them; nothing when one is missing or damaged. `log_size`: that of the segment's log.
 std::optional<segment_index> load_index(io::disk& disk, const std::string& stem,
                                         std::uint64_t log_size);
+// The position in the last entry of the offset index; 0 if there is none.
+std::uint64_t last_indexed_position(io::disk& disk, const std::string& stem);
 
 }  // namespace weir::broker::log

@@ -30,7 +30,8 @@ partition_log::partition_log(io::disk& disk, batch_memory& memory, open_options 
       config_(options.config),
       first_dirty_(options.first_dirty),
       checkpointed_start_(options.start_offset),
-      start_(options.start_offset) {}
+      start_(options.start_offset),
+      is_replicated_(options.is_replicated) {}
 
 std::unique_ptr<partition_log> partition_log::offline(io::disk& disk, batch_memory& memory,
                                                       open_options options, io::disk_error reason) {
@@ -59,9 +60,14 @@ void partition_log::failed(const io::disk_error& error) {
     // Whoever gives it up for the sake of others says so.
     if (error.code == ECANCELED) return;
     base::log_error("partition {} goes offline: {}; {}", directory_, error.message,
-                    io::is_passing(error)
-                        ? "it is reopened automatically when the cause is resolved"
-                        : "it stays offline until the broker is restarted");
+                    may_come_back() ? "it is reopened automatically when the cause is resolved"
+                                    : "it stays offline until the broker is restarted");
+}
+
+// After an I/O error, only other replicas can show whether the disk still has every record.
+bool partition_log::may_come_back() const {
+    return offline_ &&
+           (io::is_passing(*offline_) || (is_replicated_ && io::is_io_error(*offline_)));
 }
 
 open_options partition_log::reopening() const {
@@ -69,7 +75,8 @@ open_options partition_log::reopening() const {
             .config = config_,
             .recovery_point = ledger_.synced(),
             .start_offset = start_,
-            .first_dirty = first_dirty_};
+            .first_dirty = first_dirty_,
+            .is_replicated = is_replicated_};
 }
 
 validation_rules partition_log::rules_for(const append_context& context) const {
@@ -481,6 +488,10 @@ io::disk_result<void> partition_log::close() {
     if (auto sealed = active().seal(); !sealed) return sealed;
     const auto aborted = save_aborted(segments_.size() - 1);
     if (!aborted) return std::unexpected(aborted.error());
+    // The snapshot must not outlive a power loss without the transaction index.
+    if (auto synced = *aborted ? (*aborted)->sync() : io::disk_result<void>(); !synced) {
+        return synced;
+    }
     const auto snapshot = producers_.snapshot();
     const auto path = directory_ + "/" + offset_name(end_) + ".snapshot";
     return io::overwrite_file(disk_, path, snapshot);

@@ -60,6 +60,11 @@ struct appended {
     bool duplicate = false;  // the batch was there already (idempotent producer)
 };
 
+struct ended_transaction {
+    offset first;  // record
+    offset end;    // after the marker
+};
+
 // What an append as a follower has done.
 struct replicated {
     enum class stop : std::uint8_t {
@@ -70,6 +75,7 @@ struct replicated {
     };
     stop why = stop::at_end;
     std::uint64_t bytes = 0;
+    std::vector<ended_transaction> transactions;
 };
 
 struct time_answer {
@@ -102,10 +108,19 @@ struct open_options {
     bool clean = false;                 // the last shutdown wrote everything
     // What was synced must be there: damage below the recovery point fails the opening (metadata).
     bool refuse_damage = false;
+    bool is_replicated = false;  // other nodes have copies
     // The epoch in which a new log's first records come, when this node leads: all files that they
     // need are made with the log, and not by whoever appends first.
     leader_epoch first_epoch = no_leader_epoch;
 };
+
+// Whether compaction has removed records of this batch, or has marked some for removal.
+inline bool is_compacted(const protocol::batch_view& batch) {
+    return batch.count() != batch.last_offset_delta() + 1 || batch.has_delete_horizon();
+}
+
+// In the directory of a log that has copied a gap from its leader (FORMAT.md).
+inline constexpr const char* gaps_file = "weir-gaps";
 
 class partition_log {
   public:
@@ -134,6 +149,12 @@ class partition_log {
     io::disk_result<void> truncate_to(offset end);
     // The same for all batches; the log continues at `start`.
     io::disk_result<void> restart_at(offset start);
+    // Repair (repair.cpp). Checks the batches in the megabyte from this offset on, and returns the
+    // offset after the last good one before a damaged one.
+    std::optional<offset> find_damage(offset from);
+    // Overwrites the damaged batches from `at` on with the same ones of another replica. Returns
+    // the offset after the last one written; `at` if `batches` do not fit.
+    io::disk_result<offset> repair(offset at, base::bytes_view batches);
     // How often one of these two has changed the log.
     std::uint64_t cuts() const { return cuts_; }
     // A follower reports the epoch of its last record, so it drops a later epoch without records.
@@ -219,6 +240,11 @@ class partition_log {
     // How to open the directory of this log, which is offline, again.
     open_options reopening() const;
     bool is_offline() const { return offline_.has_value(); }
+    // Whether the log is offline, and is opened again without a restart of the node.
+    bool may_come_back() const;
+    void set_replicated(bool is_replicated) { is_replicated_ = is_replicated; }
+    // Recovery has met evidence that synced records are missing.
+    bool has_lost_records() const { return has_journal_gap_ || size_bytes() < size_before_cut_; }
     const std::optional<io::disk_error>& offline_reason() const { return offline_; }
 
     // Writes indexes and snapshot so that the next start needs no scan. The owner has synced.
@@ -236,6 +262,7 @@ class partition_log {
     // replicated.cpp
     io::disk_result<bool> restore_from(base::bytes_view batches, std::int64_t wall_ms);
     io::disk_result<void> remove_last_segment();
+    io::disk_result<void> allow_gaps();
     io::disk_result<void> cut_segments(offset end);
     io::disk_result<void> remove_segments(offset start);
     io::disk_result<void> finish_cut(io::disk_result<void> outcome);
@@ -296,6 +323,10 @@ class partition_log {
     std::int64_t active_since_ms_ = -1;
     std::vector<doomed_file> doomed_;
     std::optional<io::disk_error> offline_;
+    bool is_replicated_ = false;
+    bool has_gaps_file_ = false;
+    bool has_journal_gap_ = false;
+    std::uint64_t size_before_cut_ = 0;  // if recovery has set whole batches aside
     std::string last_read_error_;
 };
 

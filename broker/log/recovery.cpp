@@ -52,8 +52,10 @@ io::disk_result<void> partition_log::recovery::recover(const open_options& optio
         segments_.push_back(std::make_unique<segment>(disk_, directory_, start_, 0));
         log_.first_dirty_.reset();  // it may be that of a deleted topic with the same name
     }
+    if (log_.has_gaps_file_ && !log_.first_dirty_) log_.first_dirty_ = start_;
+    const auto before_gap = find_missing_segment(options);
     bool trusted = false;
-    if (options.clean) {
+    if (options.clean && !before_gap) {
         const auto looked = trust_files();
         if (!looked) return std::unexpected(looked.error());
         trusted = *looked;
@@ -62,7 +64,8 @@ io::disk_result<void> partition_log::recovery::recover(const open_options& optio
     if (!trusted) {
         (void)epochs_.load(disk_, directory_);
         saved = epochs_;
-        if (auto scanned = scan(options); !scanned) return scanned;
+        const auto from = before_gap.value_or(options.recovery_point);
+        if (auto scanned = scan(options, from); !scanned) return scanned;
     }
     start_ = std::clamp(start_, segments_.front()->base_offset(), end_);
     epochs_.truncate_from_end(end_);
@@ -97,6 +100,7 @@ io::disk_result<void> partition_log::recovery::find_segments() {
                 base::log_warn("{}", removed.error().message);
             }
         }
+        log_.has_gaps_file_ = log_.has_gaps_file_ || entry.name == gaps_file;
         const auto base = offset_in(entry.name, ".log");
         if (!base) continue;
         const auto file = disk_.open(path, io::open_mode::read);
@@ -106,6 +110,24 @@ io::disk_result<void> partition_log::recovery::find_segments() {
         segments_.push_back(std::make_unique<segment>(disk_, directory_, *base, *size));
     }
     return {};
+}
+
+// Checks that the segments which are not scanned join. Returns the base of the one before a gap, if
+// the log is to end there and copy the rest from another replica. In a log that Kafka has
+// compacted, segments do not join.
+std::optional<offset> partition_log::recovery::find_missing_segment(const open_options& options) {
+    if (log_.config_.compacted || log_.first_dirty_) return std::nullopt;
+    for (std::size_t index = 0; index + 1 < segments_.size(); ++index) {
+        const auto next = segments_[index + 1]->base_offset();
+        if (next > options.recovery_point && !options.clean) break;
+        const auto end = next > start_ ? segments_[index]->stored_end() : std::nullopt;
+        if (!end || *end >= next) continue;
+        base::log_error(
+            "{}: no segment has the offsets {} to {}; {}", directory_, *end, next - 1,
+            options.is_replicated ? "they are copied from another replica" : "consumers skip them");
+        if (options.is_replicated) return segments_[index]->base_offset();
+    }
+    return std::nullopt;
 }
 
 // After a clean stop: whether the end of the log is as it was left. If not, it has to be scanned.
@@ -125,9 +147,9 @@ io::disk_result<bool> partition_log::recovery::trust_files() {
     return false;
 }
 
-io::disk_result<void> partition_log::recovery::scan(const open_options& options) {
-    auto found = scan_above(options.recovery_point);
-    if (found && end_ < options.recovery_point && found->first > 0) {
+io::disk_result<void> partition_log::recovery::scan(const open_options& options, offset from) {
+    auto found = scan_above(from);
+    if (found && end_ < from && found->first > 0) {
         base::log_warn(
             "{}: the log ends at offset {}, below the recovery point {}; scanning the whole log",
             directory_, end_, options.recovery_point);
@@ -276,6 +298,7 @@ io::disk_result<void> partition_log::recovery::carry_out(const cut& where,
                                    path, where.from, end_, where.reason)});
     }
     base::log_warn("{}", message);
+    if (!torn) log_.size_before_cut_ = log_.size_bytes();
     if (!torn && size > where.from) {
         const auto aside = fmt::format("{}.{}-cut", path, where.from);
         base::log_warn("{}: the truncated bytes are kept in {}", path, aside);
@@ -317,7 +340,9 @@ io::disk_result<offset> partition_log::recovery::load_snapshot(
         const auto path = directory_ + "/" + offset_name(at) + ".snapshot";
         const bool of_segment = std::ranges::any_of(
             segments_, [at](const auto& each) { return each->base_offset() == at; });
-        if (at > end_ || (restored != no_offset && !of_segment)) {
+        // The markers between such a snapshot and the first segment are gone.
+        const bool is_stale = at < segments_.front()->base_offset();
+        if (at > end_ || is_stale || (restored != no_offset && !of_segment)) {
             (void)disk_.remove(path);
             continue;
         }
@@ -361,7 +386,8 @@ io::disk_result<void> partition_log::recovery::restore_producers(offset synced) 
     if (!whole) return std::unexpected(whole.error());
     const auto restored = load_snapshot(*entries, *whole ? synced : no_offset);
     if (!restored) return std::unexpected(restored.error());
-    const auto from = std::max(start_, *restored);
+    // Batches below the log start may end transactions that are open in the snapshot.
+    const auto from = std::max(segments_.front()->base_offset(), *restored);
     log_.aborted_.truncate_from_end(from);
     for (std::size_t index = 0; index < segments_.size(); ++index) {
         auto& each = *segments_[index];

@@ -45,7 +45,8 @@ class partition_log::recovery {
     io::disk_result<void> find_segments();
     io::disk_result<void> make_files(leader_epoch epoch);
     io::disk_result<bool> trust_files();
-    io::disk_result<void> scan(const open_options& options);
+    std::optional<offset> find_missing_segment(const open_options& options);
+    io::disk_result<void> scan(const open_options& options, offset from);
     io::disk_result<scan_outcome> scan_above(offset recovery_point);
     io::disk_result<void> scan_segment(std::size_t index, offset recovery_point,
                                        scan_outcome& into);

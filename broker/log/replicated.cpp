@@ -56,6 +56,7 @@ io::disk_result<bool> partition_log::restore_from(base::bytes_view batches, std:
                 "{}: the log ends at offset {}, but everything below {} was synced: records are "
                 "missing, and later records in the commit journal are discarded",
                 directory_, end_, batch->base_offset());
+            has_journal_gap_ = true;
             return false;
         }
         if (auto written = write(*batch, {.wall_ms = wall_ms, .may_wait = true}); !written) {
@@ -63,6 +64,16 @@ io::disk_result<bool> partition_log::restore_from(base::bytes_view batches, std:
         }
     }
     return true;
+}
+
+// Recovery takes a gap for damage, unless it knows that the records come from a compacted log.
+io::disk_result<void> partition_log::allow_gaps() {
+    ledger_.skipped_offsets();
+    if (!first_dirty_) first_dirty_ = start_;
+    if (has_gaps_file_) return {};
+    auto saved = io::replace_file(disk_, directory_ + "/" + gaps_file, {});
+    has_gaps_file_ = saved.has_value();
+    return saved;
 }
 
 // Sizes and sequence numbers are not checked: the leader has accepted these batches (KAFKA-9617).
@@ -88,15 +99,15 @@ io::disk_result<replicated> partition_log::append_as_follower(base::bytes_view b
             return stop(is_first ? replicated::stop::begins_below : replicated::stop::damaged);
         }
         if (epoch < epochs_.latest()) return stop(replicated::stop::damaged);
-        if (batch->base_offset() > end_) {
-            // Recovery accepts holes only in a log that is known to have been compacted.
-            if (!first_dirty_) first_dirty_ = start_;
-            ledger_.skipped_offsets();
-        }
-        if (auto written = write(*batch, context); !written) {
+        const auto first =
+            batch->is_control() ? producers_.find(batch->producer_id()).open_since : no_offset;
+        auto written = batch->base_offset() > end_ ? allow_gaps() : io::disk_result<void>();
+        if (written) written = write(*batch, context);
+        if (!written) {
             failed(written.error());
             return std::unexpected(written.error());
         }
+        if (first != no_offset) done.transactions.push_back({.first = first, .end = end_});
         done.bytes += batch->size();
         batches = batches.subspan(batch->size());
     }
@@ -166,6 +177,7 @@ io::disk_result<void> partition_log::remove_segments(offset start) {
 // Rebuilds what was derived from the removed batches, and syncs the log.
 io::disk_result<void> partition_log::finish_cut(io::disk_result<void> outcome) {
     ++cuts_;
+    size_before_cut_ = 0;
     producers_ = {};
     aborted_ = {};
     const auto synced = std::min(ledger_.synced(), end_);

@@ -260,6 +260,26 @@ io::disk_result<segment_tail> segment::find_tail() {
     return tail;
 }
 
+std::optional<offset> segment::stored_end() const {
+    const auto opened = disk_.open(path(".log"), io::open_mode::read);
+    if (!opened) return std::nullopt;
+    const auto from = last_indexed_position(disk_, stem_);
+    if (from > 0 && from >= size_) return std::nullopt;
+    batch_walker walker(**opened, from, size_);
+    auto end = base_;
+    while (const auto batch = walker.next())
+        end = batch->header.next_offset();
+    return walker.failure() || walker.damage() ? std::nullopt : std::optional(end);
+}
+
+std::uint64_t segment::position_before(offset wanted) {
+    // An entry has the last offset of its batch, so this one is before the batch with `wanted`.
+    const auto relative = std::min<std::int64_t>(wanted - base_, UINT32_MAX);
+    if (relative <= 0) return 0;
+    const auto* entry = index().floor_of_offset(static_cast<std::uint32_t>(relative - 1));
+    return entry ? entry->position : 0;
+}
+
 std::int64_t segment::max_timestamp() {
     index();
     return max_timestamp_;

@@ -69,6 +69,11 @@ class segment {
     io::disk_result<std::uint64_t> search_from(std::int64_t timestamp);
 
     io::disk_result<segment_tail> find_tail();
+    // The offset after the last batch of a sealed segment, without loading its index. Nothing if
+    // the files do not show it.
+    std::optional<offset> stored_end() const;
+    // A batch boundary before the batch with `wanted`, from the index alone.
+    std::uint64_t position_before(offset wanted);
     // Forgets the index: what follows are notes of all batches (recovery).
     void begin_notes();
     std::int64_t max_timestamp();

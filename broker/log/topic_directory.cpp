@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <climits>
 
 #include "base/log.hpp"
 
@@ -28,8 +30,17 @@ std::optional<topic_id> topic_id_in(io::disk& disk, const std::string& directory
     return base::uuid::from_text(text.substr(at + id_label.size(), id_size));
 }
 
+std::string marked_directory(const std::string& directory, const topic_id& id,
+                             std::string_view suffix) {
+    const auto dash = std::min(directory.rfind('-'), directory.size());
+    const auto ending = fmt::format("{}.{}{}", directory.substr(dash), id.to_text(), suffix);
+    return directory.substr(
+               0, std::min(dash, NAME_MAX - std::min<std::size_t>(NAME_MAX, ending.size()))) +
+           ending;
+}
+
 std::string deleted_directory(const std::string& directory, const topic_id& id) {
-    return fmt::format("{}.{}-delete", directory, id.to_text());
+    return marked_directory(directory, id, "-delete");
 }
 
 io::disk_result<std::unique_ptr<partition_log>> open_for_topic(io::disk& disk, batch_memory& memory,

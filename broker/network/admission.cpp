@@ -11,8 +11,8 @@ admission::time_point admission::reserve_turn(time_point now) {
     return std::max(last_turn_, now);
 }
 
-std::expected<void, std::string_view> admission::enter(const std::string& host) {
-    if (open_ >= maxima_.all) return std::unexpected("max.connections");
+std::expected<void, std::string_view> admission::enter(const std::string& host, bool is_broker) {
+    if (!is_broker && open_ >= maxima_.all) return std::unexpected("max.connections");
     const auto known = per_ip_.find(host);
     const auto from_there = known == per_ip_.end() ? 0 : known->second;
     // An IPv6 listener reports an IPv4 client with this prefix.

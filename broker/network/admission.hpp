@@ -32,8 +32,9 @@ class admission {
     time_point reserve_turn(time_point now);
 
     // One more connection from there, which counts until leave(). The error is the option that
-    // refuses it.
-    [[nodiscard]] std::expected<void, std::string_view> enter(const std::string& host);
+    // refuses it. Only the limits per address apply to a broker.
+    [[nodiscard]] std::expected<void, std::string_view> enter(const std::string& host,
+                                                              bool is_broker = false);
     void leave(const std::string& host);
 
     // Addresses that are remembered: those with open connections.

@@ -106,14 +106,16 @@ io::task<void> server::accept_loop() {
         auto socket = co_await listener_->accept();
         if (!socket) co_return;
         auto& home = *shards_.front();
-        co_await io::sleep_until(home, limits_.connections.reserve_turn(home.now()));
+        if (!options_.is_for_brokers) {
+            co_await io::sleep_until(home, limits_.connections.reserve_turn(home.now()));
+        }
         if (admit(*socket)) hand_over(std::move(*socket));
     }
 }
 
 bool server::admit(const io::accepted_socket& socket) {
     const auto& host = socket.peer().host;
-    const auto entered = limits_.connections.enter(host);
+    const auto entered = limits_.connections.enter(host, options_.is_for_brokers);
     if (entered) {
         ++open_;
         ++accepted_;

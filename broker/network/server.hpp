@@ -22,6 +22,8 @@ struct server_options {
     io::endpoint listen;
     connection_limits limits;
     io::duration idle_max = std::chrono::minutes(10);
+    // As in Kafka, max.connections and max.connection.creation.rate do not keep other brokers out.
+    bool is_for_brokers = false;
 };
 
 // What all servers of a node may take together: one more listener is no more memory and no more

@@ -148,6 +148,25 @@ std::expected<io::file_slice, error_code> metadata_log::read(offset from, std::u
     return log_->read(from, bytes_max, log_->end_offset(), true);
 }
 
+std::optional<metadata_log::batch_identity> metadata_log::last_batch() {
+    const auto slice = read(log_->end_offset() - 1, 1);
+    if (!slice || slice->length == 0) return std::nullopt;
+    log::batch_walker walker(*slice->from, slice->position, slice->position + slice->length);
+    const auto last = walker.next();
+    if (!last) return std::nullopt;
+    const auto base = last->header.base_offset();
+    const auto before_log = snapshot_ ? snapshot_->epoch : leader_epoch(0);
+    if (base <= log_->start_offset() && base != (snapshot_ ? snapshot_->end : offset(0))) {
+        return std::nullopt;
+    }
+    return batch_identity{.base = base,
+                          .epoch = last->header.partition_leader_epoch(),
+                          .epoch_before = base > log_->start_offset()
+                                              ? log_->epochs().epoch_of(base - 1)
+                                              : before_log,
+                          .crc = last->header.crc()};
+}
+
 std::expected<offset, std::string> metadata_log::replay(offset from, offset until,
                                                         const value_sink& each) {
     const auto slice = log_->read(from, replay_bytes, until, true);
@@ -174,6 +193,7 @@ void metadata_log::start_sync() {
     if (log_->is_offline()) return fail(*log_->offline_reason());
     if (work.empty()) return;
     is_syncing_ = true;
+    sync_began_ = home_.now();
     sync_thread_.post([this, work = std::move(work)] {
         home_.post([this, up_to = work.up_to, outcome = work.carry_out(disk_)] {
             finish_sync(up_to, outcome);
@@ -197,7 +217,7 @@ void metadata_log::finish_sync(offset up_to, const io::disk_result<void>& outcom
 void metadata_log::fail(const io::disk_error& error) {
     if (is_offline()) return;
     failure_ = error.message;
-    may_come_back_ = io::is_passing(error);
+    may_come_back_ = io::is_passing(error) || (is_replicated_ && io::is_io_error(error));
     base::log_error(
         "the metadata log is offline until {}: topics and configs cannot be changed: {}",
         may_come_back_ ? "the cause is resolved" : "the broker is restarted", failure_);

@@ -2,7 +2,7 @@
 // election state. Every append is synced in the background. Owned by one shard.
 //
 // After a failed write the log is offline and the node takes no part in the quorum. It can be
-// reopened after a full disk; other errors need a restart.
+// reopened after a full disk, and in a cluster after an I/O error; other errors need a restart.
 #pragma once
 
 #include <expected>
@@ -47,6 +47,14 @@ class metadata_log {
     void install_snapshot(const snapshot_id& id, base::bytes_view content);
 
     std::expected<io::file_slice, error_code> read(offset from, std::uint32_t bytes_max);
+    struct batch_identity {
+        offset base;
+        leader_epoch epoch;
+        leader_epoch epoch_before;  // of the record before it
+        std::uint32_t crc = 0;
+    };
+    // Nothing if the log is empty or cannot be read.
+    std::optional<batch_identity> last_batch();
     // Passes on the values of about a megabyte of batches in [from, until), and returns where they
     // end. The range must not be empty.
     std::expected<offset, std::string> replay(offset from, offset until, const value_sink& each);
@@ -62,6 +70,12 @@ class metadata_log {
                                  std::function<std::vector<base::bytes>()> make_values);
 
     bool is_syncing() const { return is_syncing_; }
+    // How long the running sync has taken so far.
+    io::duration sync_time() const {
+        return is_syncing_ ? home_.now() - sync_began_ : io::duration();
+    }
+    // Other nodes have copies, so the log is also reopened after an I/O error.
+    void set_replicated(bool is_replicated) { is_replicated_ = is_replicated; }
     bool is_offline() const { return !failure_.empty(); }
     // Why the log is offline.
     const std::string& failure() const { return failure_; }
@@ -89,6 +103,8 @@ class metadata_log {
     std::string failure_;
     bool may_come_back_ = false;
     bool is_syncing_ = false;
+    bool is_replicated_ = false;
+    io::time_point sync_began_;
     std::function<void()> on_change_ = [] {};
     io::condition synced_;
     io::blocking_thread sync_thread_;

@@ -13,6 +13,8 @@ constexpr auto reopen_interval = std::chrono::seconds(1);
 constexpr auto handover_time_max = std::chrono::milliseconds(500);
 // A timer for a deadline that never comes must not overflow the clock.
 constexpr time_ms timer_ms_max = 3'600'000;
+// A leader commits nothing while its own sync hangs.
+constexpr auto sync_time_max = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -23,6 +25,7 @@ quorum::quorum(io::shard& home, metadata_log& log, quorum_settings settings, std
       random_(seed),
       high_watermark_(log.committed_at_open()),
       changed_(home) {
+    log_.set_replicated(!is_only_voter());
     make_core();
     log_.on_change([this] { settle(); });
 }
@@ -50,6 +53,11 @@ void quorum::make_core() {
 }
 
 void quorum::settle() {
+    if (is_leader() && !is_only_voter() && log_.sync_time() > sync_time_max) {
+        base::log_warn("giving up the lead of the metadata quorum: a sync has taken more than {} s",
+                       sync_time_max.count());
+        core_->resign(io::to_ms(home_.now()));
+    }
     if (core_->stored() != log_.state().election) {
         log_.store({.election = core_->stored(), .voters = voters()});
     }

@@ -95,6 +95,19 @@ auto only_partition(const Topics& topics) -> decltype(topics[0].partitions.data(
     return fits ? topics[0].partitions.data() : nullptr;
 }
 
+io::disk_error other_history(std::string_view evidence) {
+    return {.code = EBADMSG,
+            .message = fmt::format(
+                "{}: {}, so the two nodes do not have the same history. Nodes with empty "
+                "directories may have founded a new cluster with the same id; to return to this "
+                "node's data, stop them, empty their directories, and start this node first",
+                metadata_directory, evidence)};
+}
+
+io::disk_error other_history(offset from) {
+    return other_history(fmt::format("the leader's log differs at offset {}", from));
+}
+
 template <class Partition>
 verdict verdict_of_fetch(const Partition& partition) {
     return {.error = partition.error_code,
@@ -204,6 +217,10 @@ io::task<std::optional<verdict>> quorum_client::exchange(node_id peer, Request r
     if (!response || !check(peer, response->body.error_code)) co_return std::nullopt;
     const auto* partition = only_partition(response->body.topics);
     if (!partition) co_return std::nullopt;
+    if (partition->error_code == error_code::invalid_voter_key) {
+        problems_[peer] = "another node answers at its address";
+        elections_.to(peer).doubt_peer();
+    }
     verdict answer{.error = partition->error_code,
                    .epoch = partition->leader_epoch,
                    .leader = partition->leader_id};
@@ -218,18 +235,62 @@ io::task<void> quorum_client::fetch_from(node_id peer) {
     while (!is_stopping_) {
         if (log.is_offline() || log.is_syncing() || !quorum_.core().fetches_from(peer)) {
             co_await quorum_.changed().wait();
-        } else if (!co_await fetch_once(peer)) {
-            co_await back_off();
+            continue;
         }
+        const bool is_compared = compared_in_ == quorum_.epoch();
+        if (co_await (is_compared ? fetch_once(peer) : compare_histories(peer))) continue;
+        compared_in_ = no_leader_epoch;
+        co_await back_off();
     }
 }
 
 bool quorum_client::accept(node_id peer, leader_epoch asked_in, const verdict& answer) {
+    const bool names_other = answer.leader != no_node && answer.leader != peer;
+    if (names_other && answer.epoch == quorum_.epoch() && quorum_.leader() == peer) {
+        quorum_.log().fail(other_history(fmt::format(
+            "node {} led epoch {}, but says that node {} did", peer, answer.epoch, answer.leader)));
+        return false;
+    }
     bool is_accepted = false;
     const bool is_online = quorum_.step([&](quorum_core& core, time_ms now) {
         is_accepted = core.on_fetch_response(peer, asked_in, answer, now);
     });
     return is_online && is_accepted && !is_stopping_;
+}
+
+// Raft takes batches with the same offset and epoch for equal. That is wrong if nodes that lost
+// their disks have founded a new cluster with the same id, so the last batch is fetched once more.
+io::task<bool> quorum_client::compare_histories(node_id peer) {
+    auto& log = quorum_.log();
+    const auto asked_in = quorum_.epoch();
+    const auto own = log.last_batch();
+    if (!own) {
+        compared_in_ = asked_in;
+        co_return true;
+    }
+    auto request = make_fetch(quorum_);
+    request.max_wait_ms = 0;
+    auto& asked = request.topics.front().partitions.front();
+    asked.fetch_offset = own->base;
+    asked.last_fetched_epoch = own->epoch_before;
+    auto options = call_options();
+    options.versions.min = first_fetch_with_ids;
+    auto calling = fetches_.to(peer).call<protocol::fetch_response>(
+        quorum_.settings().voters.at(peer), request, options);
+    const auto response = co_await std::move(calling);
+    if (!response) note_failure(peer, response.error());
+    if (!response || !check(peer, response->body.error_code)) co_return false;
+    const auto* answer = only_partition(response->body.responses);
+    if (!answer) co_return false;
+    if (answer->error_code != error_code::none) fetches_.to(peer).doubt_peer();
+    if (!accept(peer, asked_in, verdict_of_fetch(*answer))) co_return quorum_.epoch() != asked_in;
+    const auto theirs = protocol::batch_view::parse(answer->records.memory);
+    if (theirs && theirs->partition_leader_epoch() == own->epoch && theirs->crc() != own->crc) {
+        log.fail(other_history(own->base));
+        co_return false;
+    }
+    compared_in_ = asked_in;
+    co_return true;
 }
 
 // False if the next Fetch should wait a moment.
@@ -247,6 +308,7 @@ io::task<bool> quorum_client::fetch_once(node_id peer) {
     if (!response || !check(peer, response->body.error_code)) co_return false;
     const auto* answer = only_partition(response->body.responses);
     if (!answer) co_return false;
+    if (answer->error_code != error_code::none) fetches_.to(peer).doubt_peer();
     if (!accept(peer, asked_in, verdict_of_fetch(*answer))) co_return quorum_.epoch() != asked_in;
     if (log.tip().end != asked_at.end || log.is_syncing()) co_return true;
     if (answer->diverging_epoch.epoch != no_leader_epoch) {
@@ -271,14 +333,11 @@ bool quorum_client::truncate(log::epoch_end leaders) {
     const auto before = log.tip().end;
     const auto end = log.records().epochs().common_end(leaders, before);
     if (end < quorum_.high_watermark()) {
-        log.fail({.code = EBADMSG,
-                  .message = fmt::format(
-                      "{}: the leader's log differs from offset {} on, but this node has committed "
-                      "records up to {}; the two nodes do not have the same history",
-                      metadata_directory, end, quorum_.high_watermark())});
+        log.fail(other_history(end));
         return false;
     }
     log.truncate_to(end);
+    compared_in_ = no_leader_epoch;
     quorum_.step([](quorum_core&, time_ms) {});
     return end < before;
 }

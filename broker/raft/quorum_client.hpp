@@ -23,6 +23,7 @@ class quorum_client {
     template <class Response, class Request>
     io::task<std::optional<verdict>> exchange(node_id peer, Request request);
     io::task<void> fetch_from(node_id peer);
+    io::task<bool> compare_histories(node_id peer);
     io::task<bool> fetch_once(node_id peer);
     io::task<bool> download(node_id peer, snapshot_id id);
     bool truncate(log::epoch_end leaders);
@@ -36,6 +37,7 @@ class quorum_client {
     rpc::links elections_;
     rpc::links fetches_;
     std::map<node_id, std::string> problems_;
+    leader_epoch compared_in_ = no_leader_epoch;  // the last batch was compared with its leader's
     bool is_stopping_ = false;
     io::task_group tasks_;
 };

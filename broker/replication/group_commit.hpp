@@ -71,6 +71,8 @@ class group_commit {
     bool may_remake_journal() const { return !has_journal_failed_; }
 
     const flush_counters& counters() const { return counters_; }
+    // How long the running round has taken so far.
+    io::duration sync_time() const { return syncing_ ? home_.now() - begun_ : io::duration(); }
 
   private:
     struct sync_job {

@@ -115,6 +115,7 @@ io::task<bool> log_cleaner::clean(partition_ref target) {
     auto plan = log.plan_cleaning(home_.wall_ms(), target->last_stable_offset());
     // Retention or a truncation may have removed the segments during the write above.
     if (plan.segments.empty()) co_return false;
+    plan.keeps_deletions = target->is_under_replicated();
     log::cleaning::cleaning_pass pass(disk_, std::move(plan), options_.key_memory);
     const auto cuts = log.cuts();
     auto at = outcome::goes_on;

@@ -48,9 +48,8 @@ io::task<void> log_reopener::stop() {
 std::vector<partition_ref> log_reopener::waiting(bool of_last_topic) const {
     std::vector<partition_ref> found;
     replicas_.for_each([&](const partition_ref& each) {
-        const auto& reason = each->log().offline_reason();
         const bool is_last = each->topic() == options_.last_topic;
-        if (reason && io::is_passing(*reason) && is_last == of_last_topic) found.push_back(each);
+        if (each->log().may_come_back() && is_last == of_last_topic) found.push_back(each);
     });
     return found;
 }

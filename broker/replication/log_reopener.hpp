@@ -1,6 +1,6 @@
 // log_reopener: brings the partitions of one shard back whose logs went offline for a reason that
 // passes: a full disk above all. Each is opened as at a start: from the disk and the journals, and
-// with nothing that is not durable. One whose disk has failed waits for a start of the node.
+// with nothing that is not durable. After an I/O error, only logs with other replicas are reopened.
 // Owned by its shard.
 #pragma once
 

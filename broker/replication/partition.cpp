@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/log.hpp"
+#include "broker/controller/core/features.hpp"
+
 namespace weir::broker::replication {
 
 class partition::view final : public leader_view {
@@ -46,6 +49,12 @@ void partition::become(node_id self, const controller::partition_image& image) {
     const auto epoch_before = std::exchange(leader_epoch_, image.leader_epoch);
     const bool is_other_epoch = epoch_before != leader_epoch_;
     is_sole_replica_ = image.replicas.size() <= 1;
+    log_->set_replicated(!is_sole_replica_);
+    is_under_replicated_ = !is_sole_replica_ && image.isr.size() < image.replicas.size();
+    const bool has_elr =
+        !image.elr.empty() && context_.image->feature_level(controller::elr_feature) > 0;
+    isr_beside_elr_ = has_elr ? image.isr.size() : 0;
+    replicas_ = image.replicas.size();
     settled_replicas_ = image.min_isr(std::numeric_limits<std::int32_t>::max());
     is_barred_ = is_named && leader_epoch_ == options_.barred_epoch;
     const bool leads = is_named && !is_barred_;
@@ -86,8 +95,12 @@ void partition::set_policy(const replica_policy& policy) {
 }
 
 std::size_t partition::min_insync_replicas() const {
-    const auto configured = std::max(1, options_.policy.min_insync_replicas);
-    return std::min(static_cast<std::size_t>(configured), settled_replicas_);
+    const auto configured =
+        static_cast<std::size_t>(std::max(1, options_.policy.min_insync_replicas));
+    if (isr_beside_elr_ == 0) return std::min(configured, settled_replicas_);
+    // The controller relies on the high watermark standing still. It may count another minimum:
+    // Kafka's includes the replicas that a reassignment is adding.
+    return std::min(std::max(configured, isr_beside_elr_ + 1), replicas_);
 }
 
 bool partition::has_enough_replicas() const {
@@ -96,6 +109,7 @@ bool partition::has_enough_replicas() const {
 
 error_code partition::check_epoch(broker::leader_epoch claimed) const {
     if (log_->is_offline()) return error_code::kafka_storage_error;
+    if (context_.is_deposed) return error_code::not_leader_or_follower;
     if (claimed == no_leader_epoch || claimed == leader_epoch_) return error_code::none;
     return claimed < leader_epoch_ ? error_code::fenced_leader_epoch
                                    : error_code::unknown_leader_epoch;
@@ -210,7 +224,8 @@ error_code partition::check_term(std::uint64_t term) const {
     if (closed_ && !context_.image->partition(id(), index())) {
         return error_code::unknown_topic_or_partition;
     }
-    return closed_ || term != term_ ? error_code::not_leader_or_follower : error_code::none;
+    const bool has_ended = closed_ || term != term_ || context_.is_deposed;
+    return has_ended ? error_code::not_leader_or_follower : error_code::none;
 }
 
 io::task<error_code> partition::wait_committed(commit_point point, io::time_point deadline) {
@@ -230,8 +245,12 @@ io::task<error_code> partition::wait_deleted(offset start, io::time_point deadli
     for (bool in_time = true;; in_time = co_await committed_.wait_until(deadline)) {
         if (const auto error = check_term(term); error != error_code::none) co_return error;
         if (!leader_) co_return error_code::not_leader_or_follower;
+        // A replica that could be elected would serve the records again.
+        const auto* state = context_.image->partition(id(), index());
         const auto has_deleted = [&](const follower_state& each) {
-            return each.log_start >= start || !view(*this).is_active(each.id, -1);
+            const bool is_eligible = leader_->is_in_sync(each.id) ||
+                                     (state && controller::has_node(state->elr, each.id));
+            return each.log_start >= start || (!is_eligible && !view(*this).is_active(each.id, -1));
         };
         if (std::ranges::all_of(leader_->followers(), has_deleted)) co_return error_code::none;
         if (!in_time) co_return error_code::request_timed_out;
@@ -252,6 +271,7 @@ std::expected<fetched, error_code> partition::read(const fetch_wish& wish, offse
     }
     if (wish.from >= bound) return answer;
     auto slice = log_->read(wish.from, wish.max_bytes, bound, wish.at_least_one_batch);
+    if (!slice && slice.error() == error_code::corrupt_message) check_for_damage(wish.from);
     if (!slice) return std::unexpected(slice.error());
     if (wish.committed_only && slice->length > 0) {
         auto aborted = log_->aborted_in(*slice, wish.from, bound);
@@ -281,6 +301,9 @@ error_code partition::note_fetch(const follower_fetch& fetch) {
     const auto* known = leader_->follower(fetch.follower);
     if (!known) return error_code::unknown_leader_epoch;  // this node's metadata may be late
     const bool has_deleted = fetch.log_start > known->log_start;
+    // Batches are sent unchecked. A follower asks for the same one again if it fails its checksum.
+    const bool has_rejected = known->has_got_records && known->end == fetch.from;
+    if (has_rejected) check_for_damage(fetch.from);
     leader_->on_fetch(fetch, view(*this));
     if (has_deleted) committed_.notify_all();
     if (!leader_->is_in_sync(fetch.follower)) propose();
@@ -293,10 +316,26 @@ std::expected<fetched, error_code> partition::fetch_for(node_id follower, const 
     if (!known) return std::unexpected(error_code::unknown_leader_epoch);
     auto answer = read(wish, log_->end_offset());
     if (!answer) return answer;
-    answer->has_records = answer->slice.length > 0;
+    answer->has_records = known->has_got_records = answer->slice.length > 0;
     known->read = {answer->high_watermark, answer->log_start};
     answer->has_news = known->read != known->told;
     return answer;
+}
+
+void partition::check_for_damage(offset from) {
+    if (is_sole_replica_ || damage_) return;
+    damage_ = log_->find_damage(from);
+    if (!damage_) return;
+    base::log_error("{}: the batch at offset {} is damaged; copying it from another replica",
+                    log_->directory(), *damage_);
+    context_.to_repair.push_back(key());
+    context_.has_work.notify_all();
+}
+
+void partition::repaired(offset end) {
+    damage_.reset();
+    check_for_damage(end);
+    wake();
 }
 
 void partition::propose() {
@@ -325,13 +364,16 @@ bool partition::follows(node_id leader, broker::leader_epoch epoch) const {
 }
 
 io::disk_result<log::replicated> partition::append_from_leader(base::bytes_view batches) {
+    is_fresh_copy_ = is_fresh_copy_ || log_->end_offset() == log_->start_offset();
     auto done = log_->append_as_follower(batches, context_of({}));
+    if (done) std::ranges::copy(done->transactions, std::back_inserter(undecided_));
     wake_if_failed();
     return done;
 }
 
 void partition::follow_offsets(offset high_watermark, offset log_start) {
     leaders_high_watermark_ = std::min(high_watermark, log_->end_offset());
+    if (log_->end_offset() >= high_watermark) is_fresh_copy_ = false;
     advance();
     if (log_start <= log_->start_offset()) return;
     (void)log_->delete_records(std::min(log_start, high_watermark_), high_watermark_);
@@ -345,7 +387,9 @@ io::task<void> partition::wait_durable() {
 void partition::log_was_cut() {
     high_watermark_ = std::clamp(high_watermark_, log_->start_offset(), log_->end_offset());
     leaders_high_watermark_ = high_watermark_;
-    std::erase_if(undecided_, [this](const auto& each) { return each.end > log_->end_offset(); });
+    std::erase_if(undecided_, [this](const auto& each) {
+        return each.end > log_->end_offset() || each.end <= high_watermark_;
+    });
     wake_if_failed();
 }
 

@@ -86,9 +86,12 @@ struct shard_context {
     controller::metadata_snapshot image = std::make_shared<controller::metadata_image>();
     time_ms lag_ms_max = 30'000;
     io::condition went_offline;
-    io::condition has_work;                 // one of the two lists has grown
+    io::condition has_work;                 // one of the lists has grown
     std::vector<partition_key> to_follow;   // these have a new leader on another node
     std::vector<partition_key> to_propose;  // these have an ISR change for the controller
+    std::vector<partition_key> to_repair;   // these have a damaged batch
+    // The controller has fenced this broker, and its metadata does not show the new leaders.
+    bool is_deposed = false;
     std::uint64_t isr_shrinks = 0;
     std::uint64_t isr_expands = 0;
 };
@@ -162,6 +165,16 @@ class partition {
     io::task<void> wait_durable();
     bool is_durable() const { return durable_end() >= log_->end_offset(); }
     void log_was_cut();
+    // Whether all records were copied without a pause since the log was empty. Older ones may have
+    // been deleted by tombstones that the leader has removed meanwhile.
+    bool is_fresh_copy() const { return is_fresh_copy_; }
+
+    // The offset of a damaged batch that has to be copied from another replica.
+    const std::optional<offset>& damage() const { return damage_; }
+    // Looks for one from this offset on.
+    void check_for_damage(offset from);
+    // The batches below `end` are whole again, or gone.
+    void repaired(offset end);
 
     offset high_watermark() const { return high_watermark_; }
     offset last_stable_offset() const;
@@ -170,6 +183,7 @@ class partition {
     // Changes whenever this replica stops leading.
     std::uint64_t term() const { return term_; }
     bool is_sole_replica() const { return is_sole_replica_; }
+    bool is_under_replicated() const { return is_under_replicated_; }
     bool is_reopened() const { return options_.is_reopened; }
     // The metadata expects work of this replica that it cannot do, and others could.
     bool is_unfit() const { return !is_sole_replica_ && (is_barred_ || log_->is_offline()); }
@@ -198,12 +212,6 @@ class partition {
     bool is_closed() const { return closed_; }
 
   private:
-    // A transaction that has its marker, which a crash could undo.
-    struct undecided {
-        offset first;  // record
-        offset end;    // behind the marker
-    };
-
     class view;
 
     append_outcome announce(append_outcome outcome);
@@ -229,13 +237,18 @@ class partition {
     std::uint64_t term_ = 0;
     offset last_terms_high_watermark_;
     std::size_t settled_replicas_ = 1;  // without those that a reassignment is adding
+    std::size_t replicas_ = 1;
+    std::size_t isr_beside_elr_ = 0;  // its size while the metadata has eligible leader replicas
     bool is_sole_replica_ = true;
+    bool is_under_replicated_ = false;
+    bool is_fresh_copy_ = false;
+    std::optional<offset> damage_;
     bool is_barred_ = false;
     bool closed_ = false;
     bool failure_told_ = false;
     offset high_watermark_;
-    offset leaders_high_watermark_;     // as a follower, limited to this log
-    std::vector<undecided> undecided_;  // ends above the high watermark
+    offset leaders_high_watermark_;                  // as a follower, limited to this log
+    std::vector<log::ended_transaction> undecided_;  // their markers are above the high watermark
     io::condition committed_;
     std::vector<watcher*> watchers_;
 };

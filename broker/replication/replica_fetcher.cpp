@@ -18,6 +18,19 @@ constexpr std::int64_t latest_offset = -1;
 constexpr std::int64_t earliest_offset = -2;
 // A leader that fails is normally replaced before this.
 constexpr auto report_after = std::chrono::seconds(10);
+constexpr auto report_interval = std::chrono::seconds(60);
+
+// Whether compaction has removed records from these batches, which follow the offset `next`.
+bool shows_compaction(base::bytes_view batches, offset next) {
+    while (const auto batch = protocol::batch_view::parse(batches)) {
+        if (batch->base_offset() > next || batch->count() <= batch->last_offset_delta()) {
+            return batch->crc_matches();
+        }
+        next = batch->next_offset();
+        batches = batches.subspan(batch->size());
+    }
+    return false;
+}
 
 }  // namespace
 
@@ -156,6 +169,7 @@ io::task<void> replica_fetcher::fetch(protocol::fetch_request request) {
     const auto to = address();
     rpc::rpc_result<rpc::answer<protocol::fetch_response>> response = std::unexpected(
         rpc::rpc_error{.message = to ? "" : "it has no listener named " + options_.listener});
+    session_.shorten(request);
     is_fetching_ = true;
     if (to) {
         auto calling =
@@ -166,7 +180,12 @@ io::task<void> replica_fetcher::fetch(protocol::fetch_request request) {
     }
     const bool was_interrupted = !std::exchange(is_fetching_, false);
     if (!response || response->body.error_code != error_code::none) {
-        if (was_interrupted || is_stopping_) co_return;
+        session_.restart();
+        // A leader may drop a session at any time.
+        const bool lacks_session =
+            response && (response->body.error_code == error_code::fetch_session_id_not_found ||
+                         response->body.error_code == error_code::invalid_fetch_session_epoch);
+        if (was_interrupted || is_stopping_ || lacks_session) co_return;
         report(response ? fmt::format("{}", response->body.error_code) : response.error().message);
         for (auto& [key, each] : partitions_)
             each.core.on_failure(now_ms());
@@ -174,14 +193,35 @@ io::task<void> replica_fetcher::fetch(protocol::fetch_request request) {
     }
     failing_since_.reset();
     has_reported_ = false;
+    session_.on_response(response->body.session_id);
     for (const auto& each : take(response->body))
         co_await carry_out(each);
     link_.recycle(std::move(response->frame));
+    report_stalls();
+    // The next Fetch confirms the new log starts, and a crash must not undo them.
+    if (std::exchange(has_moved_start_, false)) (void)co_await options_.save_checkpoints();
+}
+
+void replica_fetcher::note_stall(followed& of, std::string_view reason) {
+    if (!of.stalled_since) of.stalled_since = home_.now();
+    if (home_.now() - *of.stalled_since < report_after) return;
+    const auto& log = of.replica->log();
+    stalls_.push_back(
+        fmt::format("{} at offset {}: {}", log.directory(), log.end_offset(), reason));
+}
+
+void replica_fetcher::report_stalls() {
+    const auto stalls = std::exchange(stalls_, {});
+    if (stalls.empty() || home_.now() < next_stall_report_) return;
+    next_stall_report_ = home_.now() + report_interval;
+    base::log_warn("cannot replicate {} partitions from broker {} for {} s or more; {}",
+                   stalls.size(), leader_, report_after.count(), stalls.front());
 }
 
 std::vector<replica_fetcher::repair> replica_fetcher::take(
     const protocol::fetch_response& response) {
     std::vector<repair> repairs;
+    bool has_refusal = false;
     for (const auto& topic : response.responses) {
         for (const auto& answer : topic.partitions) {
             const partition_key key{.topic = topic.topic_id, .index = answer.partition_index};
@@ -191,22 +231,39 @@ std::vector<replica_fetcher::repair> replica_fetcher::take(
             const auto asked_from = std::exchange(each.asked_from, no_offset);
             const bool is_current = each.replica->follows(leader_, each.epoch) &&
                                     each.replica->log().end_offset() == asked_from;
-            if (!is_current) continue;
+            if (!is_current) {
+                session_.restart();  // the leader would not repeat these offsets
+                continue;
+            }
             const log::epoch_end diverging{.epoch = answer.diverging_epoch.epoch,
                                            .end = answer.diverging_epoch.end_offset};
             const auto step =
                 each.core.on_response(answer.error_code, diverging.end != no_offset, now_ms());
-            if (step == follower_step::wait) continue;
-            if (step != follower_step::append) {
+            auto& replica = *each.replica;
+            const auto batches = answer.records.memory;
+            if (step == follower_step::wait) {
+                note_stall(each, error_name(answer.error_code));
+                has_refusal = true;
+            } else if (step != follower_step::append) {
                 repairs.push_back({.key = key, .step = step, .diverging = diverging});
-            } else if (const auto needed = append(each, answer.records.memory)) {
+            } else if (asked_from > replica.log().start_offset() && !replica.is_fresh_copy() &&
+                       shows_compaction(batches, asked_from)) {
+                repairs.push_back({.key = key,
+                                   .step = follower_step::truncate,
+                                   .restart_at = answer.log_start_offset,
+                                   .starts_anew = true});
+            } else if (const auto needed = append(each, batches)) {
                 repairs.push_back(*needed);
             } else {
-                each.replica->follow_offsets(answer.high_watermark, answer.log_start_offset);
-                each.lag = answer.high_watermark - each.replica->log().end_offset();
+                const auto start = replica.log().start_offset();
+                replica.follow_offsets(answer.high_watermark, answer.log_start_offset);
+                has_moved_start_ = has_moved_start_ || replica.log().start_offset() > start;
+                each.lag = answer.high_watermark - replica.log().end_offset();
             }
         }
     }
+    const auto is_stalled = [](const auto& each) { return each.second.stalled_since.has_value(); };
+    if (has_refusal && std::ranges::all_of(partitions_, is_stalled)) link_.doubt_peer();
     return repairs;
 }
 
@@ -215,6 +272,7 @@ std::optional<replica_fetcher::repair> replica_fetcher::append(followed& to,
     auto& replica = *to.replica;
     if (batches.empty()) {
         to.core.on_progress();
+        to.stalled_since.reset();
         return std::nullopt;
     }
     const auto done = replica.append_from_leader(batches);
@@ -223,6 +281,8 @@ std::optional<replica_fetcher::repair> replica_fetcher::append(followed& to,
     bytes_in_ += done->bytes;
     if (is_throttled(replica)) throttle_.record(done->bytes, home_.now());
     done->bytes > 0 ? to.core.on_progress() : to.core.on_failure(now_ms());
+    if (done->bytes > 0) to.stalled_since.reset();
+    if (done->why == log::replicated::stop::damaged) note_stall(to, "its batch is damaged");
     if (done->why != log::replicated::stop::begins_below) return std::nullopt;
     // The leader's log start lies inside a batch, and this log was restarted there.
     return repair{.key = replica.key(),
@@ -237,6 +297,13 @@ io::task<void> replica_fetcher::carry_out(repair what) {
     bool is_done = false;
     if (what.step == follower_step::reposition) {
         is_done = co_await reposition(of);
+    } else if (what.starts_anew) {
+        // The leader may have removed the tombstones and markers for records that are here.
+        base::log_info(
+            "{}: broker {} has compacted records that this replica lacks; copying the "
+            "whole log again",
+            log.directory(), leader_);
+        is_done = co_await cut(of, what.restart_at, true);
     } else if (what.restart_at != no_offset) {
         is_done = co_await cut(of, what.restart_at, what.restart_at <= log.start_offset());
         // They cannot be fetched again: the first begins below the leader's log start.

@@ -7,6 +7,7 @@
 
 #include "broker/protocol/declarations.hpp"
 #include "broker/replication/core/follower_core.hpp"
+#include "broker/replication/core/follower_session.hpp"
 #include "broker/replication/replica_manager.hpp"
 #include "broker/replication/throttle.hpp"
 #include "broker/rpc/link.hpp"
@@ -44,6 +45,7 @@ class replica_fetcher {
         follower_core core;
         offset asked_from = no_offset;  // in the running Fetch
         std::int64_t lag = 0;
+        std::optional<io::time_point> stalled_since = {};
     };
     // A change of a log that needs a pause of the shard's syncs.
     struct repair {
@@ -52,6 +54,7 @@ class replica_fetcher {
         log::epoch_end diverging;
         offset restart_at = no_offset;
         base::bytes_view batches = {};  // of the response, to append after the restart
+        bool starts_anew = false;
     };
 
     io::task<void> run();
@@ -61,6 +64,8 @@ class replica_fetcher {
     io::task<void> fetch(protocol::fetch_request request);
     std::vector<repair> take(const protocol::fetch_response& response);
     std::optional<repair> append(followed& to, base::bytes_view batches);
+    void note_stall(followed& of, std::string_view reason);
+    void report_stalls();
     io::task<void> carry_out(repair what);
     io::task<bool> reposition(followed& of);
     io::task<offset> ask_offset(const followed& of, std::int64_t which);
@@ -75,12 +80,16 @@ class replica_fetcher {
     const fetcher_options& options_;
     throttle& throttle_;
     rpc::link link_;
+    follower_session session_;
     std::map<partition_key, followed> partitions_;
     std::vector<followed> added_;  // since the running round began
     std::size_t rounds_ = 0;
     std::uint64_t bytes_in_ = 0;
     std::optional<io::time_point> failing_since_;
     bool has_reported_ = false;
+    std::vector<std::string> stalls_;  // of the last response, if they have lasted
+    io::time_point next_stall_report_;
+    bool has_moved_start_ = false;  // since the checkpoint files were written
     bool is_fetching_ = false;
     bool is_stopping_ = false;
     io::condition changed_;

@@ -14,6 +14,14 @@ namespace {
 // Opening so many new partitions takes a few milliseconds.
 constexpr std::size_t opened_in_a_turn = 16;
 
+// Until a broker is fenced, a request to add it to the ISR may still be on its way.
+bool may_be_elected(const controller::metadata_image& image,
+                    const controller::partition_image& partition, node_id replica) {
+    const auto* broker = image.broker(replica);
+    return !broker || !broker->fenced || controller::has_node(partition.isr, replica) ||
+           controller::has_node(partition.elr, replica);
+}
+
 }  // namespace
 
 std::optional<io::endpoint> address_of(const controller::metadata_image& image, node_id broker,
@@ -87,6 +95,13 @@ void replica_manager::apply(controller::metadata_snapshot next,
     const auto acted_as = acting_as();
     context_.image = std::move(next);
     remove_topics(delta);
+    // A smaller ISR must not take effect before the higher minimum that came with it.
+    for (const auto& name : delta.reconfigured_topics) {
+        if (const auto* topic = image().topic(name)) reconfigure(*topic);
+    }
+    if (delta.brokers_reconfigured) {
+        image().for_each_topic([this](const auto& topic) { reconfigure(*topic); });
+    }
     for (const auto& id : delta.changed_topics) {
         if (const auto* topic = image().topic(id)) apply_topic(*topic);
     }
@@ -95,11 +110,11 @@ void replica_manager::apply(controller::metadata_snapshot next,
     } else if (delta.brokers_changed) {
         for_each([](const partition_ref& each) { each->review(); });
     }
-    for (const auto& name : delta.reconfigured_topics) {
-        if (const auto* topic = image().topic(name)) reconfigure(*topic);
-    }
-    if (!delta.brokers_reconfigured) return;
-    image().for_each_topic([this](const auto& topic) { reconfigure(*topic); });
+}
+
+void replica_manager::set_deposed(bool is_deposed) {
+    if (std::exchange(context_.is_deposed, is_deposed) == is_deposed) return;
+    for_each([](const partition_ref& each) { each->review(); });
 }
 
 bool replica_manager::is_ours(const controller::topic_image& topic, partition_index index) const {
@@ -185,6 +200,7 @@ replica_manager::opened_log replica_manager::open_log(log::open_options options,
                                                       const log::journal_content* journaled) {
     const auto& state = topic.partitions[static_cast<std::size_t>(index.value())];
     if (state.leader == options_.self) options.first_epoch = state.leader_epoch;
+    options.is_replicated = state.replicas.size() > 1;
     const auto removed = [this](const topic_id& id) {
         return checkpoints_->removed_topics.contains(id) ||
                std::ranges::find(unmoved_, id) != unmoved_.end();
@@ -224,8 +240,12 @@ void replica_manager::open_partition(const controller::metadata_image& image,
         went_offline().notify_all();
     }
     const auto& log = **opened;
-    has_lost_records_ = has_lost_records_ || log.is_offline() ||
-                        log.end_offset() < std::max(options.recovery_point, high_watermark);
+    const bool may_lack_records =
+        log.is_offline() || log.has_lost_records() ||
+        log.end_offset() < std::max(options.recovery_point, high_watermark);
+    has_lost_records_ = has_lost_records_ ||
+                        (may_lack_records &&
+                         may_be_elected(image, *image.partition(topic.id, index), options_.self));
     make_partition(topic, policy, {.index = index, .high_watermark = high_watermark},
                    std::move(*opened));
 }
@@ -234,7 +254,10 @@ std::vector<offline_partition> replica_manager::offline_partitions() const {
     std::vector<offline_partition> found;
     for_each([&found](const partition_ref& each) {
         const auto& reason = each->log().offline_reason();
-        if (reason) found.push_back({.directory = each->log().directory(), .reason = *reason});
+        if (!reason) return;
+        found.push_back({.directory = each->log().directory(),
+                         .reason = *reason,
+                         .is_replicated = !each->is_sole_replica()});
     });
     return found;
 }

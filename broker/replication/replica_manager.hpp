@@ -49,6 +49,7 @@ struct recovered_checkpoints {
 struct offline_partition {
     std::string directory;
     io::disk_error reason;
+    bool is_replicated = false;
 };
 
 struct replica_options {
@@ -75,7 +76,7 @@ class replica_manager {
     void restore_from(std::shared_ptr<const log::journal_content> journaled);
     // Every partition that was opened has taken it: the journals may go.
     bool has_restored_all() const { return restored_all_; }
-    // A log that was opened lacks records that this node may have acknowledged.
+    // A log that was opened may lack acknowledged records, and the controller counts on it.
     bool has_lost_records() const { return has_lost_records_; }
     void keep_earlier_journals() { commits_.keep_earlier_journals(); }
     // Forgets them, and may make a journal of this size from now on.
@@ -101,7 +102,11 @@ class replica_manager {
     const controller::metadata_image& image() const { return *context_.image; }
     controller::metadata_snapshot snapshot() const { return context_.image; }
     shard_context& context() { return context_; }
+    // As shard_context::is_deposed: no replica serves requests meanwhile.
+    void set_deposed(bool is_deposed);
     node_id self() const { return options_.self; }
+    // The same, or no_node while the metadata lacks the registration of this process.
+    node_id acting_as() const;
 
     // The shard that owns a partition.
     std::uint32_t shard_of(const topic_id& topic, partition_index index) const;
@@ -156,6 +161,7 @@ class replica_manager {
     };
     std::vector<checkpoint_row> checkpoint_rows() const;
     const flush_counters& flush_stats() const { return commits_.counters(); }
+    io::duration sync_time() const { return commits_.sync_time(); }
 
   private:
     bool is_ours(const controller::topic_image& topic, partition_index index) const;
@@ -166,7 +172,6 @@ class replica_manager {
                                  partition_options options,
                                  std::unique_ptr<log::partition_log> log);
     replica_policy policy_for(const topic_policy& policy, partition_index index) const;
-    node_id acting_as() const;
     void open_partition(const controller::metadata_image& image,
                         const controller::topic_image& topic, partition_index index);
     log::open_options options_at_start(const std::string& directory, const log::log_config& config);

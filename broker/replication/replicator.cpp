@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/log.hpp"
+#include "broker/controller/core/partition_change.hpp"
 #include "broker/protocol/messages/alter_partition_request.hpp"
 #include "broker/protocol/messages/alter_partition_response.hpp"
 
@@ -116,6 +118,27 @@ io::task<void> replicator::propose_changes() {
     }
 }
 
+// One line for each broker, however many partitions it leaves.
+void replicator::report_laggards(const std::vector<partition_key>& keys) {
+    std::map<node_id, std::vector<std::string>> leaving;
+    for (const auto& key : keys) {
+        const auto replica = replicas_.find(key.topic, key.index);
+        const auto* change = open_change(replica);
+        if (!change || change->is_in_doubt) continue;
+        const auto& isr = replica->leadership()->committed().isr;
+        for (const auto id : controller::without(isr, change->wanted.isr))
+            leaving[id].push_back(replica->log().directory());
+    }
+    for (const auto& [id, names] : leaving) {
+        base::log_warn(
+            "removing broker {} from the ISR of {}{}: it has not caught up for {} ms "
+            "(replica.lag.time.max.ms)",
+            id, names.front(),
+            names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : "",
+            replicas_.context().lag_ms_max);
+    }
+}
+
 // False if the controller has not accepted all changes.
 io::task<bool> replicator::propose(std::vector<partition_key> keys) {
     const auto* self = replicas_.image().broker(replicas_.self());
@@ -127,6 +150,7 @@ io::task<bool> replicator::propose(std::vector<partition_key> keys) {
         if (open_change(replica)) sent.insert_or_assign(key, proposal_of(*replica, *self));
     }
     if (sent.empty()) co_return true;
+    report_laggards(keys);
     for (const auto& [key, each] : sent) {
         if (request.topics.empty() || request.topics.back().topic_id != key.topic) {
             request.topics.push_back({.topic_id = key.topic});
@@ -155,9 +179,12 @@ io::task<bool> replicator::propose(std::vector<partition_key> keys) {
         const auto error = is_answered ? answer.error_code : error_code::request_timed_out;
         has_all = has_all && error == error_code::none;
         // A change that ends a reassignment starts an epoch, which has to come from the metadata.
-        const bool ends_epoch =
-            error == error_code::none && answer.leader_epoch != asked.leader_epoch;
-        replica->on_isr_answer(ends_epoch ? error_code::new_leader_elected : error,
+        // So does a smaller ISR: only the metadata shows whether its former members are eligible.
+        const bool shrinks =
+            !controller::without(replica->leadership()->committed().isr, answer.isr).empty();
+        const bool awaits_metadata =
+            error == error_code::none && (answer.leader_epoch != asked.leader_epoch || shrinks);
+        replica->on_isr_answer(awaits_metadata ? error_code::new_leader_elected : error,
                                {.isr = answer.isr,
                                 .partition_epoch = answer.partition_epoch,
                                 .is_recovering = answer.leader_recovery_state != 0},

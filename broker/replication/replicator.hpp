@@ -25,6 +25,7 @@ class replicator {
     io::task<void> assign_followers();
     io::task<void> propose_changes();
     io::task<bool> propose(std::vector<partition_key> keys);
+    void report_laggards(const std::vector<partition_key>& keys);
     void review_later();
 
     rpc::dialer dialer_;

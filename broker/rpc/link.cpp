@@ -7,6 +7,9 @@ namespace {
 
 // An attempt to connect cannot be cancelled, so this also limits how long stop() waits.
 constexpr auto open_time_max = std::chrono::seconds(2);
+// The right node refuses requests for a moment while its metadata is behind.
+constexpr auto doubt_time_max = std::chrono::seconds(1);
+constexpr auto doubt_pause_max = std::chrono::seconds(5);
 
 std::unexpected<rpc_error> interrupted() {
     return std::unexpected(
@@ -67,6 +70,15 @@ void link::reset() {
     is_opening_ = false;
     if (channel_) channel_->close();
     changed_.notify_all();
+}
+
+void link::doubt_peer() {
+    const auto now = by_.home.now();
+    if (!doubted_since_ || now - doubted_at_ > doubt_pause_max) doubted_since_ = now;
+    doubted_at_ = now;
+    if (now - *doubted_since_ < doubt_time_max) return;
+    doubted_since_.reset();
+    reset();
 }
 
 void link::close() {

@@ -37,6 +37,9 @@ class link {
     void recycle(base::bytes frame);
     // Fails the calls in progress. The next call opens a new connection.
     void reset();
+    // The peer has answered as another node would. The name may have led to an outdated address, so
+    // the connection is reset if such answers continue.
+    void doubt_peer();
     // Fails all calls from now on.
     void close();
     // The same, and waits until the connection is gone. Required before destruction.
@@ -49,6 +52,8 @@ class link {
     io::endpoint where_;
     std::shared_ptr<channel> channel_;
     std::uint64_t resets_ = 0;
+    std::optional<io::time_point> doubted_since_;
+    io::time_point doubted_at_;
     bool is_opening_ = false;
     bool is_closed_ = false;
     rpc_error failure_;  // of the last attempt to open

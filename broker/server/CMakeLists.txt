@@ -1,7 +1,8 @@
 weir_library(weir_server node.cpp checkpointer.cpp data_directory.cpp known_formats.cpp
   incarnation_file.cpp
   engine.cpp quorum_member.cpp shard_parts.cpp jobs.cpp listener_set.cpp option_changes.cpp
-  leftovers.cpp topic_policies.cpp service_options.cpp metrics.cpp health.cpp LINK weir_api)
+  leftovers.cpp topic_policies.cpp service_options.cpp metrics.cpp health.cpp cluster_status.cpp
+  LINK weir_api)
 
 # The name under which other projects link the embedded broker.
 add_library(weir::broker ALIAS weir_server)

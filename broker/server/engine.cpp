@@ -7,6 +7,7 @@
 #include "broker/api/transaction_recovery.hpp"
 #include "broker/controller/core/features.hpp"
 #include "broker/log/sync_all.hpp"
+#include "broker/server/cluster_status.hpp"
 #include "broker/server/health.hpp"
 #include "broker/server/leftovers.hpp"
 #include "broker/server/service_options.hpp"
@@ -89,8 +90,14 @@ void engine::make_shard(std::uint32_t index) {
     part.replicator = std::make_unique<replication::replicator>(
         dialer(index), *part.replicas, std::move(following), throttles_.follower,
         member_->gateway(), home());
-    // Markers wait for the reopened logs.
-    const auto on_reopened = [&part] { (void)part.transactions->all(); };
+    part.repairer = std::make_unique<replication::log_repairer>(
+        dialer(index), *part.replicas, startup_.cluster.inter_broker_listener);
+    part.reporter = std::make_unique<replication::offline_reporter>(part.home, *part.replicas,
+                                                                    member_->gateway(), home());
+    const auto on_reopened = [&part] {
+        part.reporter->review();
+        (void)part.transactions->all();  // markers wait for the reopened logs
+    };
     part.reopener = std::make_unique<replication::log_reopener>(
         part.home, disk, *part.replicas,
         replication::reopener_options{.last_topic = coordinator::transactions_topic,
@@ -148,12 +155,15 @@ void engine::make_lifecycle() {
         std::chrono::milliseconds(
             std::max<std::int64_t>(1, startup_.cluster.heartbeat_interval_ms)),
         controller::lifecycle_hooks{.on_registered = on_registered,
-                                    .is_unfit = [this] { return is_unfit(); }});
+                                    .why_unfit = [this] { return why_unfit(); },
+                                    .on_deposed = [this](bool is) { return set_deposed(is); }});
 }
 
-// Only eligible leader replicas depend on the file.
+// Only eligible leader replicas depend on the file, but they can be turned on at any time.
 void engine::store_incarnations() {
-    if (member_->loader().image().feature_level(controller::elr_feature) == 0) return;
+    const auto& image = member_->loader().image();
+    const bool is_alone = !startup_.has_other_voters() && image.brokers().size() < 2;
+    if (is_alone && image.feature_level(controller::elr_feature) == 0) return;
     const auto saved = incarnations_.store();
     has_stored_incarnation_ = saved.has_value();
     if (!saved) base::log_warn("{}", saved.error().message);
@@ -251,6 +261,8 @@ io::task<engine::outcome> engine::open_logs() {
     }
     // No suspension until the subscription, which then starts with this very image.
     recovered_->removed_topics = loader.removed_topics();
+    if (loader.image().brokers().size() > 1)
+        forget_earlier_topics(disk, loader.image(), *recovered_);
     const auto leftovers =
         find_leftovers(disk, loader.image(), recovered_->removed_topics,
                        {.self = self_.node, .knows_all_deletions = !member_->log().snapshot()});
@@ -310,6 +322,7 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
     }
     if (startup_.cluster.is_broker) {
         profile.endpoints = std::move(endpoints);
+        profile.defaults = topic_defaults(startup_);
         if (!has_all_logs_) {
             const auto removed = incarnations_.remove();
             if (!removed) co_return std::unexpected(removed.error().message);
@@ -326,6 +339,8 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
         co_await checkpoints_.await_valid();
         auto follow = [this](shard_parts& part) {
             part.replicator->start();
+            part.repairer->start();
+            part.reporter->start();
             part.tasks.spawn(
                 part.report_failures([this] { home().post([this] { lifecycle_->wake(); }); }));
         };
@@ -345,6 +360,7 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
         return std::chrono::milliseconds(has_peers ? std::min(usual, often) : usual);
     });
     has_started_ = true;
+    review_status(member_->loader().image(), true);
     co_return outcome();
 }
 
@@ -367,6 +383,16 @@ io::task<void> engine::publish(controller::metadata_snapshot image,
     co_await on_each_shard(apply);
     if (!delta.changed_topics.empty() || !delta.removed_topics.empty()) {
         co_await checkpoint_removals();
+    }
+    if (has_started_) review_status(*image, delta.brokers_changed || delta.brokers_reconfigured);
+}
+
+void engine::review_status(const controller::metadata_image& image, bool have_settings_changed) {
+    has_caught_up_ = has_caught_up_ || describe_lag(image, self_.node).empty();
+    if (!have_settings_changed || !startup_.cluster.is_broker) return;
+    if (!has_stored_incarnation_) store_incarnations();
+    for (const auto& each : disagreements(image, startup_)) {
+        if (disagreements_.insert(each).second) base::log_warn("{}", each);
     }
 }
 
@@ -397,15 +423,26 @@ io::task<void> engine::reconfigure(config::broker_config next) {
     }
 }
 
-io::task<bool> engine::is_unfit() {
-    if (member_->loader().image().brokers().size() < 2) co_return false;
-    bool found = member_->log().is_offline();
-    auto look = [&found](shard_parts& part) { found = found || part.has_unfit_replica(); };
+io::task<std::string> engine::why_unfit() {
+    std::string found;
+    if (member_->loader().image().brokers().size() < 2) co_return found;
+    const auto sync_ms = io::to_ms(io::time_point(member_->log().sync_time()));
+    if (member_->log().is_offline()) found = "its metadata log is offline";
+    if (sync_ms > startup_.cluster.replica_lag_time_max_ms)
+        found = "its metadata log does not sync";
+    auto look = [&found](shard_parts& part) {
+        if (found.empty()) found = part.why_unfit();
+    };
     co_await on_each_shard(look);
     co_return found;
 }
 
-io::task<std::string> engine::trouble() {
+io::task<void> engine::set_deposed(bool is_deposed) {
+    auto tell = [is_deposed](shard_parts& part) { part.replicas->set_deposed(is_deposed); };
+    co_await on_each_shard(tell);
+}
+
+io::task<std::string> engine::trouble(status_check check) {
     log_failures found{.data_directory = startup_.data_dir,
                        .metadata_log = member_->log().failure()};
     auto look = [&found](shard_parts& part) {
@@ -414,12 +451,15 @@ io::task<std::string> engine::trouble() {
     };
     co_await on_each_shard(look);
     auto text = describe(found);
-    const auto* entry = member_->loader().image().broker(self_.node);
+    const auto& image = member_->loader().image();
+    const auto* entry = image.broker(self_.node);
     auto problem = lifecycle_->rejection().empty() ? member_->problem() : lifecycle_->rejection();
     if (problem.empty() && !has_started_) problem = "the node is starting";
-    if (problem.empty() && entry && entry->fenced)
+    if (problem.empty() && ((entry && entry->fenced) || lifecycle_->has_stepped_down()))
         problem = "the controller has fenced this broker";
-    co_return problem.empty() ? text : text + problem + "\n";
+    if (!problem.empty()) co_return text + problem + "\n";
+    if (check != status_check::health || !has_caught_up_) text += describe_lag(image, self_.node);
+    co_return check == status_check::cluster ? text + describe_risk(image, startup_) : text;
 }
 
 io::task<std::vector<checkpoint_row>> engine::gather_rows() {

@@ -12,6 +12,7 @@
 #include "broker/server/incarnation_file.hpp"
 #include "broker/server/quorum_member.hpp"
 #include "broker/server/shard_parts.hpp"
+#include "broker/server/status_check.hpp"
 
 namespace weir::broker::server {
 
@@ -51,8 +52,8 @@ class engine {
     io::task<void> retire() { return member_->quorum().retire(); }
     io::task<void> stop();
 
-    // Why the node cannot do all its work, as /health reports it; empty if it can.
-    io::task<std::string> trouble();
+    // Why the node cannot do all its work, or is not ready; empty if there is no reason.
+    io::task<std::string> trouble(status_check check = status_check::health);
     // False if the controller may have given this broker's work to others.
     bool has_session() const;
     // The options in effect.
@@ -79,7 +80,9 @@ class engine {
     io::task<void> reconfigure(config::broker_config next);
     io::task<outcome> begin_journals(bool were_read, bool had_content);
     void store_incarnations();
-    io::task<bool> is_unfit();
+    io::task<std::string> why_unfit();
+    io::task<void> set_deposed(bool is_deposed);
+    void review_status(const controller::metadata_image& image, bool have_settings_changed);
     io::task<std::vector<checkpoint_row>> gather_rows();
 
     platform platform_;
@@ -103,6 +106,8 @@ class engine {
     bool has_leftovers_ = false;
     bool may_checkpoint_ = false;  // the start no longer needs the checkpoints of the last run
     bool has_started_ = false;
+    bool has_caught_up_ = false;           // once since the start
+    std::set<std::string> disagreements_;  // that were logged
     bool is_cancelled_ = false;
 };
 

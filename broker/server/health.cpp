@@ -28,9 +28,10 @@ std::string describe(const log_failures& all) {
     const auto shown = std::min(found.partitions.size(), lines_max);
     for (std::size_t at = 0; at < shown; ++at) {
         const auto& each = found.partitions[at];
-        const char* until = io::is_passing(each.reason)
-                                ? "it is reopened automatically when the cause is resolved"
-                                : "repair the disk, then restart the broker";
+        const bool is_retried =
+            io::is_passing(each.reason) || (each.is_replicated && io::is_io_error(each.reason));
+        const char* until = is_retried ? "it is reopened automatically when the cause is resolved"
+                                       : "repair the disk, then restart the broker";
         fmt::format_to(out, "partition {} in {} is offline: {}; {}\n", each.directory,
                        found.data_directory, each.reason.message, until);
     }

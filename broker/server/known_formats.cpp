@@ -55,8 +55,13 @@ version at_data_version(base::bytes_view begin) {
 }
 // Checkpoint files.
 version on_first_line(base::bytes_view begin) {
+    // A file that was not synced may hold any bytes after a power failure.
     const auto text = base::as_text(begin);
-    return number_at(text.substr(0, text.find('\n')));
+    const auto end = text.find_first_not_of("0123456789");
+    const auto is_text = [](char each) { return each == '\n' || (each >= ' ' && each <= '~'); };
+    const bool is_checkpoint =
+        end != std::string_view::npos && text[end] == '\n' && std::ranges::all_of(text, is_text);
+    return is_checkpoint ? number_at(text) : std::nullopt;
 }
 // What two or one bytes say beyond this is damage.
 constexpr std::int16_t binary_version_max = 99;
@@ -81,9 +86,12 @@ version in_batch(base::bytes_view begin) {
     constexpr std::size_t magic_at = 16;
     if (begin.size() <= magic_at) return std::nullopt;
     const auto magic = static_cast<std::int8_t>(begin[magic_at]);
-    const bool is_batch = base::load_be<std::int64_t>(begin.data()) >= 0 &&
-                          base::load_be<std::int32_t>(begin.data() + 8) > 0 && magic >= 0 &&
-                          magic <= binary_version_max;
+    // Random bytes almost never have an offset and a length this small.
+    constexpr std::uint64_t offset_max = std::uint64_t{1} << 48;
+    constexpr std::int32_t length_max = 1 << 27;
+    const auto length = base::load_be<std::int32_t>(begin.data() + 8);
+    const bool is_batch = base::load_be<std::uint64_t>(begin.data()) < offset_max && length > 0 &&
+                          length < length_max && magic >= 0 && magic <= binary_version_max;
     return is_batch ? version(magic) : std::nullopt;
 }
 

@@ -73,7 +73,7 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
         if (!id || (is_same && !was_moved)) continue;
         const bool was_removed = is_same || removed.contains(*id);
         const auto to = was_removed ? log::deleted_directory(name, *id)
-                                    : fmt::format("{}.{}{}", name, id->to_text(), stray_suffix);
+                                    : log::marked_directory(name, *id, stray_suffix);
         if (auto renamed = disk.rename(name, to); !renamed) {
             base::log_warn("{}", renamed.error().message);
         } else if (was_removed) {
@@ -84,6 +84,20 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
         }
     }
     return doomed;
+}
+
+void forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
+                           replication::recovered_checkpoints& checkpoints) {
+    std::erase_if(checkpoints.recovery_points, [&](const auto& each) {
+        const auto& directory = each.first;
+        const auto* topic = named_by(directory, image).first;
+        const auto id = topic ? log::topic_id_in(disk, directory) : std::nullopt;
+        if (!id || *id == topic->id) return false;
+        checkpoints.log_starts.erase(directory);
+        checkpoints.high_watermarks.erase(directory);
+        checkpoints.first_dirty.erase(directory);
+        return true;
+    });
 }
 
 }  // namespace weir::broker::server

@@ -9,6 +9,7 @@
 #include "broker/controller/core/metadata_image.hpp"
 #include "broker/io/disk.hpp"
 #include "broker/protocol/ids.hpp"
+#include "broker/replication/replica_manager.hpp"
 
 namespace weir::broker::server {
 
@@ -25,5 +26,10 @@ struct leftover_rules {
 std::vector<std::string> find_leftovers(io::disk& disk, const controller::metadata_image& image,
                                         const std::unordered_set<topic_id>& removed,
                                         const leftover_rules& rules = {});
+
+// Checkpoints name a topic, not its id. Removes those of topics that were created again while this
+// node was away, so that the new, empty logs do not seem to have lost records.
+void forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
+                           replication::recovered_checkpoints& checkpoints);
 
 }  // namespace weir::broker::server

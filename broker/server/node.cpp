@@ -109,11 +109,11 @@ struct node::parts {
     std::unique_ptr<network::server> make_server(const config::listener& listener);
     outcome listen_as_controller();
     outcome listen();
-    outcome serve_pages();
+    outcome serve_pages(const std::optional<config::listener>& at);
     io::task<outcome> start();
     server::metrics_sources sources();
     io::task<network::page> metrics_page();
-    io::task<network::page> health();
+    io::task<network::page> status(status_check check);
     io::task<bool> offer(std::vector<std::string> names);
     io::task<void> shut_down();
 };
@@ -217,13 +217,15 @@ outcome node::parts::listen() {
     return {};
 }
 
-outcome node::parts::serve_pages() {
-    if (!config.metrics) return {};
+outcome node::parts::serve_pages(const std::optional<config::listener>& at) {
+    if (!at) return {};
     std::map<std::string, network::page_maker> made;
     made["/metrics"] = [this] { return metrics_page(); };
-    made["/health"] = [this] { return health(); };
+    made["/health"] = [this] { return status(status_check::health); };
+    made["/ready"] = [this] { return status(status_check::ready); };
+    made["/ready/cluster"] = [this] { return status(status_check::cluster); };
     pages = std::make_unique<network::http_pages>(home(), std::move(made));
-    const io::endpoint where{.host = config.metrics->host, .port = config.metrics->port};
+    const io::endpoint where{.host = at->host, .port = at->port};
     const auto bound = pages->start(where);
     if (bound) {
         metrics_port = bound->port;
@@ -242,13 +244,19 @@ io::task<outcome> node::parts::start() {
     auto done = listen_as_controller();
     // A node that waits for others reports that in /health. One that does not has no page yet.
     const bool may_wait = config.has_other_voters();
-    if (done && may_wait) done = serve_pages();
+    if (done && may_wait)
+        done = serve_pages(config.metrics ? config.metrics : options.startup_pages);
     if (done) done = co_await engine->await_metadata();
     if (done) done = listen();
     if (done) done = co_await engine->open_logs();
     if (done) done = co_await engine->join(listeners->advertise(engine->config().advertised));
-    if (done && !may_wait) done = serve_pages();
+    if (done && !may_wait) done = serve_pages(config.metrics);
     if (done) listeners->start();
+    if (pages && !config.metrics) {
+        co_await pages->stop();
+        pages.reset();
+        metrics_port = 0;
+    }
     co_return done;
 }
 
@@ -270,8 +278,8 @@ io::task<network::page> node::parts::metrics_page() {
     co_return made;
 }
 
-io::task<network::page> node::parts::health() {
-    const auto trouble = co_await engine->trouble();
+io::task<network::page> node::parts::status(status_check check) {
+    const auto trouble = co_await engine->trouble(check);
     network::page made{.text = trouble.empty() ? "ok\n" : trouble, .unavailable = !trouble.empty()};
     co_return made;
 }
@@ -317,8 +325,8 @@ std::vector<base::metric_family> node::metrics() const {
     return in.run(server::gather_metrics(run_here(in.home(), [&in] { return in.sources(); })));
 }
 
-std::string node::trouble() const {
-    return parts_->is_running ? parts_->run(parts_->engine->trouble()) : std::string();
+std::string node::trouble(status_check check) const {
+    return parts_->is_running ? parts_->run(parts_->engine->trouble(check)) : std::string();
 }
 
 bool node::offer_jobs(std::vector<std::string> names) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/metrics.hpp"
+#include "broker/server/status_check.hpp"
 #include "config/broker_config.hpp"
 
 namespace weir::broker {
@@ -29,6 +30,8 @@ struct node_options {
     std::string directory_option = "log.dirs";
     // Polled while start() waits for other nodes; start() fails when it returns true.
     std::function<bool()> is_cancelled;
+    // Where the status pages are served only while start() waits for other nodes.
+    std::optional<config::listener> startup_pages = {};
 };
 
 class node {
@@ -50,9 +53,9 @@ class node {
     // The content of /metrics. Blocks until all shards have answered, so do not call it from the
     // node's threads or during stop().
     std::vector<base::metric_family> metrics() const;
-    // Lists the logs that cannot be written and why; empty if there are none. Blocks like
-    // metrics().
-    std::string trouble() const;
+    // Lists the logs that cannot be written, and what else fails the check; empty if nothing does.
+    // Blocks like metrics().
+    std::string trouble(status_check check = status_check::health) const;
     // Whether other nodes can be part of this node's cluster.
     bool is_clustered() const;
     // Offers to run the named jobs, instead of those named before. False if the controller has not

@@ -31,7 +31,9 @@ network::server_options listen_options(const config::broker_config& config,
     return {.listener_name = listener.name,
             .listen = {.host = listener.host, .port = listener.port},
             .limits = {.frame_size_max = static_cast<std::size_t>(config.socket_request_max_bytes)},
-            .idle_max = std::chrono::milliseconds(config.connections_max_idle_ms)};
+            .idle_max = std::chrono::milliseconds(config.connections_max_idle_ms),
+            .is_for_brokers = config.listeners.size() > 1 &&
+                              listener.name == config.cluster.inter_broker_listener};
 }
 
 network::connection_maxima maxima_of(const config::broker_config& config) {

@@ -1,5 +1,7 @@
 #include "broker/server/shard_parts.hpp"
 
+#include <cerrno>
+
 namespace weir::broker::server {
 
 io::task<void> shard_parts::apply(controller::metadata_snapshot image,
@@ -15,6 +17,7 @@ io::task<void> shard_parts::apply(controller::metadata_snapshot image,
         if (const auto* topic = image->topic(id)) changed.insert(topic->name);
     }
     replicas->apply(image, delta);
+    if (image->brokers().size() > 1) reporter->review();
     groups->topics_deleted(removed);
     groups->topics_changed(changed);
     // A new coordinator has markers to write even if no client asks for it.
@@ -40,14 +43,30 @@ void shard_parts::schedule_housekeeping() {
 io::task<void> shard_parts::report_failures(std::function<void()> report) {
     while (!is_stopping_) {
         co_await replicas->went_offline().wait();
-        if (!is_stopping_) report();
+        if (is_stopping_) break;
+        reporter->review();
+        report();
     }
 }
 
-bool shard_parts::has_unfit_replica() const {
-    bool found = false;
-    replicas->for_each(
-        [&found](const replication::partition_ref& each) { found |= each->is_unfit(); });
+std::string shard_parts::why_unfit() const {
+    const auto lag_ms_max = config.cluster.replica_lag_time_max_ms;
+    if (io::to_ms(io::time_point(replicas->sync_time())) > lag_ms_max) {
+        return fmt::format("a sync has taken more than {} ms (replica.lag.time.max.ms)",
+                           lag_ms_max);
+    }
+    const bool can_report = replication::can_report_offline(replicas->image());
+    std::string found;
+    replicas->for_each([&](const replication::partition_ref& each) {
+        if (!each->is_unfit()) return;
+        // A full disk would fail each of the other partitions at its next write.
+        const auto& reason = each->log().offline_reason();
+        if (reason && (reason->code == ENOSPC || reason->code == EDQUOT)) {
+            found = "its disk is full";
+        } else if (!can_report && found.empty()) {
+            found = fmt::format("partition {} is offline", each->log().directory());
+        }
+    });
     return found;
 }
 
@@ -66,6 +85,8 @@ io::task<void> shard_parts::end_waits() {
 io::task<void> shard_parts::stop_workers() {
     co_await transactions->stop();
     co_await replicator->stop();
+    co_await reporter->stop();
+    co_await repairer->stop();
     co_await marker_links.stop();
     co_await coordinator_links.stop();
     if (cleaner) co_await cleaner->stop();

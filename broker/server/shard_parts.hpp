@@ -5,6 +5,8 @@
 #include "broker/api/services.hpp"
 #include "broker/replication/log_cleaner.hpp"
 #include "broker/replication/log_reopener.hpp"
+#include "broker/replication/log_repairer.hpp"
+#include "broker/replication/offline_reporter.hpp"
 #include "broker/replication/replicator.hpp"
 
 namespace weir::broker::server {
@@ -24,7 +26,8 @@ struct shard_parts {
     void start();
     // Calls `report` whenever a log goes offline.
     io::task<void> report_failures(std::function<void()> report);
-    bool has_unfit_replica() const;
+    // Why the whole broker has to be fenced for the sake of this shard; empty if it need not be.
+    std::string why_unfit() const;
     // The steps of a stop, in order. Each runs on all shards before the next one, because the
     // coordinators use the partitions of other shards.
     io::task<void> end_waits();
@@ -39,6 +42,8 @@ struct shard_parts {
     std::unique_ptr<replication::replicator> replicator;
     std::unique_ptr<replication::log_cleaner> cleaner;  // null: log.cleaner.enable=false
     std::unique_ptr<replication::log_reopener> reopener;
+    std::unique_ptr<replication::log_repairer> repairer;
+    std::unique_ptr<replication::offline_reporter> reporter;
     std::unique_ptr<coordinator::group_service> groups;
     std::unique_ptr<coordinator::transaction_service> transactions;
     std::unique_ptr<api::services> services;

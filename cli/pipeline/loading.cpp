@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -97,7 +99,8 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
                                                  .streams = transforms::streams::make_sql_transform,
                                                  .own_files = log_files(),
                                                  .home = home_directory(),
-                                                 .reach = reach});
+                                                 .reach = reach,
+                                                 .environment = environ});
     for (auto& each : out.result.components)
         each.file = whole_path(weir::config::file_place::parse(each.place).file);
     out.errors.insert(out.errors.begin(), failed.errors.begin(), failed.errors.end());

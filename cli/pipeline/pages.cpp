@@ -60,6 +60,10 @@ connect::http::runtime running_pipeline::pages() {
         return connect::http::health_view{
             .state = state, .message = std::move(trouble), .problems = problems()};
     };
+    out.readiness = [this](bool of_cluster) {
+        const auto check = of_cluster ? broker::status_check::cluster : broker::status_check::ready;
+        return node_ != nullptr ? node_->trouble(check) : std::string();
+    };
     out.connectors = [this] { return views(); };
     out.plugins = [this] {
         const std::lock_guard lock(mutex_);

@@ -48,10 +48,13 @@ std::expected<std::unique_ptr<broker::node>, std::string> start_broker(
     if (!config.cluster.is_broker) {
         return std::unexpected("a pipeline needs a broker; start this controller with weir broker");
     }
+    const auto http = weir::config::parse_listeners("HTTP://" + of.http);
+    const auto pages = http && !of.http.empty() ? std::optional(http->front()) : std::nullopt;
     auto node = broker::node::start(std::move(config), {.on_ready = {},
                                                         .program = program,
                                                         .directory_option = directory_option,
-                                                        .is_cancelled = is_stop_pending});
+                                                        .is_cancelled = is_stop_pending,
+                                                        .startup_pages = pages});
     if (node) base::log_info("the broker is ready: clients connect to port {}", (*node)->port());
     return node;
 }

@@ -24,6 +24,7 @@ weir_library(weir_tools
   usage.cpp
 
   broker_api_versions.cpp
+  cluster.cpp
   delete_records.cpp
   entities/changes.cpp
   entities/configs.cpp

@@ -71,6 +71,13 @@ response answer_health(const runtime& from) {
     return json_response(json_of(health), status);
 }
 
+response answer_ready(const runtime& from, bool of_cluster) {
+    const auto trouble = from.readiness ? from.readiness(of_cluster) : std::string();
+    return {.status = trouble.empty() ? 200 : 503,
+            .content_type = "text/plain; charset=utf-8",
+            .body = trouble.empty() ? "ok\n" : trouble};
+}
+
 response answer_metrics(const runtime& from) {
     std::vector<base::metric_family> all;
     for (const auto& each : from.metrics) {
@@ -141,6 +148,9 @@ void add_views(std::vector<route>& out, const shared_runtime& from) {
                        return json_response(json_of(from->worker ? from->worker() : worker_view{}));
                    }});
     out.push_back({"GET", "/health", [from](const request&) { return answer_health(*from); }});
+    out.push_back({"GET", "/ready", [from](const request&) { return answer_ready(*from, false); }});
+    out.push_back(
+        {"GET", "/ready/cluster", [from](const request&) { return answer_ready(*from, true); }});
     out.push_back({"GET", "/metrics", [from](const request&) { return answer_metrics(*from); }});
     out.push_back({"GET", "/connectors", [from](const request& asked) {
                        const expansion expand{.status = asked.asks("expand", "status"),

@@ -67,6 +67,8 @@ using action_result = std::optional<action_error>;
 struct runtime {
     std::function<worker_view()> worker;
     std::function<health_view()> health;
+    // Why this node, or the whole cluster, is not ready; empty if it is.
+    std::function<std::string(bool of_cluster)> readiness;
     std::function<std::vector<connector_view>()> connectors;
     std::function<std::vector<plugin_view>()> plugins;
     // Families of one name must come from one of them.

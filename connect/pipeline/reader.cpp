@@ -69,7 +69,7 @@ class node_reader {
   public:
     node_reader(const config::document& from, reading& into) : from_(from), into_(into) {}
 
-    void read() {
+    void read(const char* const* environment) {
         config::settings broker;
         if (const auto* node = table("node")) {
             auto rest = *node;
@@ -93,6 +93,7 @@ class node_reader {
                  .reason = fmt::format("conflicts with [broker] at {}; use only one of the two",
                                        config::find_entry(from_.root, "broker")->place)});
         }
+        if (cluster == nullptr && environment != nullptr) read_variables(environment, broker);
         take(broker);
         if (cluster != nullptr) {
             read_cluster(*cluster, into_);
@@ -118,6 +119,20 @@ class node_reader {
         config::read_broker_table(name, given, broker);
         for (auto index = count; index < broker.errors.size(); ++index)
             broker.errors[index].key = fmt::format("{}.{}", name, broker.errors[index].key);
+    }
+
+    void read_variables(const char* const* environment, config::settings& broker) {
+        config::settings variables;
+        config::read_environment(environment, variables);
+        for (auto& [name, each] : variables.values) {
+            const auto* written = broker.find(name);
+            if (written != nullptr && written->value != each.value) {
+                into_.warnings.push_back({.place = written->place,
+                                          .key = config::written_name(name),
+                                          .reason = "is overridden by " + each.place});
+            }
+            broker.values[name] = std::move(each);
+        }
     }
 
     void read_path(const document_value& node) {
@@ -217,7 +232,7 @@ std::vector<std::string> plugin_path(const config::document& of) {
 reading read_pipeline(const config::document& from, const reading_options& options) {
     reading out;
     out.errors = from.errors;
-    node_reader(from, out).read();
+    node_reader(from, out).read(options.environment);
     const component_context context{
         .options = options, .data_dir = out.result.data_dir, .into = out, .files = from};
     for (const auto& table : from.root.entries) {

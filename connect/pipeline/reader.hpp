@@ -36,6 +36,7 @@ struct reading_options {
     std::vector<std::string> own_files = {};  // that the process writes besides its data and sinks
     std::string home = {};                    // the home directory, for paths with ~
     bool reach = false;  // the connectors look whether files, servers and rights are there
+    const char* const* environment = nullptr;  // its KAFKA_* variables override [node] and [broker]
 };
 
 struct reading {

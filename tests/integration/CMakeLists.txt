@@ -30,7 +30,8 @@ endfunction()
 weir_integration_tests("packaging;full_only" package)
 weir_integration_tests(packaging quickstart install header_upgrade help)
 weir_integration_tests(cluster
-  cluster cluster_faults cluster_power cluster_replicas cluster_pipeline compat_cluster)
+  cluster cluster_faults cluster_power cluster_replicas cluster_pipeline cluster_upkeep
+  compat_cluster)
 weir_integration_tests(broker
   bad_load bad_size bad_batches bad_frames disk_fault disk_full restart compat crash crash_changes
   crash_transactions compaction name_reuse topic_churn config broker_options kcat metrics

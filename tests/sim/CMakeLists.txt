@@ -1,5 +1,6 @@
 # The simulation runs in the release build, for the number of seeds. `weir_sim` can be built in any.
-weir_library(weir_simulation world.cpp wire.cpp machine.cpp referee.cpp clients.cpp scenario.cpp
+weir_library(weir_simulation world.cpp wire.cpp machine.cpp history.cpp referee.cpp session.cpp
+  clients.cpp transactions.cpp changes.cpp scenario.cpp
   LINK weir_server weir_fault_disk)
 add_executable(weir_sim main.cpp)
 target_link_libraries(weir_sim PRIVATE weir_simulation)

@@ -187,10 +187,14 @@ machine::machine(world& in, wire& network, int number, const std::string& proper
     config::check_settings(read);
     config_ = config::make_broker_config(read);
     if (!read.errors.empty()) world_.fail(read.errors.front().text());
+    format();
+}
+
+void machine::format() {
     // A real node takes this id from the machine's entropy.
     const auto high = world_.random().next();
     const auto meta =
-        fmt::format("version=1\nnode.id={}\ncluster.id={}\ndirectory.id={}\n", number,
+        fmt::format("version=1\nnode.id={}\ncluster.id={}\ndirectory.id={}\n", host_.number,
                     config_.cluster_id, base::uuid::from_random(high, high + 1).to_text());
     const auto bytes = base::as_bytes(meta);
     disk_.put("meta.properties", {bytes.begin(), bytes.end()});
@@ -226,6 +230,28 @@ void machine::lose_power(io::duration time) {
 
 void machine::pause(io::duration time) {
     if (running_ != nullptr) world_.pause(running_->state, time);
+}
+
+machine::backup machine::back_up() const {
+    backup files;
+    for (const auto& path : disk_.paths())
+        files[path] = disk_.content_of(path);
+    files.erase("broker-incarnations");
+    return files;
+}
+
+void machine::replace_disk(const backup& files, io::duration time) {
+    kill(time);
+    const auto entries = disk_.list(".");
+    for (const auto& each : entries.value()) {
+        (void)disk_.remove_tree(each.name);
+        (void)disk_.remove(each.name);
+    }
+    for (const auto& [path, content] : files) {
+        if (path.contains('/')) (void)disk_.make_directory(path.substr(0, path.find('/')));
+        disk_.put(path, content);
+    }
+    if (files.empty()) format();
 }
 
 void machine::end_process(io::duration time) {

@@ -2,6 +2,8 @@
 // engine behind real client connections; only the shards, sockets and the disk are simulated.
 #pragma once
 
+#include <map>
+
 #include "broker/server/engine.hpp"
 #include "tests/sim/wire.hpp"
 #include "tests/support/fault_disk.hpp"
@@ -24,6 +26,12 @@ class machine {
     void lose_power(io::duration time);
     void pause(io::duration time);
 
+    // The files of a running node, as an operator restores them (docs/CLUSTER.md).
+    using backup = std::map<std::string, base::bytes>;
+    backup back_up() const;
+    // Kills the node and starts it after `time` with these files, or with a new disk.
+    void replace_disk(const backup& files, io::duration time);
+
     // Null while no node runs.
     broker::server::engine* engine() const;
     bool is_serving() const;
@@ -35,6 +43,7 @@ class machine {
     class node;
 
     void end_process(io::duration time);
+    void format();
 
     world& world_;
     wire& wire_;

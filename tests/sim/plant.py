@@ -48,6 +48,20 @@ PLANTS = {
             "|| !replica.is_durable())",
             '|| (!planted("count_unsynced_follower") && !replica.is_durable()))',
         ),
+        (
+            "shows_compaction(batches, asked_from)",
+            '!planted("miss_tombstones") && shows_compaction(batches, asked_from)',
+        ),
+        (
+            "if (std::exchange(has_moved_start_, false))",
+            'if (std::exchange(has_moved_start_, false) && !planted("forget_log_start"))',
+        ),
+    ],
+    "log_cleaner.cpp": [
+        (
+            "= target->is_under_replicated();",
+            '= !planted("miss_tombstones") && target->is_under_replicated();',
+        ),
     ],
 }
 

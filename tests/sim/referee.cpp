@@ -13,7 +13,18 @@ namespace {
 
 constexpr std::uint32_t read_size = 1024 * 1024;
 
+std::string name_of(const broker::replication::partition& replica) {
+    if (!replica.topic().starts_with(recreated_prefix)) return replica.log().directory();
+    return fmt::format("{}-{}", recreated_prefix, replica.id().to_text());
+}
+
 }  // namespace
+
+history& referee::history_of(const std::string& log) {
+    auto& found = histories_[log];
+    found.name = log;
+    return found;
+}
 
 void referee::inspect(machine& of) {
     if (of.engine() == nullptr) return;
@@ -24,10 +35,7 @@ void referee::inspect(machine& of) {
 
 referee::sighting& referee::sighting_of(const void* key, const std::string& log) {
     auto& seen = sightings_[key];
-    if (seen.of == nullptr) {
-        seen.of = &histories_[log];
-        seen.of->name = log;
-    }
+    if (seen.of == nullptr) seen.of = &history_of(log);
     return seen;
 }
 
@@ -52,14 +60,23 @@ void referee::inspect_quorum(machine& of) {
 void referee::inspect_replica(machine& of, const broker::replication::partition_ref& replica) {
     auto& log = replica->log();
     if (log.is_offline()) {
-        auto& unread = histories_[log.directory()].unread_end;
+        auto& unread = histories_[name_of(*replica)].unread_end;
         unread = std::max(unread, replica->high_watermark());
     }
     if (log.is_offline() || replica->is_closed()) return;
     const int node = of.host().number;
-    auto& seen = sighting_of(replica.get(), log.directory());
+    const auto known = sightings_.find(replica.get());
+    auto& seen =
+        known != sightings_.end() ? known->second : sighting_of(replica.get(), name_of(*replica));
     if (!seen.keeper) seen.keeper = replica;
     const auto committed = replica->high_watermark();
+    seen.of->was_compacted = seen.of->was_compacted || log.first_dirty().has_value();
+    seen.of->was_trimmed = seen.of->was_trimmed || log.start_offset() > offset(0);
+    // A follower may drop all its records, to copy a compacted log from its start.
+    const bool was_cut = std::exchange(seen.cuts, log.cuts()) != log.cuts();
+    if (was_cut && seen.of->was_compacted && log.size_bytes() == 0) {
+        seen.compared = seen.high_watermark = log.start_offset();
+    }
     if (committed < seen.high_watermark || log.end_offset() < seen.compared) {
         world_.fail(fmt::format("{}: the high watermark of n{} went back from {} to {}",
                                 log.directory(), node, seen.high_watermark, committed));
@@ -67,12 +84,23 @@ void referee::inspect_replica(machine& of, const broker::replication::partition_
     if (seen.durable != log.flushed_offset()) {
         seen.of->durable[node] = seen.durable = log.flushed_offset();
     }
-    if (replica->is_leader()) note_leader(seen, node, replica->leader_epoch(), log.end_offset());
+    if (replica->is_leader()) {
+        const auto epoch = replica->leader_epoch();
+        const bool is_unseen = !seen.of->leaders.contains(epoch);
+        note_leader(seen, node, epoch, log.end_offset());
+        const bool is_newest = is_unseen && epoch == seen.of->leaders.rbegin()->first;
+        if (is_newest && log.start_offset() < seen.of->deleted_below) {
+            world_.fail(fmt::format("{}: n{} leads with records below {}, which were deleted",
+                                    log.directory(), node, seen.of->deleted_below));
+        }
+    }
     seen.high_watermark = committed;
+    seen.compared = std::max(seen.compared, log.start_offset());
     if (seen.compared >= committed) return;
     if (replica->is_leader() && of.config().flush_on_commit && committed > seen.of->end) {
         for (const auto member : replica->leadership()->committed().isr) {
             if (seen.of->durable[member.value()] >= committed) continue;
+            if (seen.of->durable_before_loss[member.value()] >= committed) continue;
             world_.fail(fmt::format("{}: n{} committed {}, which n{} has not synced",
                                     log.directory(), node, committed, member));
         }
@@ -113,13 +141,28 @@ void referee::compare_segment(sighting& seen, int node, offset until, const read
     for (base::bytes_view rest = data; seen.compared < until;) {
         const auto batch = batch_view::parse(rest);
         if (!batch && batch.error() == broker::protocol::batch_errc::truncated) return;
-        if (!batch || !batch->crc_matches() || batch->base_offset() != seen.compared) {
+        const bool is_whole = batch && (batch->crc_matches() || of.damaged_on.contains(node));
+        if (is_whole && of.was_compacted) {
+            seen.compared = std::max(seen.compared, batch->base_offset());
+        }
+        if (!is_whole || batch->base_offset() != seen.compared) {
             world_.fail(fmt::format("{}: n{} has no batch at {}", of.name, node, seen.compared));
+        }
+        if (seen.compared > of.end && seen.compared <= of.unread_end) {
+            of.has_holes = true;
+            of.end = seen.compared;
+            of.unconfirmed.erase(of.unconfirmed.begin(), of.unconfirmed.lower_bound(of.end));
         }
         if (seen.compared == of.end) extend(of, *batch);
         const auto known = of.batches.find(seen.compared);
-        if (known == of.batches.end() || known->second.crc != batch->crc() ||
-            known->second.epoch != batch->partition_leader_epoch()) {
+        // Compaction rewrites a batch to empty it or to set its delete horizon.
+        const bool was_rewritten =
+            of.was_compacted && (batch->count() == 0 || batch->has_delete_horizon());
+        const bool is_same = known == of.batches.end()
+                                 ? of.has_holes
+                                 : known->second.epoch == batch->partition_leader_epoch() &&
+                                       (known->second.crc == batch->crc() || was_rewritten);
+        if (!is_same) {
             world_.fail(fmt::format("{}: n{} has committed another batch at {} than the others",
                                     of.name, node, seen.compared));
         }
@@ -137,10 +180,12 @@ void referee::extend(history& of, const batch_view& batch) {
     const auto record = broker::protocol::record_reader(batch.payload(), batch.count()).next();
     if (batch.is_control()) {
         made.commits = record && record->key && record->key->back() == std::byte{1};
-    } else if (record && record->value) {
-        made.value = base::as_text(*record->value);
+    } else if (record) {
+        if (record->key) made.key = base::as_text(*record->key);
+        if (record->value) made.value = base::as_text(*record->value);
     }
-    if (batch.has_producer() && batch.base_sequence() >= 0) {
+    // A log forgets the producers whose records it has deleted.
+    if (batch.has_producer() && batch.base_sequence() >= 0 && !of.was_trimmed && !of.has_holes) {
         auto& next = of.sequences[{batch.producer_id(), batch.producer_epoch()}];
         if (std::exchange(next, batch.last_sequence() + 1) != batch.base_sequence()) {
             world_.fail(fmt::format("{}: producer {} has a gap or a repeat at offset {}", of.name,
@@ -158,6 +203,7 @@ void referee::confirm(const std::string& log, offset at, std::uint32_t crc) {
         if (of.unconfirmed.emplace(at, crc).first->second == crc) return;
     }
     const auto& batches = of.batches;
+    if (of.has_holes && at < of.end && !batches.contains(at)) return;
     if (const auto found = batches.find(at); found == batches.end() || found->second.crc != crc) {
         world_.fail(
             fmt::format("{}: a client was told of offset {}, but that batch is not "
@@ -166,28 +212,42 @@ void referee::confirm(const std::string& log, offset at, std::uint32_t crc) {
     }
 }
 
+void referee::note_lost_copy(int node) {
+    for (auto& [name, of] : histories_)
+        of.durable_before_loss[node] = of.durable[node];
+}
+
+void referee::confirm_deletion(const std::string& log, offset below) {
+    auto& deleted = histories_[log].deleted_below;
+    deleted = std::max(deleted, below);
+}
+
+std::string referee::unsettled(machine& on, broker::replication::partition& replica) {
+    const auto& image = on.engine()->member().loader().image();
+    const auto* wanted = image.partition(replica.id(), replica.index());
+    if (wanted == nullptr) return "was deleted";
+    if (wanted->isr.size() != wanted->replicas.size() || wanted->is_reassigning()) {
+        return "is under-replicated";
+    }
+    const auto& of = history_of(name_of(replica));
+    const auto& log = replica.log();
+    if (!of.unconfirmed.empty()) return "lacks a batch that a client was told of";
+    if (log.end_offset() != of.end || sighting_of(&replica, of.name).compared != of.end) {
+        return "differs from the committed history";
+    }
+    if (replica.last_stable_offset() != of.end) return "has an open transaction";
+    if (log.start_offset() < of.deleted_below) return "has deleted records";
+    // The history has only the first record of each batch, and coordinators write several.
+    return replica.topic().starts_with("__") ? "" : difference(replica, of);
+}
+
 std::string referee::unsettled(machine& of) {
     if (!of.is_serving()) return "it is not running";
     std::string found;
     const auto look = [&](const broker::replication::partition_ref& replica) {
-        const auto& log = replica->log();
-        const auto& wanted =
-            of.engine()
-                ->member()
-                .loader()
-                .image()
-                .topic(replica->topic())
-                ->partitions.at(static_cast<std::size_t>(replica->index().value()));
-        const auto end = histories_[log.directory()].end;
-        if (wanted.isr.size() != wanted.replicas.size() || wanted.is_reassigning()) {
-            found = log.directory() + " is under-replicated";
-        } else if (!histories_[log.directory()].unconfirmed.empty()) {
-            found = log.directory() + " lacks a batch that a client was told of";
-        } else if (log.end_offset() != end || sightings_[replica.get()].compared != end) {
-            found = log.directory() + " differs from the committed history";
-        } else if (replica->is_leader() && replica->last_stable_offset() != end) {
-            found = log.directory() + " has an open transaction";
-        }
+        if (!found.empty()) return;
+        found = unsettled(of, *replica);
+        if (!found.empty()) found = fmt::format("{} {}", name_of(*replica), found);
     };
     for (const auto& part : of.engine()->shards())
         part->replicas->for_each(look);
@@ -201,7 +261,7 @@ void referee::describe(machine& of) const {
         const auto* leader = replica->leadership();
         world_.say(
             fmt::format("n{} {}: epoch {}, {}, high watermark {}, durable {}, end {}{}",
-                        of.host().number, log.directory(), replica->leader_epoch(),
+                        of.host().number, name_of(*replica), replica->leader_epoch(),
                         leader ? fmt::format("leads {}", fmt::join(leader->committed().isr, ","))
                                : fmt::format("follows {}", replica->followed()),
                         replica->high_watermark(), log.flushed_offset(), log.end_offset(),

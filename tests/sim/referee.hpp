@@ -5,32 +5,13 @@
 #include <map>
 #include <unordered_map>
 
+#include "tests/sim/history.hpp"
 #include "tests/sim/machine.hpp"
 
 namespace weir::sim {
 
-struct committed_batch {
-    broker::offset next;
-    broker::leader_epoch epoch;
-    std::uint32_t crc = 0;
-    broker::producer_id producer;
-    bool is_transactional = false;
-    std::optional<bool> commits;  // of a transaction marker
-    std::string value;            // of its first record
-};
-
-struct history {
-    std::string name;
-    broker::offset end{0};
-    std::map<broker::offset, committed_batch> batches;
-    // A log can commit batches and go offline in one event, before the referee has read them. The
-    // referee stores the CRCs that clients report, and compares them once it can read the batches.
-    broker::offset unread_end;
-    std::map<broker::offset, std::uint32_t> unconfirmed;  // CRC by offset
-    std::map<broker::leader_epoch, int> leaders;
-    std::map<int, broker::offset> durable;  // by node
-    std::map<std::pair<broker::producer_id, broker::producer_epoch>, std::int32_t> sequences;
-};
+// Topics whose name begins with this are deleted and created again.
+inline constexpr std::string_view recreated_prefix = "recreated";
 
 class referee {
   public:
@@ -39,7 +20,13 @@ class referee {
     void inspect(machine& of);
     // A client was told that this batch is at this offset, or has read it there.
     void confirm(const std::string& log, broker::offset at, std::uint32_t crc);
-    const history& history_of(const std::string& log) { return histories_[log]; }
+    // A client was told that the records below this offset are deleted.
+    void confirm_deletion(const std::string& log, broker::offset below);
+    // A batch of this log fails its checksum on this node.
+    void allow_damage(const std::string& log, int node) { histories_[log].damaged_on.insert(node); }
+    // This node loses files. A leader may still count what it had synced until now.
+    void note_lost_copy(int node);
+    history& history_of(const std::string& log);
     // Why this node's replicas are not complete and quiet; empty if they are.
     std::string unsettled(machine& of);
     // Adds the state of this node's replicas to the story.
@@ -53,6 +40,7 @@ class referee {
         broker::offset compared{0};
         broker::offset high_watermark{0};
         broker::offset durable = broker::no_offset;
+        std::uint64_t cuts = 0;
         broker::leader_epoch led = broker::no_leader_epoch;
     };
     using reader = std::function<std::expected<io::file_slice, broker::error_code>(broker::offset)>;
@@ -64,6 +52,7 @@ class referee {
     void compare(sighting& seen, int node, broker::offset until, const reader& read);
     void compare_segment(sighting& seen, int node, broker::offset until, const reader& read);
     void extend(history& of, const broker::protocol::batch_view& batch);
+    std::string unsettled(machine& on, broker::replication::partition& replica);
 
     world& world_;
     std::map<std::string, history> histories_;

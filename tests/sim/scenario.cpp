@@ -33,7 +33,9 @@ class scenario {
           referee_(world_),
           layout_(layouts[world_.random().below(layouts.size())]),
           is_durable_(world_.chance(80)),
-          min_isr_(is_durable_ && world_.chance(30) ? 1 : 2) {
+          min_isr_(is_durable_ && world_.chance(30) ? 1 : 2),
+          changes_features_(is_durable_ && world_.chance(15)),
+          may_lose_copy_(is_durable_ && min_isr_ == 2 && !changes_features_) {
         if (tells_story) world_.tell_story();
         wire_.quality = {.delay_max = world_.chance(70) ? 1ms : 30ms,
                          .losses = world_.chance(50) ? 0U : 3U,
@@ -48,21 +50,17 @@ class scenario {
     }
 
     [[noreturn]] void run(std::uint64_t& trace) {
+        const bool has_one_fault = world_.chance(15);
         workload_options options{.pause_max = world_.chance(20) ? 400ms : 1500ms,
                                  .min_isr = min_isr_,
-                                 .reassigns = world_.chance(40)};
+                                 .reassigns = !has_one_fault && world_.chance(40),
+                                 .deletes = world_.chance(50),
+                                 .changes_configs = !has_one_fault && world_.chance(40),
+                                 .changes_features = changes_features_};
         for (int node = layout_.first_broker; node <= layout_.nodes; ++node)
             options.brokers.emplace_back(node);
         clients load(world_, wire_, referee_, std::move(options));
-        const auto calm_max = world_.chance(50) ? 4s : 12s;
-        const auto end = world_.now() + run_time;
-        while (world_.now() < end) {
-            idle(std::min(world_.between(0s, calm_max), end - world_.now()));
-            for (bool is_more = true; is_more; is_more = world_.chance(25)) {
-                inject();
-                idle(world_.between(0ms, 30ms));
-            }
-        }
+        has_one_fault ? survive_one_fault(load) : inject_faults();
         wire_.quality = {};
         load.finish();
         settle(load);
@@ -91,7 +89,9 @@ class scenario {
             "min.insync.replicas={}\ntransaction.state.log.min.isr={}\n"
             "offsets.topic.num.partitions=1\ntransaction.state.log.num.partitions=1\n"
             "offsets.topic.replication.factor=3\ntransaction.state.log.replication.factor=3\n"
-            "log.cleaner.enable=false\nreplica.lag.time.max.ms={}\nbroker.session.timeout.ms={}\n"
+            "log.cleaner.backoff.ms=1000\nlog.cleaner.dedupe.buffer.size=100000\n"
+            "log.retention.check.interval.ms=3000\n"
+            "replica.lag.time.max.ms={}\nbroker.session.timeout.ms={}\n"
             "metadata.log.max.record.bytes.between.snapshots={}\n"
             "log.flush.offset.checkpoint.interval.ms=8000\n",
             voters, is_durable_ ? "commit" : "os", journal_bytes, min_isr_, min_isr_,
@@ -114,6 +114,124 @@ class scenario {
                            world_.chance(30) ? 2 : 1);
     }
 
+    void inject_faults() {
+        const auto calm_max = world_.chance(50) ? 4s : 12s;
+        const auto end = world_.now() + run_time;
+        while (world_.now() < end) {
+            idle(std::min(world_.between(0s, calm_max), end - world_.now()));
+            for (bool is_more = true; is_more; is_more = world_.chance(25)) {
+                inject();
+                idle(world_.between(0ms, 30ms));
+            }
+        }
+    }
+
+    // docs/CLUSTER.md: writes continue without any one node, unless it is the only controller.
+    void survive_one_fault(const clients& load) {
+        idle(world_.between(8s, 12s));
+        int node = any_node();
+        while (node == 1 && layout_.voters == 1)
+            node = any_node();
+        const auto end = world_.now() + run_time;
+        const auto* what = apply_lasting_fault(host(node), run_time);
+        world_.say(fmt::format("n{}: {}", node, what));
+        idle(5s);
+        const auto before = load.progress();
+        idle(end - world_.now());
+        for (std::size_t partition = 0; partition < before.size(); ++partition) {
+            if (load.progress().at(partition) >= before.at(partition) + 3) continue;
+            give_up(fmt::format("t-{} takes no writes while one node is {}", partition, what));
+        }
+    }
+
+    const char* apply_lasting_fault(machine& on, io::duration time) {
+        switch (world_.random().below(is_durable_ ? 7 : 6)) {
+            case 0:
+                on.kill(time);
+                return "killed";
+            case 1:
+                on.pause(time);
+                return "paused";
+            case 2:
+                for (int other = 1; other <= layout_.nodes; ++other) {
+                    wire_.cut(on.host().number, other, time);
+                    wire_.cut(other, on.host().number, time);
+                }
+                return "cut off";
+            case 3:
+                return fill_disk(on, time);
+            case 4:
+            case 5:
+                return hang_disk(on, time);
+            default:
+                return fail_disk(on, time);
+        }
+    }
+
+    const char* fill_disk(machine& on, io::duration time) {
+        on.disk().fail_writes(ENOSPC);
+        world_.after(time, [&on] { on.disk().fail_writes(0); });
+        return "out of disk space";
+    }
+
+    const char* hang_disk(machine& on, io::duration time) {
+        on.host().hangs_until = world_.now() + time;
+        return "waiting for its disk";
+    }
+
+    // A failed sync drops records, which only the other replicas' syncs make up for.
+    const char* fail_disk(machine& on, io::duration time) {
+        if (!is_durable_) return "spared";
+        constexpr std::array paths = {"-0/", "t-1/", "metadata-0/", "commit-journal"};
+        const std::string call = world_.chance(50) ? "sync" : "write";
+        on.disk().fail(call, EIO, paths.at(world_.random().below(paths.size())));
+        world_.after(time, [&on, call] { on.disk().fail(call, 0); });
+        // The only copy of the metadata log stays offline until its node is restarted.
+        if (layout_.voters == 1 && on.config().is_voter()) {
+            world_.after(time + 1ms, [&on] { on.stop(1s); });
+        }
+        return "getting I/O errors";
+    }
+
+    // Once a run, so that a whole copy remains. A controller must not forget its votes.
+    const char* lose_copy(machine& on, io::duration time) {
+        if (!may_lose_copy_ || !on.is_serving()) return "spared";
+        if (on.config().is_voter() || world_.chance(40)) return damage_segment(on, time);
+        may_lose_copy_ = false;
+        if (world_.chance(50)) {
+            replace_disk(on, {}, time);
+            return "with a new disk";
+        }
+        world_.after(time, [this, &on, files = on.back_up()] { replace_disk(on, files, 1s); });
+        return "restored from a backup after running";
+    }
+
+    void replace_disk(machine& on, const machine::backup& files, io::duration time) {
+        referee_.note_lost_copy(on.host().number);
+        on.replace_disk(files, time);
+    }
+
+    // Of the partition that has no consumer, which would stop at a damaged batch.
+    const char* damage_segment(machine& on, io::duration time) {
+        auto files = on.disk().paths();
+        std::erase_if(files, [&on](const std::string& path) {
+            return !path.starts_with("t-1/") || !path.ends_with(".log") ||
+                   on.disk().size_of(path) == 0;
+        });
+        if (files.size() < 3) return "spared";
+        may_lose_copy_ = false;
+        const auto& path = files[1 + world_.random().below(files.size() - 2)];
+        if (world_.chance(50)) {
+            referee_.allow_damage("t-1", on.host().number);
+            on.disk().rot(path, on.disk().size_of(path) - 1);
+            return "with a damaged batch";
+        }
+        referee_.note_lost_copy(on.host().number);
+        on.kill(time);
+        (void)on.disk().remove(path);
+        return "killed, and without a segment";
+    }
+
     void inject() {
         const int node = any_node();
         const auto time = world_.between(1ms, world_.chance(70) ? 3s : 15s);
@@ -124,7 +242,7 @@ class scenario {
 
     const char* apply_fault(machine& on, io::duration time) {
         const int node = on.host().number;
-        switch (world_.random().below(13)) {
+        switch (world_.random().below(17)) {
             case 0:
             case 1:
                 on.kill(time);
@@ -159,13 +277,18 @@ class scenario {
                 world_.after(time, [&on] { on.host().disk_time = 1ms; });
                 return "slow disk";
             case 10:
-                on.disk().fail_writes(ENOSPC);
-                world_.after(time, [&on] { on.disk().fail_writes(0); });
-                return "full disk";
+                return fill_disk(on, time);
             case 11:
                 on.host().clock_error_ms =
                     io::to_ms(io::time_point(world_.between(0s, 120s))) - 60'000;
                 return "clock jumps";
+            case 12:
+                return hang_disk(on, time);
+            case 13:
+                return fail_disk(on, time);
+            case 14:
+            case 15:
+                return lose_copy(on, time);
             default:
                 return strike_leaders(time);
         }
@@ -216,6 +339,8 @@ class scenario {
     layout layout_;
     bool is_durable_;
     int min_isr_;
+    bool changes_features_;
+    bool may_lose_copy_;
     bool has_lost_power_ = false;
     std::deque<machine> machines_;
 };

@@ -51,6 +51,12 @@ class Simulation(unittest.TestCase):
     def test_counting_an_unsynced_follower(self):
         self.finds("count_unsynced_follower", "has not synced")
 
+    def test_removing_a_tombstone_that_a_replica_lacks(self):
+        self.finds("miss_tombstones", "has the wrong value for a key")
+
+    def test_confirming_a_log_start_that_is_not_stored(self):
+        self.finds("forget_log_start", "which were deleted")
+
 
 if __name__ == "__main__":
     unittest.main(argv=sys.argv[:1])

@@ -39,7 +39,8 @@ class thread final : public io::call_queue {
 
     void post(action call) override {
         calls_->push_back(std::move(call));
-        last_ = std::max(last_, now()) + world_.between(10us, process_.host.disk_time / 2);
+        last_ = std::max({last_, now(), process_.host.hangs_until}) +
+                world_.between(10us, process_.host.disk_time / 2);
         world_.at(last_, &process_, nullptr, [calls = calls_] {
             if (!calls->empty()) run_next(*calls);
         });

@@ -22,6 +22,7 @@ struct host_state {
     int number = 0;
     std::int64_t clock_error_ms = 0;
     io::duration disk_time = 1ms;  // the longest that a blocking call takes
+    io::time_point hangs_until;    // no blocking call begins before
 };
 
 struct process {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstring>
 
 namespace weir::test {
@@ -292,6 +293,7 @@ disk_result<void> fault_disk::make_directory(const std::string& path) {
 disk_result<void> fault_disk::rename(const std::string& from, const std::string& to) {
     const std::lock_guard held(mutex_);
     if (const int code = fault_of("rename", from)) return failure(code, from);
+    if (to.substr(to.rfind('/') + 1).size() > NAME_MAX) return failure(ENAMETOOLONG, to);
     std::map<std::string, std::shared_ptr<content>> moved;
     for (auto at = files_.begin(); at != files_.end();) {
         const bool inside = at->first == from || at->first.starts_with(from + "/");

@@ -119,6 +119,12 @@ void controller_core::change_each(const std::function<bool(const partition_image
         change(topic, index, edit, into);
 }
 
+// An ELR ends where the settings now let the high watermark advance without its members.
+void controller_core::review_elrs(metadata_records& into) {
+    change_each([](const partition_image& each) { return !each.elr.empty(); },
+                [](partition_image&, change_rules&) {}, into);
+}
+
 // The ELR is safe only if the controller and all leaders use the same minimum.
 void controller_core::unify_min_isr(metadata_records& into) {
     if (image_.feature_level(elr_feature) == 0) return;
@@ -147,13 +153,9 @@ topic_id controller_core::next_topic_id() {
 metadata_records controller_core::change_configs(const config_resource& resource,
                                                  const std::vector<config_change>& changes) {
     metadata_records records;
-    for (const auto& change : changes) {
+    for (const auto& change : changes)
         add(record_of_config(resource, change), records);
-        if (change.name != min_isr_name || image_.feature_level(elr_feature) == 0) continue;
-        // Under a lower minimum the high watermark moves on without the members of the ELR.
-        const bool is_topic = resource.type == resource_type::topic;
-        add(protocol::clear_elr_record{.topic_name = is_topic ? resource.name : ""}, records);
-    }
+    if (std::ranges::count(changes, min_isr_name, &config_change::name) > 0) review_elrs(records);
     return records;
 }
 

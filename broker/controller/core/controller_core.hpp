@@ -121,6 +121,7 @@ class controller_core {
     void change_each(const std::function<bool(const partition_image&)>& is_affected,
                      const partition_edit& edit, metadata_records& into);
     void unify_min_isr(metadata_records& into);
+    void review_elrs(metadata_records& into);
     bool is_active(node_id node) const;
     topic_id next_topic_id();
     void add(metadata_record record, metadata_records& into);

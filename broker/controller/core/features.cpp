@@ -161,6 +161,7 @@ plan<protocol::update_features_response> controller_core::update_features(
     if (request.validate_only) return out;
     apply(records);
     unify_min_isr(records);
+    review_elrs(records);
     out.records = std::move(records);
     return out;
 }

@@ -123,6 +123,9 @@ std::optional<protocol::partition_change_record> change_partition(const metadata
     elect(image, next, rules);
     if (next.leader != no_node) {
         next.last_known_elr.clear();
+        // The minimum may have been lowered, or the feature turned off, while there was no leader.
+        if (!has_elr || next.isr.size() >= next.min_isr(rules.min_insync_replicas))
+            next.elr.clear();
     } else if (has_elr && current.leader != no_node && next.last_known_elr.empty()) {
         next.last_known_elr = {current.leader};
     }

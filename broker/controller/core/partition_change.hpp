@@ -12,6 +12,7 @@ namespace weir::broker::controller {
 // The directory ids with a meaning of their own (KIP-858).
 inline constexpr base::uuid migrating_directory{.high = 0, .low = 0};
 inline constexpr base::uuid unassigned_directory{.high = 0, .low = 1};
+inline constexpr base::uuid lost_directory{.high = 0, .low = 2};
 
 struct change_rules {
     std::int32_t min_insync_replicas = 1;

@@ -15,8 +15,12 @@ void set_replicas(const metadata_image& image, partition_image& wanted, node_lis
 
 void begin_reassignment(const metadata_image& image, partition_image& wanted,
                         const node_list& target) {
-    // The replicas that an unfinished reassignment was adding are dropped if they are not needed.
-    const auto settled = without(wanted.replicas, without(wanted.adding, wanted.isr));
+    // A replica that an unfinished reassignment was adding is dropped, unless it could be elected:
+    // it may have the only copy of some records.
+    auto unneeded = wanted.adding;
+    for (const auto* electable : {&wanted.isr, &wanted.elr, &wanted.last_known_elr})
+        unneeded = without(std::move(unneeded), *electable);
+    const auto settled = without(wanted.replicas, unneeded);
     wanted.adding = without(target, without(wanted.replicas, wanted.adding));
     wanted.removing = without(settled, target);
     auto replicas = target;

@@ -23,32 +23,6 @@ network_error failure(const endpoint& where, network_errc code, const std::strin
             .message = fmt::format("connect to {}:{}: {}", where.host, where.port, reason)};
 }
 
-// co_await lookup{...}: the addresses of a name. Asio asks the system on a thread of its own.
-class lookup {
-  public:
-    lookup(asio_shard& on, const std::string& host) : resolver_(on.native().loop), host_(host) {}
-    bool await_ready() const { return false; }
-    void await_suspend(std::coroutine_handle<> waiting) {
-        resolver_.async_resolve(
-            host_, "",
-            [this, waiting](const error_type& error, const tcp::resolver::results_type& found) {
-                error_ = error;
-                for (const auto& each : found)
-                    addresses_.push_back(each.endpoint().address());
-                waiting.resume();
-            });
-    }
-    std::vector<asio::ip::address> await_resume() { return std::move(addresses_); }
-    // Gives up: the coroutine goes on with what there is, nothing.
-    void cancel() { resolver_.cancel(); }
-
-  private:
-    tcp::resolver resolver_;
-    const std::string& host_;
-    error_type error_;
-    std::vector<asio::ip::address> addresses_;
-};
-
 // co_await attempt{...}: the outcome of a connect.
 class attempt {
   public:
@@ -86,12 +60,12 @@ task<network_result<std::unique_ptr<connection>>> tcp_connector::connect(endpoin
     if (const auto literal = asio::ip::make_address(where.host, error); !error) {
         addresses.push_back(literal);
     } else {
-        lookup asked(shard_, where.host);
-        const auto alarm = shard_.call_at(deadline, [&asked, &late] {
-            late = true;
-            asked.cancel();
-        });
-        addresses = co_await asked;
+        const auto found = co_await resolver_.resolve(where.host, deadline);
+        late = !found;
+        for (const auto& each : found.value_or(std::vector<std::string>())) {
+            const auto address = asio::ip::make_address(each, error);
+            if (!error) addresses.push_back(address);
+        }
         if (addresses.empty() && !late) {
             co_return std::unexpected(
                 failure(where, network_errc::unknown_host, "could not resolve the host name"));

@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "broker/io/asio/resolver.hpp"
 #include "broker/io/asio/shard.hpp"
 #include "broker/io/network.hpp"
 
@@ -10,13 +11,14 @@ namespace weir::broker::io {
 
 class tcp_connector : public connector {
   public:
-    explicit tcp_connector(asio_shard& on) : shard_(on) {}
+    explicit tcp_connector(asio_shard& on) : shard_(on), resolver_(on) {}
 
     task<network_result<std::unique_ptr<connection>>> connect(endpoint where,
                                                               time_point deadline) override;
 
   private:
     asio_shard& shard_;
+    resolver resolver_;
 };
 
 }  // namespace weir::broker::io

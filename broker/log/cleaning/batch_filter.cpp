@@ -30,7 +30,8 @@ void put_with_timestamp(base::bytes& out, base::bytes_view record, std::int64_t 
 }  // namespace
 
 bool batch_filter::is_past_horizon(const batch_view& batch) const {
-    return batch.has_delete_horizon() && rules_.wall_ms >= batch.base_timestamp();
+    return !rules_.keeps_deletions && batch.has_delete_horizon() &&
+           rules_.wall_ms >= batch.base_timestamp();
 }
 
 bool batch_filter::stays(const batch_view& batch, const protocol::record_view& record) const {

@@ -16,6 +16,7 @@ struct filter_rules {
     offset map_end;  // records at or above it stay
     std::int64_t wall_ms = 0;
     std::int64_t delete_retention_ms = 0;
+    bool keeps_deletions = false;  // tombstones and markers stay after their delete horizon
 };
 
 // What is known of a batch beside its bytes.

@@ -105,7 +105,8 @@ void cleaning_pass::map_is_made(offset end) {
     filter_.emplace(newest_, hash_,
                     filter_rules{.map_end = map_end_,
                                  .wall_ms = plan_.wall_ms,
-                                 .delete_retention_ms = plan_.config.delete_retention_ms});
+                                 .delete_retention_ms = plan_.config.delete_retention_ms,
+                                 .keeps_deletions = plan_.keeps_deletions});
 }
 
 void cleaning_pass::begin_group() {

@@ -33,6 +33,7 @@ struct cleaning_plan {
     std::vector<aborted_transaction> aborted;  // ordered by their first record
     std::unordered_map<producer_id, last_batch> producers;
     std::int64_t wall_ms = 0;
+    bool keeps_deletions = false;  // a replica may not have the tombstones and markers yet
 };
 
 // How much there is to clean.

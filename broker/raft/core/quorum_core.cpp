@@ -143,7 +143,7 @@ void quorum_core::count_votes(time_ms now) {
 
 void quorum_core::tick(time_ms now) {
     if (now < deadline_) return;
-    if (role_ == role::leader) return enter(role::resigned, election_deadline(now));
+    if (role_ == role::leader) return resign(now);
     if (role_ == role::prospective) return give_up_campaign(now);
     if (role_ == role::resigned && ballot_.epoch < epoch_max) {
         enter_epoch(ballot_.epoch + 1);
@@ -156,6 +156,10 @@ void quorum_core::retire(time_ms now) {
     is_retired_ = true;
     if (role_ == role::leader) enter(role::resigned, never);
     if (role_ == role::prospective || role_ == role::candidate) become_unattached(now);
+}
+
+void quorum_core::resign(time_ms now) {
+    if (role_ == role::leader) enter(role::resigned, election_deadline(now));
 }
 
 void quorum_core::log_changed(log_tip log) {

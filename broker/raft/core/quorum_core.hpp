@@ -83,6 +83,8 @@ class quorum_core {
     void log_changed(log_tip log);
     // Gives up the leadership and never asks for votes again.
     void retire(time_ms now);
+    // Gives up the leadership, as if its lease had ended.
+    void resign(time_ms now);
 
     verdict on_vote(const vote_wish& wish, time_ms now);
     verdict on_begin_epoch(node_id leader, leader_epoch epoch, time_ms now);

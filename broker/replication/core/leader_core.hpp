@@ -38,6 +38,7 @@ struct follower_state {
     // The high watermark and the log start at the last read for it, and in the last response.
     std::pair<offset, offset> read;
     std::pair<offset, offset> told;
+    bool has_got_records = false;  // in the last response
 };
 
 // The leader's log and the other brokers, at the time of an event.

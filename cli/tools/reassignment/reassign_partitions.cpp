@@ -105,6 +105,14 @@ tool_result<void> end_throttles(admin_client& client, const command_line& line, 
     if (line.has("preserve-throttles")) return {};
     const auto cluster = client.cluster();
     if (!cluster) return std::unexpected(cluster.error());
+    for (const auto id : of.brokers) {
+        if (std::ranges::count(cluster->nodes, id, &cluster_node::id) > 0) continue;
+        complain(
+            fmt::format("Warning: the throttles on broker {} are not cleared, because it is not "
+                        "running. Repeat "
+                        "this command with --verify when it is back.",
+                        id));
+    }
     for (const auto& each : cluster->nodes)
         of.brokers.insert(each.id);
     fmt::print("Clearing broker-level throttles on broker{} {}\n", plural(of.brokers),

@@ -1,1 +1,1 @@
-weir_test(api_test fetch_session_test.cpp LINK weir_api)
+weir_test(api_test fetch_session_test.cpp follower_session_test.cpp LINK weir_api)

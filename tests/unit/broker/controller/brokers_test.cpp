@@ -60,6 +60,10 @@ class clusters : public testing::Test {
         return plan.response.responses[0].partitions[0].error_code;
     }
 
+    void set_min_isr(const char* value) {
+        core_.change_configs({.name = "t"}, {{.name = "min.insync.replicas", .value = value}});
+    }
+
     controller_core core_;
 };
 
@@ -171,6 +175,41 @@ TEST_F(clusters, cancel_a_reassignment) {
     EXPECT_EQ(reassign(std::nullopt), error_code::none);
     EXPECT_EQ(partition().replicas, ids({1, 2, 3}));
     EXPECT_FALSE(partition().is_reassigning());
+}
+
+TEST_F(clusters, keep_the_only_eligible_replica_when_a_reassignment_is_replaced) {
+    set_min_isr("1");
+    fence({2, 3});
+    reassign(ids({4, 2}));
+    ASSERT_EQ(set_isr(ids({1, 4})), error_code::none);
+    fence({1, 4});
+    ASSERT_EQ(partition().elr, ids({4}));
+    EXPECT_EQ(reassign(ids({1})), error_code::none);
+    test::join(core_, {.id = 1, .epoch = 20, .previous_epoch = 1});
+    EXPECT_EQ(partition().leader, no_node);
+    test::join(core_, {.id = 4, .epoch = 21, .previous_epoch = 4});
+    EXPECT_EQ(partition().leader, node_id(4));
+    EXPECT_EQ(core_.elections().unclean, 0);
+}
+
+TEST_F(clusters, keep_eligible_replicas_until_a_lower_minimum_lets_records_pass_them) {
+    fence({3, 2});
+    for (const auto* value : {"2", "3", "2"}) {
+        set_min_isr(value);
+        EXPECT_EQ(partition().elr, ids({2})) << value;
+    }
+    fence({1});
+    set_min_isr("1");
+    EXPECT_EQ(partition().elr, ids({2, 1}));
+    test::join(core_, {.id = 2, .epoch = 20, .previous_epoch = 2});
+    EXPECT_EQ(partition().leader, node_id(2));
+    EXPECT_TRUE(partition().elr.empty());
+}
+
+TEST_F(clusters, end_the_eligibility_of_a_replica_when_the_leader_may_go_on_alone) {
+    fence({3, 2});
+    set_min_isr("1");
+    EXPECT_TRUE(partition().elr.empty());
 }
 
 }  // namespace

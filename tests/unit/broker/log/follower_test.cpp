@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/log.hpp"
+#include "broker/log/topic_directory.hpp"
 #include "tests/unit/broker/log/log_fixture.hpp"
 
 namespace weir::broker::log {
@@ -104,6 +105,82 @@ TEST_F(followers, end_before_a_segment_that_a_crash_has_emptied) {
     log_.reset();
     disk_->put("t-0/00000000000000000004.log", {});
     EXPECT_EQ(open(*disk_)->end_offset(), offset(4));
+}
+
+TEST_F(followers, keep_the_gaps_that_they_have_copied_across_a_crash) {
+    copy(batches(0, 2));
+    copy(batches(6));
+    test::flush(*log_, *disk_);
+    const auto copied = test::read_all(*log_, 0);
+    log_.reset();
+    disk_->crash_hard();
+    log_ = open(*disk_);
+    EXPECT_EQ(test::read_all(*log_, 0), copied);
+    EXPECT_FALSE(log_->has_lost_records());
+}
+
+TEST_F(followers, end_before_a_missing_segment_even_after_a_clean_stop) {
+    copy(batches(0));
+    test::flush(*log_, *disk_);
+    ASSERT_TRUE(log_->close().has_value());
+    log_.reset();
+    ASSERT_TRUE(disk_->remove("t-0/00000000000000000004.log").has_value());
+    open_options options{.recovery_point = offset(12), .clean = true};
+    EXPECT_EQ(test::open_log(*disk_, options)->end_offset(), offset(12));  // the only copy
+    options.is_replicated = true;
+    log_ = test::open_log(*disk_, options);
+    EXPECT_EQ(log_->end_offset(), offset(4));
+    EXPECT_TRUE(log_->has_lost_records());
+    EXPECT_EQ(copy(batches(4)), replicated::stop::at_end);
+    EXPECT_EQ(test::read_all(*log_, 0), test::read_all(*leader_, 0));
+}
+
+TEST_F(followers, know_that_they_lack_records_after_damage_above_the_recovery_point) {
+    copy(batches(0));
+    test::flush(*log_, *disk_);
+    log_.reset();
+    disk_->rot("t-0/00000000000000000008.log", 70);
+    log_ = open(*disk_);
+    EXPECT_EQ(log_->end_offset(), offset(8));
+    EXPECT_TRUE(log_->has_lost_records());
+}
+
+TEST_F(followers, overwrite_a_damaged_batch_with_that_of_another_replica) {
+    copy(batches(0));
+    test::flush(*log_, *disk_);
+    const std::string path = "t-0/00000000000000000004.log";
+    const auto whole = disk_->content_of(path);
+    // The length, the magic byte, the checksum and a record of the second batch.
+    for (const std::size_t within : {11U, 16U, 18U, 70U}) {
+        EXPECT_FALSE(log_->find_damage(offset(4)));
+        disk_->rot(path, whole.size() / 2 + within);
+        ASSERT_EQ(log_->find_damage(offset(4)), offset(6)) << within;
+        EXPECT_EQ(log_->repair(offset(6), batches(8)).value(), offset(6));
+        EXPECT_EQ(log_->repair(offset(6), batches(6)).value(), offset(8));
+        EXPECT_EQ(disk_->content_of(path), whole);
+    }
+}
+
+TEST_F(followers, end_a_transaction_whose_marker_is_below_the_log_start) {
+    auto open_batch = numbered(0);
+    open_batch.transactional = true;
+    for (; open_batch.sequence < 6; open_batch.sequence += 2)
+        ASSERT_TRUE(test::append(*log_, open_batch).has_value());
+    const marker_wish commit{
+        .producer = open_batch.producer, .epoch = open_batch.epoch, .marker = {.commits = true}};
+    ASSERT_TRUE(log_->append_marker(commit, {.epoch = leader_epoch(1)}).has_value());
+    test::flush(*log_, *disk_);
+    log_.reset();
+    log_ = test::open_log(*disk_, {.recovery_point = offset(7), .start_offset = offset(7)});
+    EXPECT_EQ(log_->producers().first_open(), no_offset);
+}
+
+TEST(directories, of_deleted_topics_have_valid_names) {
+    const topic_id id{.high = 1, .low = 2};
+    const auto name = deleted_directory(std::string(249, 'x') + "-12345", id);
+    EXPECT_EQ(name.size(), 255U);
+    EXPECT_TRUE(name.ends_with("x-12345." + id.to_text() + "-delete")) << name;
+    EXPECT_EQ(deleted_directory("t-0", id), "t-0." + id.to_text() + "-delete");
 }
 
 }  // namespace

@@ -127,6 +127,21 @@ TEST_F(transactions, a_damaged_index_of_aborted_ones_is_made_again) {
     }
 }
 
+TEST_F(transactions, a_stop_on_a_full_disk_keeps_the_aborted_transactions) {
+    add(1, 0);
+    end_transaction(*log_, 1, false);
+    const auto before = aborted();
+    reopen(true);
+    disk_.fail("write", ENOSPC, ".txnindex");
+    EXPECT_FALSE(log_->close().has_value());
+    disk_.fail("write", 0);
+    log_.reset();
+    broker::log::open_options options;
+    options.recovery_point = offset(2);
+    log_ = open_log(disk_, options);
+    EXPECT_EQ(aborted(), before);
+}
+
 TEST_F(transactions, what_is_read_again_of_a_sealed_segment_is_stored) {
     broker::log::open_options options;
     options.config.segment_bytes = 400;

@@ -55,5 +55,13 @@ TEST(admission, remembers_no_address_that_was_refused_or_left) {
     EXPECT_EQ(closed.addresses(), 0U);
 }
 
+TEST(admission, lets_brokers_in_when_clients_have_all_connections) {
+    admission limits({.all = 1, .per_ip = 2});
+    EXPECT_TRUE(limits.enter("a").has_value());
+    EXPECT_FALSE(limits.enter("a").has_value());
+    EXPECT_TRUE(limits.enter("a", true).has_value());
+    EXPECT_EQ(limits.enter("a", true).error(), "max.connections.per.ip");
+}
+
 }  // namespace
 }  // namespace weir::broker::network

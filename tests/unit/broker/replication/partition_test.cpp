@@ -178,5 +178,45 @@ TEST_F(partitions, epochs_that_do_not_agree_are_told_apart) {
     EXPECT_FALSE(one->has_enough_replicas());
 }
 
+// Kafka's controller counts the replicas that are being added, and keeps node 2 eligible.
+TEST_F(partitions, commit_nothing_that_an_eligible_replica_would_lack) {
+    auto image = std::make_shared<controller::metadata_image>();
+    image->apply(protocol::feature_level_record{.name = "eligible.leader.replicas.version",
+                                                .feature_level = 1});
+    context_.image = image;
+    const auto one = make(false);
+    one->set_policy({.min_insync_replicas = 2});
+    controller::partition_image state{.replicas = {node_id(1), node_id(2), node_id(3)},
+                                      .isr = {node_id(1)},
+                                      .leader = node_id(1),
+                                      .leader_epoch = leader_epoch(5),
+                                      .partition_epoch = 1,
+                                      .adding = {node_id(2), node_id(3)}};
+    one->become(node_id(1), state);
+    append(*one, 1);
+    EXPECT_EQ(one->high_watermark(), offset(1));
+    state.elr = {node_id(2)};
+    one->become(node_id(1), state);
+    append(*one, 1);
+    EXPECT_FALSE(one->has_enough_replicas());
+    EXPECT_EQ(one->high_watermark(), offset(1));
+}
+
+TEST_F(partitions, hold_back_a_transaction_as_a_follower_until_its_marker_is_committed) {
+    const auto one = make(false);
+    one->become(node_id(1), {.replicas = {node_id(1), node_id(2)},
+                             .isr = {node_id(1), node_id(2)},
+                             .leader = node_id(2),
+                             .leader_epoch = leader_epoch(6)});
+    auto marker = log::make_marker_batch(producer_id(7), producer_epoch(0), {.commits = true}, 0);
+    protocol::set_base_offset(marker, offset(2));
+    ASSERT_TRUE(one->append_from_leader(batch_of(2, producer_id(7))).has_value());
+    ASSERT_TRUE(one->append_from_leader(marker).has_value());
+    one->follow_offsets(offset(2), offset(0));
+    EXPECT_EQ(one->last_stable_offset(), offset(0));
+    one->follow_offsets(offset(3), offset(0));
+    EXPECT_EQ(one->last_stable_offset(), offset(3));
+}
+
 }  // namespace
 }  // namespace weir::broker::replication

@@ -94,5 +94,20 @@ TEST_F(known_formats, cannot_be_told_of_damaged_files) {
     }
 }
 
+TEST_F(known_formats, are_not_read_into_what_a_power_failure_leaves) {
+    base::prng random(1);
+    for (const auto* begin : {"8(", "8\n", "12", ""}) {
+        for (int round = 0; round < 200; ++round) {
+            std::string text = begin;
+            while (text.size() < 64)
+                text += static_cast<char>(random.below(256));
+            put("a-0/leader-epoch-checkpoint", text);
+            put("a-0/00000000000000000000.log", text.substr(2));
+            const auto known = check_formats(disk_);
+            ASSERT_TRUE(known.has_value()) << known.error();
+        }
+    }
+}
+
 }  // namespace
 }  // namespace weir::broker::server

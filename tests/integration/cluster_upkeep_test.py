@@ -1,0 +1,170 @@
+"""Goal: what docs/CLUSTER.md says about settings, status pages, repair, retiring a broker and two
+clusters with one id. Method: real nodes on loopback, whose files the test damages."""
+import contextlib
+import glob
+import os
+import shutil
+import subprocess
+import urllib.error
+
+from cluster import CLUSTER_ID, Cluster, Member, write_file
+from node import WEIR, wait_for
+from raw_client import RawClient, batch
+
+RECORD = b"x" * 200_000  # five fill a segment
+
+
+def status(node, path):
+    with contextlib.suppress(urllib.error.URLError, ConnectionError):
+        return node.page(path)
+    return 0, ""
+
+
+def await_status(node, path, code, text=""):
+    def has_it():
+        found = status(node, path)
+        return found[0] == code and text in found[1]
+
+    wait_for(has_it, 60, f"{path} of node {node.number} answers {code} {text}")
+
+
+def uses_the_settings_of_the_asked_node(cluster):
+    for number, partitions in ((1, 6), (2, 2)):
+        name = f"by{number}"
+        body = b"\0\0\0\1\0\3" + name.encode() + b"\1"  # Metadata, which may create the topic
+        RawClient(cluster[number].port).ask(3, 4, body)
+        wait_for(lambda name=name: cluster.partitions(name), 30, f"{name} is created")
+        assert len(cluster.partitions(name)) == partitions
+    wait_for(lambda: "num.partitions=6, but broker 2 has num.partitions=2" in cluster[1].log(), 30,
+             "node 1 reports the difference")
+    cluster.tool("kafka-configs", "--alter", "--broker-defaults", "--add-config",
+                 "min.insync.replicas=1")
+    wait_for(lambda: "min.insync.replicas=2 has no effect" in cluster[1].log(), 30,
+             "node 1 reports the stored minimum")
+
+
+def recreates_the_longest_name(cluster):
+    name = "x" * 249
+    for _ in range(2):
+        cluster.create(name, 1, replica_assignment=[[1, 2, 3]])
+        wait_for(lambda: RawClient(cluster[1].port).produce(name, 0, batch([b"a"])) == (0, 0), 30,
+                 "the new topic takes its first record")
+        cluster.admin.delete_topics([name])[name].result(30)
+    wait_for(lambda: not glob.glob(f"{cluster[3].data}/xxx*"), 30, "its directories are removed")
+
+
+def segments(node):
+    return sorted(glob.glob(f"{node.data}/t-0/*.log"))
+
+
+def repairs_damage(cluster):
+    cluster.create("t", 1, replica_assignment=[[1, 2, 3]], config={"segment.bytes": "1048576"})
+    data = batch([RECORD])
+    leader = RawClient(cluster[1].port)
+    wait_for(lambda: leader.fetch("t", 0, 0)[0] == 0, 30, "node 1 leads")
+    for number in range(16):
+        assert leader.produce("t", 0, data) == (0, number)
+    with open(segments(cluster[1])[0], "r+b") as file:
+        file.seek(500_000)
+        file.write(b"XXXX")
+    cluster[3].stop()
+    await_status(cluster[1], "/ready/cluster", 503, "a replica is not in sync")
+    await_status(cluster[1], "/ready", 200)
+    shutil.rmtree(f"{cluster[3].data}/t-0")
+    cluster[3].start()
+    await_status(cluster[3], "/health", 200)
+    assert [os.path.getsize(each) for each in segments(cluster[3])[:3]] == [5 * len(data)] * 3
+    assert "t-0: repaired offset 2 with the batch of broker 2" in cluster[1].log()
+    await_status(cluster[2], "/ready/cluster", 200)
+    cluster[1].stop()
+    os.remove(segments(cluster[1])[1])
+    cluster[1].start()
+    assert "t-0: no segment has the offsets 5 to 9" in cluster[1].log()
+    wait_for(lambda: RawClient(cluster[1].port).fetch("t", 0, 15)[0] == 0, 60, "node 1 leads again")
+    assert RawClient(cluster[1].port).read_all("t", 0) == [(each, RECORD) for each in range(16)]
+
+
+def keeps_other_partitions_online(cluster):
+    cluster.create("mixed", 1, replica_assignment=[[1, 2, 3]])
+    metadata = f"{cluster[1].data}/mixed-0/partition.metadata"
+    wait_for(lambda: os.path.exists(metadata), 30, "node 1 has the partition")
+    cluster[1].stop()
+    os.rename(metadata, f"{cluster[1].directory}/right")
+    with open(metadata, "w", encoding="utf-8") as file:
+        file.write("version: 0\ntopic_id: 4L6g3nShT-eMCtK--X86sw")
+    cluster[1].start()
+    await_status(cluster[1], "/health", 503, "mixed-0")
+    wait_for(lambda: RawClient(cluster[1].port).produce("t", 0, batch([b"a"]))[0] == 0, 60,
+             "node 1 leads another partition")
+    assert cluster.partitions("mixed")[0].leader in (2, 3)
+    cluster[1].stop()
+    os.rename(f"{cluster[1].directory}/right", metadata)
+    cluster[1].start()
+    wait_for(lambda: [each.leader for each in cluster.partitions("mixed")] == [1], 60,
+             "node 1 leads the partition again")
+
+
+def three_nodes():
+    cluster = Cluster(leader_imbalance_check_interval_seconds=1)
+    cluster[2].environment["KAFKA_NUM_PARTITIONS"] = "2"
+    with cluster:
+        uses_the_settings_of_the_asked_node(cluster)
+        recreates_the_longest_name(cluster)
+        repairs_damage(cluster)
+        keeps_other_partitions_online(cluster)
+
+
+def reads_offsets_below_the_minimum_and_retires_a_broker():
+    members = [Member(1, "broker"), Member(2, "broker"), Member(3, "controller")]
+    with Cluster(members, default_replication_factor=2, offsets_topic_num_partitions=1,
+                 offsets_topic_replication_factor=2) as cluster:
+        cluster.create("t", 1)
+        wait_for(lambda: RawClient(cluster[1].port).find_coordinator("g") == 0, 30, "a coordinator")
+        last = cluster[cluster.partitions("__consumer_offsets")[0].leader]
+        client = RawClient(last.port)
+        wait_for(lambda: client.commit("g", "t", 0, 4) == 0, 30, "the offset is committed")
+        cluster[3 - last.number].stop()
+        assert client.commit("g", "t", 0, 5) != 0
+        wait_for(lambda: client.committed("g", "t", 0) == (0, 4), 30, "the offset can be read")
+        at = ("--bootstrap-server", last.address)
+        assert run_tool("cluster-id", *at) == f"Cluster ID: {CLUSTER_ID}\n"
+        retire = ("unregister", *at, "--id", str(3 - last.number))
+        assert run_tool(*retire) == f"Broker {3 - last.number} is no longer registered.\n"
+        assert "is not currently registered" in run_tool(*retire, code=1)
+
+
+def run_tool(*arguments, code=0):
+    done = subprocess.run([WEIR, "tool", "kafka-cluster.sh", *arguments], capture_output=True,
+                          text=True, timeout=120, check=False)
+    assert done.returncode == code, done.stderr
+    return done.stdout + done.stderr
+
+
+def refuses_another_history():
+    """Node 1 runs a pipeline file, and has its place in the cluster from the variables."""
+    cluster = Cluster()
+    old = cluster[1]
+    old.command = [WEIR, "run", write_file(old, "weir.toml", "[broker]\n")]
+    with cluster:
+        cluster.create("orders")
+        cluster.stop()
+        old.launch()
+        await_status(old, "/health", 503, "node 2")
+        old.stop()
+        for each in cluster.members[1:]:
+            shutil.rmtree(each.data)
+            each.launch()
+        for each in cluster.members[1:]:
+            each.await_ready()
+        for number in range(20):
+            cluster.create(f"new{number}", 1, replication_factor=2)
+        old.launch()
+        # If its epoch is the higher one, it is elected, and the others notice the difference.
+        wait_for(lambda: any("same history" in each.log() for each in cluster.members), 60,
+                 "a node reports the two histories")
+        assert os.path.isdir(f"{old.data}/orders-0")
+
+
+three_nodes()
+reads_offsets_below_the_minimum_and_retires_a_broker()
+refuses_another_history()
