@@ -409,6 +409,11 @@ io::disk_result<void> flush_work::carry_out(io::disk& disk) const {
         if (auto synced = file->sync(); !synced) return synced;
     }
     for (const auto& directory : directories) {
+        if (const auto id = disk.open(directory + "/" + topic_id_file, io::open_mode::read)) {
+            if (auto synced = (*id)->sync(); !synced) return synced;
+        } else if (id.error().code != ENOENT) {
+            return std::unexpected(id.error());
+        }
         if (auto synced = disk.sync_directory(directory); !synced) return synced;
         if (auto synced = disk.sync_directory("."); !synced) return synced;
     }

@@ -121,6 +121,8 @@ inline bool is_compacted(const protocol::batch_view& batch) {
 
 // In the directory of a log that has copied a gap from its leader (FORMAT.md).
 inline constexpr const char* gaps_file = "weir-gaps";
+// Names the topic id of a log's directory (topic_directory.hpp).
+inline constexpr const char* topic_id_file = "partition.metadata";
 
 class partition_log {
   public:

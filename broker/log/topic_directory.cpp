@@ -16,7 +16,25 @@ constexpr std::size_t id_size = 22;
 constexpr std::uint64_t metadata_file_max = 4096;
 
 std::string metadata_path(const std::string& directory) {
-    return directory + "/partition.metadata";
+    return directory + "/" + topic_id_file;
+}
+
+// The id is synced with the first records. Without it, they were never synced and may belong to an
+// earlier topic of this name. The journal and the other replicas have those that count.
+io::disk_result<void> set_unsynced_records_aside(io::disk& disk, const std::string& directory,
+                                                 const topic_id& id) {
+    const auto entries = disk.list(directory);
+    const auto has_records = [&](const io::directory_entry& each) {
+        if (!each.name.ends_with(".log")) return false;
+        const auto file = disk.open(directory + "/" + each.name, io::open_mode::read);
+        return file && (*file)->size().value_or(0) > 0;
+    };
+    if (!entries || !std::ranges::any_of(*entries, has_records)) return {};
+    const auto aside = marked_directory(directory, id, stray_suffix);
+    base::log_warn("{} is missing or damaged after a crash; the directory is kept as {}",
+                   metadata_path(directory), aside);
+    (void)disk.remove_tree(aside);
+    return disk.rename(directory, aside);
 }
 
 }  // namespace
@@ -60,6 +78,11 @@ io::disk_result<std::unique_ptr<partition_log>> open_for_topic(io::disk& disk, b
         }
         const auto aside = deleted_directory(directory, *found);
         if (auto moved = disk.rename(directory, aside); !moved) {
+            return std::unexpected(moved.error());
+        }
+    }
+    if (!found && options.is_replicated && !options.clean && options.recovery_point == offset(0)) {
+        if (auto moved = set_unsynced_records_aside(disk, directory, id); !moved) {
             return std::unexpected(moved.error());
         }
     }

@@ -26,6 +26,8 @@ io::disk_result<std::unique_ptr<partition_log>> open_for_topic(io::disk& disk, b
 // The topic id in the directory's partition.metadata; nothing when there is none to be read.
 std::optional<topic_id> topic_id_in(io::disk& disk, const std::string& directory);
 
+// Marks a directory that is not used, but may have records that somebody wants.
+inline constexpr std::string_view stray_suffix = "-stray";
 // "orders-0.<id><suffix>". A long topic name is shortened, so that the result is a valid file name.
 std::string marked_directory(const std::string& directory, const topic_id& id,
                              std::string_view suffix);

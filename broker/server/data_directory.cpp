@@ -167,6 +167,11 @@ io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkp
         add(watermarks, row.high_watermark);
         if (row.log_start > offset(0)) add(starts, row.log_start);
         if (row.first_dirty) add(dirty, *row.first_dirty);
+        if (row.log_start <= offset(0) || row.recovery_point > offset(0)) continue;
+        // A log start is applied only to a directory with the topic's id, which is not synced yet.
+        const log::flush_work work{.directories = {fmt::format("{}-{}", row.topic, row.index)}};
+        const auto synced = work.carry_out(disk);
+        if (!synced && synced.error().code != ENOENT) return synced;
     }
     const std::pair<const char*, const log::checkpoint_rows*> files[] = {
         {recovery_file, &recovery},

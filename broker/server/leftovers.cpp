@@ -12,7 +12,6 @@ namespace weir::broker::server {
 namespace {
 
 constexpr std::string_view metadata_directory = "__cluster_metadata-0";
-constexpr std::string_view stray_suffix = "-stray";
 
 // The topic and the state of the partition that a directory such as "orders-0" is named after.
 std::pair<const controller::topic_image*, const controller::partition_image*> named_by(
@@ -64,7 +63,7 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
             doomed.push_back(name);
             continue;
         }
-        if (const auto id = base::uuid::from_text(mark_in(name, stray_suffix))) {
+        if (const auto id = base::uuid::from_text(mark_in(name, log::stray_suffix))) {
             if (removed.contains(*id)) doomed.push_back(name);
             continue;
         }
@@ -73,7 +72,7 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
         if (!id || (is_same && !was_moved)) continue;
         const bool was_removed = is_same || removed.contains(*id);
         const auto to = was_removed ? log::deleted_directory(name, *id)
-                                    : log::marked_directory(name, *id, stray_suffix);
+                                    : log::marked_directory(name, *id, log::stray_suffix);
         if (auto renamed = disk.rename(name, to); !renamed) {
             base::log_warn("{}", renamed.error().message);
         } else if (was_removed) {

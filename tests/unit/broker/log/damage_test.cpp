@@ -452,6 +452,24 @@ TEST(damage, partition_metadata_that_is_spoiled_never_hides_the_records) {
     EXPECT_GT(refused, 10);
 }
 
+TEST(damage, a_replica_keeps_only_records_whose_topic_is_known_after_a_power_loss) {
+    for (const bool is_synced : {true, false}) {
+        fault_disk disk;
+        broker::log::batch_memory memory;
+        const auto never = [](const broker::topic_id&) { return false; };
+        const broker::log::open_options options{.directory = "t-0", .is_replicated = true};
+        auto log = broker::log::open_for_topic(disk, memory, options, id_of(1), never);
+        ASSERT_TRUE(append(**log, {.count = 2}));
+        ASSERT_TRUE((*log)->take_flush_work().carry_out(disk));
+        log->reset();
+        disk.crash_hard();
+        EXPECT_EQ(broker::log::topic_id_in(disk, "t-0"), id_of(1));
+        if (!is_synced) disk.put("t-0/partition.metadata", {});
+        log = broker::log::open_for_topic(disk, memory, options, id_of(is_synced ? 1 : 2), never);
+        EXPECT_EQ((*log)->end_offset(), offset(is_synced ? 2 : 0));
+    }
+}
+
 TEST(damage, a_topic_made_again_gets_neither_old_records_nor_old_checkpoints) {
     fault_disk disk;
     broker::log::batch_memory memory;
