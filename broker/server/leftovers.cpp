@@ -91,6 +91,8 @@ void forget_earlier_topics(io::disk& disk, const controller::metadata_image& ima
         const auto& directory = each.first;
         const auto* topic = named_by(directory, image).first;
         const auto id = topic ? log::topic_id_in(disk, directory) : std::nullopt;
+        // Nothing was synced, not even the id, so the row may be of any topic of this name.
+        if (!id && each.second == offset(0)) checkpoints.high_watermarks.erase(directory);
         if (!id || *id == topic->id) return false;
         checkpoints.log_starts.erase(directory);
         checkpoints.high_watermarks.erase(directory);
