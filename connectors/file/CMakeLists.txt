@@ -16,7 +16,8 @@ set(source_files
   source/zstd.cpp)
 set(sink_files
   sink/compressor.cpp sink/file_sink.cpp sink/index.cpp sink/json_object.cpp sink/options.cpp
-  sink/output_file.cpp sink/partition_files.cpp sink/path_template.cpp sink/posix_disk.cpp
+  sink/output_file.cpp sink/partition_files.cpp sink/partition_lock.cpp sink/path_template.cpp
+  sink/posix_disk.cpp
   sink/rows.cpp sink/value_text.cpp sink/written_path.cpp)
 
 weir_connector(file ${source_files} ${sink_files} LINK ZLIB::ZLIB LibLZMA::LibLZMA BZip2::BZip2

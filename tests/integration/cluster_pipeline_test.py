@@ -111,6 +111,8 @@ def fails_over(place):
             took = time.monotonic() - began
             print(f"node {victim.number} is paused; its components run after {took:.2f} s")
             check_speed(took, PAUSED_SECONDS, "the takeover")
+            written = len(in_files(place))
+            wait_for(lambda count=written: len(in_files(place)) > count, 60, "the sink continues")
             victim.process.send_signal(signal.SIGCONT)
             cluster.await_in_sync()
             wait_for(victim.components, 30, "they return")

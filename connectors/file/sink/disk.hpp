@@ -16,6 +16,7 @@ namespace weir::connectors::file::sink {
 struct failure {
     std::string reason;
     bool heals = false;
+    bool is_locked = false;  // by another task
 };
 template <class T = void>
 using result = std::expected<T, failure>;

@@ -106,7 +106,8 @@ result<file_sink::partition*> file_sink::take_partition(std::string_view topic, 
     made->topic_id = from.topic_id;
     if (options_.path.has_offset()) {
         made->files = std::make_unique<partition_files>(*disk_, options_, made->topic, number);
-        const auto opened = made->files->open(from);
+        watch_.set_time(clock_());
+        const auto opened = made->files->open(from, watch_);
         if (!opened) return std::unexpected(opened.error());
         if (!opened->empty())
             host_.warn(made->topic + "-" + std::to_string(number) + ": " + *opened);
@@ -138,12 +139,23 @@ sdk::outcome file_sink::open(std::span<const weir_partition> partitions) {
         partition_files files(*disk_, options_, std::string(sdk::view(each.topic)), each.partition);
         if (const auto known = files.check_format(); !known) return outcome_of(known.error());
     }
+    // All locks are watched at the same time.
+    auto outcome = sdk::ok();
     for (const auto& each : partitions) {
         const auto made = take_partition(sdk::view(each.topic), each.partition,
                                          {.start = each.offset, .topic_id = each.topic_id});
-        if (!made) return outcome_of(made.error());
+        if (!made) outcome = outcome_of(made.error());
+        if (!made && !made.error().is_locked) break;
     }
-    return sdk::ok();
+    return outcome;
+}
+
+void file_sink::renew_locks() {
+    if (now_ms_ - renewed_ms_ < partition_lock::renew_every_ms) return;
+    renewed_ms_ = now_ms_;
+    for (const auto& each : partitions_) {
+        if (each->files) each->files->renew_lock();
+    }
 }
 
 sdk::outcome file_sink::close(std::span<const weir_partition> partitions) {
@@ -423,6 +435,7 @@ result<> file_sink::take(const weir_record& record, weir_result& answer) {
 
 sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir_result> results) {
     now_ms_ = clock_();
+    renew_locks();
     is_again_ = again_;
     if (!again_) refused_.clear();
     again_ = true;

@@ -71,6 +71,7 @@ class file_sink final : public sdk::sink {
     void refuse(const partition& of, const weir_record& record, std::string reason,
                 weir_result& answer);
     void report();
+    void renew_locks();
 
     sdk::host host_;
     sink_options options_;
@@ -98,6 +99,8 @@ class file_sink final : public sdk::sink {
     std::uint64_t skipped_count_ = 0;
     std::uint64_t left_out_count_ = 0;
     std::int64_t reported_ms_ = INT64_MIN;
+    std::int64_t renewed_ms_ = now_ms_;
+    lock_watch watch_;
 };
 
 }  // namespace weir::connectors::file::sink

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "connectors/file/sink/partition_lock.hpp"
 #include "connectors/file/sink/path_template.hpp"
 
 namespace weir::connectors::file::sink {
@@ -80,6 +81,10 @@ bool take_line(std::string_view line, partition_index& into) {
         into.topic = rest;
         return !rest.empty();
     }
+    if (word == "writer") {
+        if (is_token(rest)) into.writer = rest;
+        return is_token(rest);
+    }
     if (word == "version") {
         const auto version = take_number(rest);
         if (version && *version > 0) into.version = *version;
@@ -121,6 +126,7 @@ std::string to_lines(const partition_index& index) {
     const bool numbered = std::ranges::any_of(
         index.finished, [](const finished_file& each) { return each.number != 0; });
     std::string out = line_of(numbered ? "version 2" : "version 1");
+    if (!index.writer.empty()) out = line_of("version 3") + line_of("writer " + index.writer);
     out += topic_line(index.topic);
     if (index.topic_id != 0) out += line_of("id " + std::to_string(index.topic_id));
     if (index.floor >= 0) out += floor_line(index.floor);

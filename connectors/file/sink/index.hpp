@@ -32,8 +32,8 @@ struct begun_file {
 };
 
 // Of the format of an index. One without a line that says so is of the first; the second is
-// written where a file has a number.
-constexpr std::int64_t index_version = 2;
+// written where a file has a number, the third where there is a writer.
+constexpr std::int64_t index_version = 3;
 
 struct partition_index {
     std::string topic;              // empty: nothing was read
@@ -43,6 +43,7 @@ struct partition_index {
     std::vector<finished_file> finished;
     std::size_t damaged_lines = 0;
     std::int64_t version = 1;  // of a later one, the rest is not known
+    std::string writer;        // in the names of hidden files (partition_lock.hpp)
 
     bool operator==(const partition_index&) const = default;
 };

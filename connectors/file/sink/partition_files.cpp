@@ -19,22 +19,33 @@ bool is_numbered(const finished_file& file) {
     return file.number != 0;
 }
 
+std::string index_stem(const sink_options& options, const std::string& topic,
+                       std::int32_t partition) {
+    return options.path.directory() + ".weir/" + options.component + '/' +
+           (options.path.has_topic() ? harmless(topic) + '-' : "") + std::to_string(partition);
+}
+
 }  // namespace
 
 partition_files::partition_files(disk& on, const sink_options& options, std::string topic,
                                  std::int32_t partition)
-    : disk_(on), options_(options), topic_(std::move(topic)), directory_(options.path.directory()) {
-    index_path_ = directory_ + ".weir/" + options.component + '/';
-    if (options.path.has_topic()) index_path_ += harmless(topic_) + '-';
-    index_path_ += std::to_string(partition);
-}
+    : disk_(on),
+      options_(options),
+      topic_(std::move(topic)),
+      directory_(options.path.directory()),
+      index_path_(index_stem(options, topic_, partition)),
+      lock_(on, index_path_) {}
 
 std::string partition_files::place_of(const finished_file& file) const {
     return place_of(numbered_name(name_of(file.bucket, file.first), file.number));
 }
 
 std::string partition_files::progress_of(std::string_view bucket, std::int64_t first) const {
-    return place_of(in_progress_name(name_of(bucket, first)));
+    return place_of(in_progress_name(name_of(bucket, first), writer_));
+}
+
+std::string partition_files::next_index_of(const std::string& writer) const {
+    return index_path_ + ".index.next" + (writer.empty() ? "" : "." + writer);
 }
 
 result<> partition_files::check_format() {
@@ -67,14 +78,16 @@ result<> partition_files::write_index() {
                                  .topic_id = topic_id_,
                                  .floor = floor_,
                                  .begun = begun_,
-                                 .finished = finished_};
+                                 .finished = finished_,
+                                 .writer = writer_};
     const auto lines = to_lines(all);
-    const auto path = index_path_ + ".index";
-    auto to = disk_.open(path + ".next", {.empty = true});
+    const auto next = next_index_of(lock_.writer());
+    auto to = disk_.open(next, {.empty = true});
     if (!to) return std::unexpected(to.error());
     if (const auto done = (*to)->append(lines); !done) return done;
     if (const auto done = (*to)->sync(); !done) return done;
-    if (const auto done = disk_.rename(path + ".next", path); !done) return done;
+    if (const auto held = lock_.check(); !held) return held;
+    if (const auto done = disk_.rename(next, index_path_ + ".index"); !done) return done;
     index_ = std::move(*to);
     has_numbers_ = std::ranges::any_of(finished_, is_numbered);
     index_bytes_max_ = std::max<std::uint64_t>(index_bytes_usual, 2 * lines.size());
@@ -135,16 +148,25 @@ result<> partition_files::complete_renames() {
     return {};
 }
 
-result<std::string> partition_files::open(origin from) {
-    auto lock = disk_.open(index_path_ + ".lock", {.empty = true, .exclusive = true});
-    if (!lock) return std::unexpected(lock.error());
-    lock_ = std::move(*lock);
+result<> partition_files::take_lock(lock_watch& watch) {
+    auto done = lock_.take(watch);
+    if (lock_.writer().empty()) return done;
+    // A frozen task may be about to rename one of these over the index.
+    if (done) done = disk_.remove(next_index_of({}));
+    if (done) done = disk_.remove(next_index_of(lock_.predecessor()));
+    return done;
+}
+
+result<std::string> partition_files::open(origin from, lock_watch& watch) {
+    if (const auto taken = take_lock(watch); !taken) return std::unexpected(taken.error());
     partition_index found;
     if (const auto done = read_index(found); !done) return std::unexpected(done.error());
+    if (const auto held = lock_.check(); !held) return std::unexpected(held.error());
     if (!found.topic.empty() && found.topic != topic_)
         return std::unexpected(failure{"the files of topics " + found.topic + " and " + topic_ +
                                        " would have the same names: put {topic} into path"});
     std::string warning;
+    writer_ = std::move(found.writer);
     begun_ = std::move(found.begun);
     finished_ = std::move(found.finished);
     floor_ = std::max(found.floor, from.start);
@@ -153,6 +175,7 @@ result<std::string> partition_files::open(origin from) {
     if (other) keep_begun();
     discard();
     if (const auto done = complete_renames(); !done) return std::unexpected(done.error());
+    writer_ = lock_.writer();
     const bool set_back = from.start >= 0 && from.start < found.floor;
     if (other || set_back) {
         warning = other ? "the topic was recreated; its existing files are kept"
@@ -230,21 +253,25 @@ result<> partition_files::finish(const finished_file& given) {
             return done;
         choose_name(file);
         finished_.push_back(file);
+        // Once the line may be in the index, discard() must keep the file.
+        std::erase(begun_, begun_file{file.first, file.bucket});
         // Numbers are of the second version: then all of the index is written anew.
         const bool fits = !is_numbered(file) || has_numbers_;
         const auto done = fits ? add_line(finished_line(file), true) : write_index();
         if (!done) {
             finished_.pop_back();
+            if (done.error().heals && fits) begun_.push_back({file.first, file.bucket});
             return done;
         }
         if (options_.keep > 0) kept_.push_back(file);
     }
+    // A task that takes over after this check finds the line, and does not write the records again.
+    if (const auto held = lock_.check(); !held) return held;
     // The call before may have come as far as that.
     const bool is_hidden = disk_.exists(from);
     const auto done =
         is_hidden ? disk_.rename(from, place_of(file)) : disk_.sync_name(place_of(file));
     if (!done) return done;
-    std::erase(begun_, begun_file{file.first, file.bucket});
     (void)remove_oldest();  // what stays is tried again after the next file
     return {};
 }

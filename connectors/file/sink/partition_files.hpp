@@ -14,6 +14,7 @@
 #include "connectors/file/sink/disk.hpp"
 #include "connectors/file/sink/index.hpp"
 #include "connectors/file/sink/options.hpp"
+#include "connectors/file/sink/partition_lock.hpp"
 
 namespace weir::connectors::file::sink {
 
@@ -31,7 +32,8 @@ class partition_files {
         std::int64_t start = -1;     // where reading begins; -1: unknown
         std::uint32_t topic_id = 0;  // 0: unknown
     };
-    [[nodiscard]] result<std::string> open(origin from);
+    [[nodiscard]] result<std::string> open(origin from, lock_watch& watch);
+    void renew_lock() { lock_.renew(); }
     // The first offset that is read. True when it was committed before: the group was set back, and
     // all is written again.
     [[nodiscard]] result<bool> begin_reading(std::int64_t offset);
@@ -61,6 +63,8 @@ class partition_files {
     std::string place_of(const finished_file& file) const;
     std::string progress_of(std::string_view bucket, std::int64_t first) const;
     void choose_name(finished_file& file);
+    std::string next_index_of(const std::string& writer) const;
+    result<> take_lock(lock_watch& watch);
     void keep_begun();
     result<> read_index(partition_index& into);
     result<> write_index();
@@ -74,7 +78,8 @@ class partition_files {
     std::string topic_;
     std::string directory_;
     std::string index_path_;
-    std::unique_ptr<writable> lock_;
+    partition_lock lock_;
+    std::string writer_;  // of the hidden files
     std::unique_ptr<writable> index_;
     std::uint32_t topic_id_ = 0;
     std::int64_t floor_ = -1;

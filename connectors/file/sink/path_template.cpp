@@ -124,13 +124,15 @@ bool is_safe(std::string_view name) {
     }
 }
 
-std::string in_progress_name(std::string_view name) {
+std::string in_progress_name(std::string_view name, std::string_view writer) {
     const auto slash = name.rfind('/');
     const auto at = slash == name.npos ? 0 : slash + 1;
     std::string out(name.substr(0, at));
     out += '.';
     out += name.substr(at);
-    out += ".inprogress";
+    if (!writer.empty()) out.append(".").append(writer);
+    // The longest names have room for only one of the two extensions.
+    if (writer.empty() || out.size() - at <= part_bytes_max + 1) out += ".inprogress";
     return out;
 }
 

@@ -83,7 +83,7 @@ std::string numbered_name(std::string_view name, std::int32_t number);
 // control character.
 bool is_safe(std::string_view name);
 // ".NAME.inprogress" beside NAME.
-std::string in_progress_name(std::string_view name);
+std::string in_progress_name(std::string_view name, std::string_view writer = {});
 // What a record brings, as a part of a name.
 std::string harmless(std::string_view text);
 

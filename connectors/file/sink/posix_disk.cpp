@@ -137,7 +137,9 @@ class posix_disk final : public disk {
         if (at.number() < 0) return failed("cannot open", path, errno);
         if (mode.exclusive && ::flock(at.number(), LOCK_EX | LOCK_NB) != 0) {
             if (errno == EWOULDBLOCK)
-                return std::unexpected(failure{path + " is locked by another task", true});
+                return std::unexpected(failure{.reason = path + " is locked by another task",
+                                               .heals = true,
+                                               .is_locked = true});
             return failed("cannot lock", path, errno);
         }
         // Whoever makes an empty one says when its name has to be durable.

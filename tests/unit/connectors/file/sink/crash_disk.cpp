@@ -11,6 +11,7 @@ std::unexpected<failure> broken() {
 
 // Whether this call still happens.
 bool count_call(crash_medium& on) {
+    on.before_call();
     if (on.calls_left == UINT64_MAX) return true;
     if (on.calls_left > 0) --on.calls_left;
     return on.calls_left > 0;
@@ -67,7 +68,9 @@ class crash_disk final : public disk {
         if (!count_call(medium_)) return broken();
         auto& at = medium_.names[path];
         if (!at) at = std::make_shared<node>();
-        if (mode.exclusive && at->held) return std::unexpected(failure{path + " is held", true});
+        if (mode.exclusive && at->held)
+            return std::unexpected(
+                failure{.reason = path + " is held", .heals = true, .is_locked = true});
         at->held = at->held || mode.exclusive;
         if (mode.empty) at->data.clear();
         if (!mode.empty) medium_.synced_names[path] = at;
@@ -139,6 +142,13 @@ void crash_medium::fail_power() {
     for (auto each = after.begin(); each != after.end();) {
         const bool removed = !names.contains(each->first) && random() % 2 == 0;
         each = removed ? after.erase(each) : std::next(each);
+    }
+    // A rename is atomic: the file keeps at least one of its two names.
+    for (const auto& [synced_name, at] : synced_names) {
+        if (after.contains(synced_name)) continue;
+        for (const auto& [name, other] : names) {
+            if (other == at) after[name] = at;
+        }
     }
     names = std::move(after);
     for (auto& [name, at] : names) {

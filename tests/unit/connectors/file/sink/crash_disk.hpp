@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <random>
@@ -30,6 +31,7 @@ struct crash_medium {
     std::uint64_t calls_left = UINT64_MAX;  // until it breaks
     std::uint64_t refused_writes = 0;
     std::uint64_t syncs = 0;
+    std::function<void()> before_call = [] {};  // of those that change or read a file
 
     bool is_broken() const { return calls_left == 0; }
     // Everybody who wrote is gone.

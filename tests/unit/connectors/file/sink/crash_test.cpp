@@ -9,6 +9,7 @@
 #include <random>
 #include <set>
 
+#include "tests/support/tier.hpp"
 #include "tests/unit/connectors/file/sink/records.hpp"
 
 namespace weir::connectors::file::sink::test {
@@ -274,7 +275,7 @@ class history {
 
 counts run_all(bool appended) {
     counts all;
-    constexpr std::uint64_t seeds = 60;
+    const std::uint64_t seeds = weir::test::by_tier(60, 600);
     for (std::uint64_t seed = 0; seed < seeds; ++seed) {
         const auto before = all.lost + all.torn + (appended ? 0 : all.repeated);
         history(seed, appended, all).run();

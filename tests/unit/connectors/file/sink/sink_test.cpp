@@ -63,7 +63,7 @@ TEST_F(file_sink_task, an_index_of_a_later_release_is_refused_and_left_alone) {
     start(options_for(exact));
     EXPECT_TRUE(take(5, 8).outcome.is_ok());
     task_.reset();
-    const std::string later = "706eb306152dff92 version 3\nwho knows\n";
+    const std::string later = "706eae06152df713 version 4\nwho knows\n";
     medium_.names.at("out/.weir/test/0.index")->data = later;
     const auto before = medium_.names;
     task_ = std::make_unique<file_sink>(sdk::host(), options_for(exact), make_crash_disk(medium_),
@@ -71,7 +71,7 @@ TEST_F(file_sink_task, an_index_of_a_later_release_is_refused_and_left_alone) {
     const weir_partition both[] = {{sdk::text("t"), 1, 0, 0}, {sdk::text("t"), 0, 0, 5}};
     const auto opened = task_->open(both);
     EXPECT_EQ(opened.status, WEIR_FATAL);
-    EXPECT_NE(opened.reason.find("out/.weir/test/0.index: its format has version 3,"),
+    EXPECT_NE(opened.reason.find("out/.weir/test/0.index: its format has version 4,"),
               std::string::npos)
         << opened.reason;
     EXPECT_EQ(medium_.names, before);
