@@ -65,10 +65,24 @@ void answer_asked(const group_core& core, const asked_group& asked, bool require
     }
 }
 
+// An empty answer would mean that nothing is committed, and the consumer would reset its position.
+void refuse_each(const asked_group& asked, answer_group& answer) {
+    if (!asked.topics) return;
+    for (const auto& topic : *asked.topics) {
+        auto& answers = answer.topics.emplace_back();
+        answers.name = topic.name;
+        for (const auto index : topic.partition_indexes) {
+            answers.partitions.push_back(fetched_offset_of(index, nullptr));
+            answers.partitions.back().error_code = answer.error_code;
+        }
+    }
+}
+
 // What a fetch asks of each group.
 struct fetch_manner {
     bool by_id = false;
     bool require_stable = false;
+    bool has_group_error = true;  // the response has a field for it from version 2
 };
 
 io::task<answer_group> fetch_group(services& node, asked_group asked, fetch_manner manner) {
@@ -89,6 +103,8 @@ io::task<answer_group> fetch_group(services& node, asked_group asked, fetch_mann
     const auto failed = co_await read_group(node, asked.group_id, std::move(read));
     answer.error_code = failed == error_code::none ? refused : failed;
     if (answer.error_code != error_code::none) answer.topics.clear();
+    if (answer.error_code != error_code::none && !manner.has_group_error)
+        refuse_each(asked, answer);
     if (!by_id) co_return answer;
     for (auto& topic : answer.topics) {
         const auto* known = topic.name.empty() ? nullptr : node.image().topic(topic.name);
@@ -141,8 +157,9 @@ io::task<protocol::offset_fetch_response> offset_fetch(request_context& context,
             }
             request.topics.reset();
         }
-        auto fetching =
-            fetch_group(node, std::move(asked), {.require_stable = request.require_stable});
+        auto fetching = fetch_group(
+            node, std::move(asked),
+            {.require_stable = request.require_stable, .has_group_error = context.version >= 2});
         co_return flattened(co_await std::move(fetching));
     }
     std::set<std::string> asked;

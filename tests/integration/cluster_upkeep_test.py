@@ -12,6 +12,7 @@ from node import WEIR, wait_for
 from raw_client import RawClient, batch
 
 RECORD = b"x" * 200_000  # five fill a segment
+NOT_COORDINATOR = 16
 
 
 def status(node, path):
@@ -123,6 +124,8 @@ def reads_offsets_below_the_minimum_and_retires_a_broker():
         last = cluster[cluster.partitions("__consumer_offsets")[0].leader]
         client = RawClient(last.port)
         wait_for(lambda: client.commit("g", "t", 0, 4) == 0, 30, "the offset is committed")
+        other = RawClient(cluster[3 - last.number].port)
+        assert other.committed("g", "t", 0) == (NOT_COORDINATOR, -1)
         cluster[3 - last.number].stop()
         assert client.commit("g", "t", 0, 5) != 0
         wait_for(lambda: client.committed("g", "t", 0) == (0, 4), 30, "the offset can be read")
