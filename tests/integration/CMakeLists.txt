@@ -32,6 +32,7 @@ weir_integration_tests(packaging quickstart install header_upgrade help)
 weir_integration_tests(cluster
   cluster cluster_faults cluster_power cluster_replicas cluster_pipeline cluster_upkeep
   compat_cluster)
+weir_integration_tests("cluster;full_only" cluster_upgrade)
 weir_integration_tests(broker
   bad_load bad_size bad_batches bad_frames disk_fault disk_full restart compat crash crash_changes
   crash_transactions compaction name_reuse topic_churn config broker_options kcat metrics
@@ -53,7 +54,7 @@ weir_integration_tests("kafka;pipeline" pipeline_kafka)
 weir_integration_tests("kafka;sql" transform_crash)
 
 set_tests_properties(bad_load_test cluster_test PROPERTIES PROCESSORS 2)
-set_tests_properties(quickstart_test PROPERTIES TIMEOUT 1800)  # it builds
+set_tests_properties(quickstart_test cluster_upgrade_test PROPERTIES TIMEOUT 1800)  # they build
 # These run CMake in the build directory.
 set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)
 
