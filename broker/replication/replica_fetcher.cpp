@@ -71,6 +71,7 @@ std::int64_t replica_fetcher::lag_max() const {
 }
 
 void replica_fetcher::take_added() {
+    if (!added_.empty()) session_.restart();
     for (auto& each : std::exchange(added_, {})) {
         // As the leader, it may have appended records that nobody was waiting for.
         if (!each.replica->is_durable()) replicas_.appended(each.replica);
@@ -194,8 +195,11 @@ io::task<void> replica_fetcher::fetch(protocol::fetch_request request) {
     failing_since_.reset();
     has_reported_ = false;
     session_.on_response(response->body.session_id);
-    for (const auto& each : take(response->body))
+    for (const auto& each : take(response->body)) {
+        // The high watermark and the log start were not taken, and a session sends them only once.
+        session_.restart();
         co_await carry_out(each);
+    }
     link_.recycle(std::move(response->frame));
     report_stalls();
     // The next Fetch confirms the new log starts, and a crash must not undo them.

@@ -189,7 +189,7 @@ struct sealed_log {
             const auto read = read_all(*log, from, 500);
             EXPECT_TRUE(std::equal(read.begin(), read.end(), all.begin() + from, all.end()));
         }
-        for (int batch = 0; batch < 100; batch += 7) {
+        for (std::int64_t batch = 0; batch < 100; batch += 7) {
             const auto found = log->offset_for_time(1000 + batch * 10, log->end_offset());
             ASSERT_TRUE(found);
             EXPECT_EQ(found->at, offset(batch * 3));
@@ -315,7 +315,7 @@ TEST(damage, leader_epochs_that_do_not_fit_are_read_from_the_log) {
     const auto files = photograph(disk);
     const std::string damaged[] = {"",           "0\n3\n3 0\n5 4\n", "0\n3\n3 0\n5 4\n8 x\n",
                                    "1\n0\n",     "0\n1\n9 0\n",      "0\n2\n5 4\n3 0\n",
-                                   "0\n0\n",     "\0\0\0\0\0\0",     "0\n3\n3 0\n5 4\n8 2\n",
+                                   "0\n0\n",     std::string(6, 0),  "0\n3\n3 0\n5 4\n8 2\n",
                                    "0\n1\n3 0\n"};
     for (const bool clean : {true, false}) {
         for (const auto& text : damaged) {
