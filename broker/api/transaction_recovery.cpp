@@ -24,7 +24,7 @@ using transactions_by_id = std::map<std::string, transaction>;
 void find_known(coordinator::transaction_service& transactions, const open_parts& open,
                 transactions_by_id& into) {
     for (const auto& coordinator : transactions.all()) {
-        if (!coordinator->is_sole_replica()) continue;
+        if (!coordinator->was_sole_replica()) continue;
         const auto& core = coordinator->core();
         for (const auto& each : core.list()) {
             const auto* known = core.find(each.transactional_id);

@@ -40,7 +40,7 @@ std::expected<bool, error_code> transaction_runtime::load_some() {
     transaction::effects effects;
     core_now().finish_load(effects);
     // At a start of the node somebody else does it, for all shards (api/transaction_recovery).
-    if (log_.partition()->is_reopened() && log_.partition()->is_sole_replica()) {
+    if (log_.partition()->is_reopened() && was_sole_replica()) {
         catch_up(core_, replicas_, home_.wall_ms(), effects);
     }
     carry_out(std::move(effects));

@@ -58,7 +58,7 @@ class transaction_runtime : public std::enable_shared_from_this<transaction_runt
     const transaction::transaction_core& core() const { return core_; }
     // The partition is no more: everyone who waits gets `error`, no marker is tried again.
     void fail(error_code error) { log_.fail(error); }
-    bool is_sole_replica() const { return log_.partition()->is_sole_replica(); }
+    bool was_sole_replica() const { return log_.partition()->was_sole_replica(); }
     bool is_failed() const { return log_.is_failed(); }
 
   private:

@@ -21,7 +21,7 @@ bool has_any_marker(const replication::replica_manager& replicas,
 
 void find_open(const replication::replica_manager& replicas, open_parts& into) {
     replicas.for_each([&into](const replication::partition_ref& each) {
-        if (!each->is_sole_replica() || each->log().producers().first_open() == no_offset) return;
+        if (!each->was_sole_replica() || each->log().producers().first_open() == no_offset) return;
         for (const auto& known : each->log().producers().producers()) {
             if (known.open_since == no_offset) continue;
             into[{known.id, known.epoch}].push_back(
@@ -32,7 +32,7 @@ void find_open(const replication::replica_manager& replicas, open_parts& into) {
 
 bool has_marker(const replication::partition_ref& partition, const transaction::transaction& of) {
     // What a log has that is offline may be in memory only.
-    return partition && partition->is_sole_replica() && !partition->log().is_offline() &&
+    return partition && partition->was_sole_replica() && !partition->log().is_offline() &&
            partition->log().producers().find(of.producer.id).epoch > of.producer.epoch;
 }
 

@@ -183,6 +183,10 @@ class partition {
     // Changes whenever this replica stops leading.
     std::uint64_t term() const { return term_; }
     bool is_sole_replica() const { return is_sole_replica_; }
+    // The same, or it leads and a reassignment is adding all other replicas.
+    bool was_sole_replica() const {
+        return is_sole_replica_ || (leader_ && settled_replicas_ == 1);
+    }
     bool is_under_replicated() const { return is_under_replicated_; }
     bool is_reopened() const { return options_.is_reopened; }
     // The metadata expects work of this replica that it cannot do, and others could.

@@ -15,6 +15,9 @@
 #include "broker/client/producer.hpp"
 #include "broker/client/reader.hpp"
 #include "broker/client/socket.hpp"
+#include "broker/controller/core/features.hpp"
+#include "broker/controller/core/metadata_record.hpp"
+#include "broker/protocol/batch_builder.hpp"
 #include "broker/server/node.hpp"
 
 namespace weir::broker {
@@ -36,6 +39,36 @@ files::path fast_directory() {
     std::error_code failed;
     const auto space = files::space("/dev/shm", failed);
     return !failed && space.available >= needed ? "/dev/shm" : files::temp_directory_path();
+}
+
+std::string content_of(const files::path& file) {
+    std::string content(files::file_size(file), ' ');
+    std::ifstream(file, std::ios::binary).read(content.data(), std::ssize(content));
+    return content;
+}
+
+// Writes into the metadata log what a controller would, if this partition were given to broker 2.
+void begin_reassignment(const files::path& partition) {
+    const auto name = partition.filename().string();
+    const auto id = content_of(partition / "partition.metadata");
+    const protocol::partition_change_record change{
+        .partition_id = partition_index(std::stoi(name.substr(name.rfind('-') + 1))),
+        .topic_id = base::uuid::from_text(id.substr(id.rfind(' ') + 1, 22)).value_or(base::uuid()),
+        .replicas = std::vector{node_id(1), node_id(2)},
+        .adding_replicas = std::vector{node_id(2)}};
+    const auto log = partition.parent_path() / "__cluster_metadata-0/00000000000000000000.log";
+    const auto content = content_of(log);
+    protocol::batch_options next;
+    for (auto rest = base::as_bytes(content);
+         const auto batch = protocol::batch_view::parse(rest);) {
+        next.base_offset = batch->next_offset();
+        next.partition_leader_epoch = batch->partition_leader_epoch();
+        rest = rest.subspan(batch->size());
+    }
+    protocol::batch_builder builder;
+    builder.add(0, std::nullopt,
+                controller::encode_metadata_record(change, controller::level_with_directories));
+    std::ofstream(log, std::ios::binary | std::ios::app) << base::as_text(builder.finish(next));
 }
 
 class transaction_recovery : public testing::Test {
@@ -294,6 +327,23 @@ TEST_F(transaction_recovery, a_transaction_is_whole_or_not_at_all) {
     // That of the third one's records, which nobody commits.
     for (const auto& keep : combinations(decided, next))
         EXPECT_EQ(committed_after(keep), both({"129", "129"})) << told(keep, decided);
+}
+
+TEST_F(transaction_recovery, a_commit_is_resumed_after_a_reassignment_during_the_outage) {
+    const auto node = start(live_);
+    const auto client = connect(*node);
+    for (const auto* topic : topics)
+        ASSERT_TRUE(client->create_topic({.name = topic, .partitions = 1}, patience).has_value());
+    begin(*client);
+    write(*client, "1");
+    auto keep = now();
+    commit(*client);
+    keep[1] = now()[1];  // only the marker of `a` has reached the disk
+    for (const std::size_t moved : {0U, 1U}) {
+        const auto image = crashed(keep);
+        begin_reassignment(logs(image).at(moved).parent_path());
+        EXPECT_EQ(committed_in(image), (std::array<std::string, 2>{"19", "19"})) << moved;
+    }
 }
 
 // Records, decision and markers are one write to the journal: torn, it leaves none of them.
