@@ -36,6 +36,7 @@ struct cluster_config {
     std::int64_t snapshot_bytes = 20'971'520;
     std::int64_t heartbeat_interval_ms = 2000;
     std::int64_t session_timeout_ms = 9000;
+    std::int64_t silence_timeout_ms = 2500;  // 0: off
     bool controlled_shutdown_enable = true;
     bool auto_leader_rebalance_enable = true;
     std::int64_t leader_check_interval_seconds = 5;
@@ -50,6 +51,12 @@ struct cluster_config {
     std::int64_t high_watermark_checkpoint_interval_ms = 5000;
     std::int64_t leader_throttled_rate = std::numeric_limits<std::int64_t>::max();
     std::int64_t follower_throttled_rate = std::numeric_limits<std::int64_t>::max();
+
+    // The shortest time without a heartbeat after which a broker may be fenced.
+    std::int64_t fenced_after_ms() const {
+        const bool is_shorter = silence_timeout_ms > 0 && silence_timeout_ms < session_timeout_ms;
+        return is_shorter ? silence_timeout_ms : session_timeout_ms;
+    }
 };
 
 struct broker_config {

@@ -92,6 +92,11 @@ void read_timers(option_values& from, cluster_config& into) {
     from.number("metadata.log.max.record.bytes.between.snapshots", into.snapshot_bytes);
     from.number("broker.heartbeat.interval.ms", into.heartbeat_interval_ms);
     from.number("broker.session.timeout.ms", into.session_timeout_ms);
+    // Whoever has chosen a session timeout wants brokers to survive pauses that long.
+    const bool has_own_session =
+        from.find("broker.session.timeout.ms") && !from.find("weir.broker.silence.timeout.ms");
+    from.number("weir.broker.silence.timeout.ms", into.silence_timeout_ms);
+    if (has_own_session) into.silence_timeout_ms = 0;
     from.flag("controlled.shutdown.enable", into.controlled_shutdown_enable);
     from.flag("auto.leader.rebalance.enable", into.auto_leader_rebalance_enable);
     from.number("leader.imbalance.check.interval.seconds", into.leader_check_interval_seconds);

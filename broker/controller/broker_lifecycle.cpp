@@ -63,12 +63,11 @@ io::task<bool> register_controller(controller_gateway& gateway, node_profile pro
 }
 
 broker_lifecycle::broker_lifecycle(controller_gateway& gateway, metadata_loader& loader,
-                                   io::shard& home, io::duration heartbeat_interval,
-                                   lifecycle_hooks hooks)
+                                   io::shard& home, lifecycle_times times, lifecycle_hooks hooks)
     : gateway_(gateway),
       loader_(loader),
       home_(home),
-      interval_(heartbeat_interval),
+      times_(times),
       hooks_(std::move(hooks)),
       tasks_(home) {}
 
@@ -152,7 +151,7 @@ io::task<void> broker_lifecycle::run() {
     while (!is_stopping_ && !has_left_ && rejection_.empty()) {
         if (epoch_ >= 0) {
             co_await send_heartbeat();
-            co_await pause(is_leaving_ ? io::duration(short_pause) : interval_);
+            co_await pause(is_leaving_ ? io::duration(short_pause) : times_.heartbeat_interval);
             continue;
         }
         const auto error = co_await send_registration();
@@ -190,8 +189,8 @@ io::task<error_code> broker_lifecycle::send_registration() {
 // The controller has answered a heartbeat.
 io::task<void> broker_lifecycle::confirm(io::time_point sent_at) {
     // After missed heartbeats, this broker may have been fenced without knowing it yet.
-    const bool is_late = confirmed_at_ != io::time_point() &&
-                         sent_at - confirmed_at_ > 2 * interval_ &&
+    const auto pause_max = std::min(2 * times_.heartbeat_interval, times_.fenced_after);
+    const bool is_late = confirmed_at_ != io::time_point() && sent_at - confirmed_at_ > pause_max &&
                          loader_.image().brokers().size() > 1;
     const bool may_be_behind = (is_late || has_stepped_down_) && !is_leaving_;
     const bool is_current = !may_be_behind || co_await gateway_.catch_up_with_leader();

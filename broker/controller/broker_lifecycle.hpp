@@ -37,10 +37,16 @@ struct lifecycle_hooks {
     std::function<io::task<void>(bool)> on_deposed;
 };
 
+struct lifecycle_times {
+    io::duration heartbeat_interval;
+    // The controller may fence a broker that has sent no heartbeat for this long.
+    io::duration fenced_after;
+};
+
 class broker_lifecycle {
   public:
     broker_lifecycle(controller_gateway& gateway, metadata_loader& loader, io::shard& home,
-                     io::duration heartbeat_interval, lifecycle_hooks hooks);
+                     lifecycle_times times, lifecycle_hooks hooks);
 
     void start(node_profile profile);
     // The published image has this process, and the controller has heard that.
@@ -78,7 +84,7 @@ class broker_lifecycle {
     controller_gateway& gateway_;
     metadata_loader& loader_;
     io::shard& home_;
-    io::duration interval_;
+    lifecycle_times times_;
     lifecycle_hooks hooks_;
     node_profile profile_;
     std::int64_t epoch_ = -1;

@@ -1,6 +1,9 @@
 #include "broker/controller/broker_watch.hpp"
 
+#include <algorithm>
 #include <array>
+
+#include "broker/controller/broker_lifecycle.hpp"
 
 namespace weir::broker::controller {
 namespace {
@@ -9,14 +12,19 @@ constexpr auto probe_time_max = std::chrono::milliseconds(300);
 // A dying process may accept one more connection; a broker at its limit closes each at once.
 constexpr io::duration probe_pause_min = std::chrono::milliseconds(5);
 constexpr io::duration probe_pause_max = std::chrono::seconds(1);
+constexpr int pings_per_silence = 8;
+// A whole ApiVersions request of version 0, without a client id.
+constexpr std::array<std::uint8_t, 14> ping_request = {0, 0, 0, 10, 0, 18,  0,
+                                                       0, 0, 0, 0,  0, 255, 255};
 
 }  // namespace
 
 broker_watch::broker_watch(rpc::dialer dialer, node_id self, std::string listener,
-                           std::function<void()> on_gone)
+                           io::duration silence_max, std::function<void()> on_gone)
     : dialer_(std::move(dialer)),
       self_(self),
       listener_(std::move(listener)),
+      silence_max_(silence_max),
       on_gone_(std::move(on_gone)),
       dropped_(dialer_.home),
       tasks_(dialer_.home) {}
@@ -39,44 +47,92 @@ void broker_watch::update(const metadata_image& image) {
             continue;
         const auto* preferred = broker.endpoint(listener_);
         const auto& endpoint = preferred ? *preferred : broker.endpoints.front();
-        auto& made = brokers_[id] = std::make_shared<watched>(watched{
-            .epoch = broker.epoch, .address = {.host = endpoint.host, .port = endpoint.port}});
+        auto& made = brokers_[id] = std::make_shared<watched>(
+            watched{.epoch = broker.epoch,
+                    .address = {.host = endpoint.host, .port = endpoint.port},
+                    .is_pinged = silence_max_ > io::duration() && !defaults_of(broker).empty()});
         tasks_.spawn(watch(made));
     }
 }
 
-std::vector<std::pair<node_id, std::int64_t>> broker_watch::take_gone() {
-    std::vector<std::pair<node_id, std::int64_t>> gone;
+broker_watch::broker_epochs broker_watch::take_gone() {
+    broker_epochs gone;
     for (auto& [id, broker] : brokers_) {
         if (std::exchange(broker->is_gone, false)) gone.emplace_back(id, broker->epoch);
     }
     return gone;
 }
 
+bool broker_watch::is_silent(const watched& broker) const {
+    return broker.heard_at && dialer_.home.now() - *broker.heard_at >= silence_max_;
+}
+
+broker_watch::broker_epochs broker_watch::silent() const {
+    broker_epochs found;
+    for (const auto& [id, broker] : brokers_) {
+        if (is_silent(*broker)) found.emplace_back(id, broker->epoch);
+    }
+    return found;
+}
+
+bool broker_watch::has_pinged_brokers() const {
+    return std::ranges::any_of(brokers_, [](const auto& each) { return each.second->is_pinged; });
+}
+
 io::task<void> broker_watch::watch(std::shared_ptr<watched> broker) {
     auto& home = dialer_.home;
-    bool was_connected = false;
+    bool was_reset = false;
     auto pause = probe_pause_min;
     while (!broker->is_dropped) {
         const auto began = home.now();
         auto connecting = dialer_.network.connect(broker->address, began + probe_time_max);
-        const auto socket = co_await std::move(connecting);
+        auto socket = co_await std::move(connecting);
         if (broker->is_dropped) break;
         if (socket) {
+            if (!was_reset) pause = probe_pause_min;
             broker->is_gone = false;
-            broker->socket = socket->get();
-            std::array<std::byte, 1> nothing{};
-            (void)co_await (*socket)->read_some(nothing);
-            broker->socket = nullptr;
-        } else if (was_connected) {
+            broker->socket = std::move(*socket);
+            was_reset = co_await listen(broker);
+            if (home.now() - began > probe_pause_max) pause = probe_pause_min;
+        } else if (std::exchange(was_reset, false)) {
             broker->is_gone = true;
             on_gone_();
         }
-        if (socket && (!was_connected || home.now() - began > probe_pause_max))
-            pause = probe_pause_min;
-        was_connected = socket.has_value();
+        // A new controller must soon learn that a silence has ended.
+        if (is_silent(*broker)) pause = std::min<io::duration>(pause, probe_time_max / 2);
         if (!broker->is_dropped) (void)co_await dropped_.wait_until(home.now() + pause);
         pause = std::min(pause * 2, probe_pause_max);
+    }
+}
+
+// Reads until the connection ends. True if the broker has ended it.
+io::task<bool> broker_watch::listen(std::shared_ptr<watched> broker) {
+    const auto socket = broker->socket;
+    if (broker->is_pinged) tasks_.spawn(ping(broker, socket));
+    std::array<std::byte, 1024> answer{};
+    while ((co_await socket->read_some(answer)).value_or(0) > 0)
+        broker->heard_at = dialer_.home.now();
+    socket->close();
+    const bool was_reset = std::exchange(broker->socket, nullptr) != nullptr;
+    // A broker at its limit of connections is alive, and cannot be asked.
+    if (was_reset) broker->heard_at.reset();
+    co_return was_reset;
+}
+
+io::task<void> broker_watch::ping(std::shared_ptr<watched> broker,
+                                  std::shared_ptr<io::connection> socket) {
+    auto& home = dialer_.home;
+    const auto began = home.now();
+    const std::array pieces = {base::bytes_view(std::as_bytes(std::span(ping_request)))};
+    while (broker->socket == socket && !broker->is_dropped) {
+        // After a network failure, a new connection works long before TCP retries on this one.
+        if (home.now() - std::max(began, broker->heard_at.value_or(began)) > silence_max_) {
+            std::exchange(broker->socket, nullptr)->close();
+        } else if (co_await socket->write(pieces, false) && !broker->is_dropped) {
+            (void)co_await dropped_.wait_until(home.now() + silence_max_ / pings_per_silence);
+        } else {
+            break;
+        }
     }
 }
 

@@ -8,6 +8,7 @@ namespace weir::broker::controller {
 namespace {
 
 constexpr int checks_per_session = 8;
+constexpr int checks_per_silence = 24;
 
 }  // namespace
 
@@ -17,7 +18,7 @@ controller::controller(raft::quorum& quorum, metadata_loader& loader, const rpc:
       loader_(loader),
       settings_(std::move(settings)),
       core_(std::make_unique<controller_core>(settings_.rules, seed)),
-      watch_(dialer, settings_.rules.self, settings_.inter_broker_listener,
+      watch_(dialer, settings_.rules.self, settings_.inter_broker_listener, settings_.silence_max,
              [this] { loader_.changed().notify_all(); }),
       tasks_(quorum.home()) {}
 
@@ -60,6 +61,7 @@ void controller::activate() {
     const auto now = quorum_.home().now();
     epoch_ = quorum_.epoch();
     check_due_ = now;
+    patient_until_ = now + settings_.silence_max / 5;
     review_due_ = now + settings_.review_interval;
     core_->activate(loader_.image(), io::to_ms(now));
     if (loader_.is_in_transaction()) (void)quorum_.append(epoch_, {encode_abort_transaction()});
@@ -71,19 +73,31 @@ void controller::check_brokers() {
     for (const auto& [broker, epoch] : watch_.take_gone())
         fence(broker, epoch, "its connection was reset and it accepts no new one");
     const auto now = quorum_.home().now();
-    const std::chrono::milliseconds session(settings_.rules.session_timeout_ms);
-    if (now >= check_due_) {
-        // After a pause of this process, heartbeats may be waiting in its sockets.
-        if (now - check_due_ > session / 4) core_now().extend_sessions();
-        check_due_ = now + std::max(session / checks_per_session, std::chrono::milliseconds(1));
-        for (const auto& [broker, epoch] : core_now().expired_brokers())
-            fence(broker, epoch, "it sent no heartbeat within broker.session.timeout.ms");
-    }
+    if (now >= check_due_) check_sessions();
     if (now >= review_due_) {
         review_due_ = now + settings_.review_interval;
         if (core_->image().brokers().size() > 1) {
             append(core_now().review_leaders(settings_.rebalances_leaders));
         }
+    }
+}
+
+void controller::check_sessions() {
+    const auto now = quorum_.home().now();
+    const io::duration session = std::chrono::milliseconds(settings_.rules.session_timeout_ms);
+    const auto silence = settings_.silence_max;
+    // After a pause of this process, heartbeats and answers may be waiting in its sockets.
+    if (now - check_due_ > session / 4) core_now().extend_sessions();
+    if (now - check_due_ > silence / 5) patient_until_ = now + silence / 5;
+    auto pause = session / checks_per_session;
+    if (watch_.has_pinged_brokers()) pause = std::min(pause, silence / checks_per_silence);
+    check_due_ = now + std::max<io::duration>(pause, std::chrono::milliseconds(1));
+    for (const auto& [broker, epoch] : core_now().expired_brokers())
+        fence(broker, epoch, "it sent no heartbeat within broker.session.timeout.ms");
+    if (now < patient_until_) return;
+    for (const auto& [broker, epoch] : watch_.silent()) {
+        if (core_->has_heartbeat_since(broker, io::to_ms(now - silence))) continue;
+        fence(broker, epoch, "it gave no sign of life within weir.broker.silence.timeout.ms");
     }
 }
 

@@ -16,6 +16,7 @@ class controller_core;
 struct controller_settings {
     controller_options rules;
     std::string inter_broker_listener;
+    io::duration silence_max = {};  // weir.broker.silence.timeout.ms
     bool rebalances_leaders = true;
     io::duration review_interval = std::chrono::seconds(5);  // of the partitions' leaders
 };
@@ -48,6 +49,7 @@ class controller {
     io::task<void> run();
     void activate();
     void check_brokers();
+    void check_sessions();
     void fence(node_id broker, std::int64_t epoch, std::string_view reason);
     controller_core& core_now();
     void append(const std::vector<metadata_record>& records);
@@ -60,6 +62,7 @@ class controller {
     std::unique_ptr<controller_core> core_;
     leader_epoch epoch_ = no_leader_epoch;  // of the last activation
     io::time_point check_due_;
+    io::time_point patient_until_;  // silent brokers are not fenced before
     io::time_point review_due_;
     bool is_stopping_ = false;
     broker_watch watch_;

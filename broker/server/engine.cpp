@@ -138,7 +138,7 @@ void engine::make_services(shard_parts& part) {
         .log_directory = startup_.data_dir,
         .save_checkpoints = [this] { return checkpoints_.write(); },
         .change_broker = platform_.change_broker,
-        .has_session = [this] { return has_session(); },
+        .has_session = [this] { return is_confirmed_within(startup_.cluster.fenced_after_ms()); },
         .fetch_sessions = api::fetch_session_cache(
             static_cast<std::size_t>(startup_.fetch_session_slots), random_.next()),
         .producer_ids = {},
@@ -150,10 +150,12 @@ void engine::make_lifecycle() {
     const auto on_registered = [this] {
         if (!has_stored_incarnation_) store_incarnations();
     };
-    lifecycle_ = std::make_unique<controller::broker_lifecycle>(
-        member_->gateway(), member_->loader(), home(),
-        std::chrono::milliseconds(
+    const controller::lifecycle_times times{
+        .heartbeat_interval = std::chrono::milliseconds(
             std::max<std::int64_t>(1, startup_.cluster.heartbeat_interval_ms)),
+        .fenced_after = std::chrono::milliseconds(startup_.cluster.fenced_after_ms())};
+    lifecycle_ = std::make_unique<controller::broker_lifecycle>(
+        member_->gateway(), member_->loader(), home(), times,
         controller::lifecycle_hooks{.on_registered = on_registered,
                                     .why_unfit = [this] { return why_unfit(); },
                                     .on_deposed = [this](bool is) { return set_deposed(is); }});
@@ -201,8 +203,12 @@ io::task<void> engine::on_each_shard(Call call) {
 }
 
 bool engine::has_session() const {
-    const std::chrono::milliseconds session(startup_.cluster.session_timeout_ms);
-    return !lifecycle_->has_stepped_down() && home().now() - lifecycle_->confirmed_at() < session;
+    return is_confirmed_within(startup_.cluster.session_timeout_ms);
+}
+
+bool engine::is_confirmed_within(std::int64_t time_ms) const {
+    return !lifecycle_->has_stepped_down() &&
+           home().now() - lifecycle_->confirmed_at() < std::chrono::milliseconds(time_ms);
 }
 
 void engine::cancel() {
@@ -261,12 +267,12 @@ io::task<engine::outcome> engine::open_logs() {
     }
     // No suspension until the subscription, which then starts with this very image.
     recovered_->removed_topics = loader.removed_topics();
-    if (loader.image().brokers().size() > 1)
-        forget_earlier_topics(disk, loader.image(), *recovered_);
+    const bool had_earlier_topics = loader.image().brokers().size() > 1 &&
+                                    forget_earlier_topics(disk, loader.image(), *recovered_);
     const auto leftovers =
         find_leftovers(disk, loader.image(), recovered_->removed_topics,
                        {.self = self_.node, .knows_all_deletions = !member_->log().snapshot()});
-    has_leftovers_ = !leftovers.empty();
+    has_leftovers_ = had_earlier_topics || !leftovers.empty();
     has_opened_logs_ = true;
     controller::metadata_publisher publisher = [this](auto image, auto delta) {
         return publish(std::move(image), std::move(delta));

@@ -54,7 +54,7 @@ class engine {
 
     // Why the node cannot do all its work, or is not ready; empty if there is no reason.
     io::task<std::string> trouble(status_check check = status_check::health);
-    // False if the controller may have given this broker's work to others.
+    // False if no heartbeat has been answered for a whole session, or the broker has stepped down.
     bool has_session() const;
     // The options in effect.
     const config::broker_config& config() const { return shards_.front()->config; }
@@ -80,6 +80,7 @@ class engine {
     io::task<void> reconfigure(config::broker_config next);
     io::task<outcome> begin_journals(bool were_read, bool had_content);
     void store_incarnations();
+    bool is_confirmed_within(std::int64_t time_ms) const;
     io::task<std::string> why_unfit();
     io::task<void> set_deposed(bool is_deposed);
     void review_status(const controller::metadata_image& image, bool have_settings_changed);

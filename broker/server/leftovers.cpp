@@ -85,9 +85,9 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
     return doomed;
 }
 
-void forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
+bool forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
                            replication::recovered_checkpoints& checkpoints) {
-    std::erase_if(checkpoints.recovery_points, [&](const auto& each) {
+    const auto forgotten = std::erase_if(checkpoints.recovery_points, [&](const auto& each) {
         const auto& directory = each.first;
         const auto* topic = named_by(directory, image).first;
         const auto id = topic ? log::topic_id_in(disk, directory) : std::nullopt;
@@ -99,6 +99,7 @@ void forget_earlier_topics(io::disk& disk, const controller::metadata_image& ima
         checkpoints.first_dirty.erase(directory);
         return true;
     });
+    return forgotten > 0;
 }
 
 }  // namespace weir::broker::server

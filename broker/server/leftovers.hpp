@@ -28,8 +28,9 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
                                         const leftover_rules& rules = {});
 
 // Checkpoints name a topic, not its id. Removes those of topics that were created again while this
-// node was away, so that the new, empty logs do not seem to have lost records.
-void forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
+// node was away, so that the new, empty logs do not seem to have lost records. True if there were
+// any: the files must then be written again before the new topics get records.
+bool forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
                            replication::recovered_checkpoints& checkpoints);
 
 }  // namespace weir::broker::server

@@ -28,11 +28,13 @@ std::uint32_t shards_for(const config::broker_config& config) {
 
 network::server_options listen_options(const config::broker_config& config,
                                        const config::listener& listener) {
+    const bool has_peers =
+        config.has_other_voters() || config.written.find("inter.broker.listener.name");
     return {.listener_name = listener.name,
             .listen = {.host = listener.host, .port = listener.port},
             .limits = {.frame_size_max = static_cast<std::size_t>(config.socket_request_max_bytes)},
             .idle_max = std::chrono::milliseconds(config.connections_max_idle_ms),
-            .is_for_brokers = config.listeners.size() > 1 &&
+            .is_for_brokers = has_peers && config.listeners.size() > 1 &&
                               listener.name == config.cluster.inter_broker_listener};
 }
 
@@ -117,6 +119,7 @@ controller::controller_settings controller_options(const config::broker_config& 
                       .session_timeout_ms = cluster.session_timeout_ms,
                       .expects_replicas = config.has_other_voters() || !cluster.is_broker},
             .inter_broker_listener = cluster.inter_broker_listener,
+            .silence_max = std::chrono::milliseconds(cluster.silence_timeout_ms),
             .rebalances_leaders = cluster.auto_leader_rebalance_enable,
             .review_interval = std::chrono::seconds(
                 std::min(cluster.leader_check_interval_seconds, interval_seconds_max))};

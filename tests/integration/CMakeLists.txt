@@ -55,6 +55,7 @@ weir_integration_tests("kafka;sql" transform_crash)
 
 set_tests_properties(bad_load_test cluster_test PROPERTIES PROCESSORS 2)
 set_tests_properties(quickstart_test cluster_upgrade_test PROPERTIES TIMEOUT 1800)  # they build
+set_tests_properties(cluster_upgrade_test PROPERTIES RUN_SERIAL TRUE)
 # These run CMake in the build directory.
 set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)
 

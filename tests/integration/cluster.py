@@ -12,6 +12,7 @@ import confluent_kafka
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from node import WEIR, Node, free_port, wait_for
+from raw_client import RawClient
 from reading import read_to_end
 
 CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
@@ -210,6 +211,17 @@ class Load:
             assert self.acknowledged[number] in ((partition, message.offset()), (partition, None))
             following[partition] += self.partitions
         assert min(following) >= self.sent, f"record {min(following)} is lost"
+
+
+def freeze_and_time(process, others, topic, partitions):
+    """Freezes a node. Returns the seconds until the other nodes serve every partition."""
+    clients = [RawClient(each.port) for each in others]
+    began = time.monotonic()
+    process.send_signal(signal.SIGSTOP)
+    for index in range(partitions):
+        wait_for(lambda at=index: any(each.fetch(topic, at, 0, 1)[0] == 0 for each in clients), 60,
+                 f"another node leads partition {index}")
+    return time.monotonic() - began
 
 
 def metric_sum(cluster, name):

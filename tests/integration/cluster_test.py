@@ -6,6 +6,7 @@ import json
 import random
 import re
 import shutil
+import signal
 import socket
 import sys
 import time
@@ -13,11 +14,11 @@ import time
 import confluent_kafka
 
 from attack import flexible_header
-from cluster import QUICK_CLIENT, Cluster, Load, Member, metric_sum, write_file
+from cluster import QUICK_CLIENT, Cluster, Load, Member, freeze_and_time, metric_sum, write_file
 from crash_transactions_test import Bank, check, read_committed
 from node import wait_for
 from raw_client import RawClient, batch
-from tier import by_tier, check_speed
+from tier import FULL, by_tier, check_speed
 
 NOT_ENOUGH_REPLICAS = 19
 NODE_APIS = (1, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 73, 82)
@@ -96,6 +97,31 @@ def fails_over(gap_max):
         check(read_committed(cluster), bank.committed, bank.aborted)
         print(f"{load.finish()} records and {len(bank.committed)} transactions are there once")
         cluster.stop()
+
+
+def replaces_frozen_leaders():
+    """Sessions are too long to end, so only the pings can show that a node is frozen."""
+    active = "kafka_controller_kafkacontroller_activecontrollercount"
+    timers = by_tier({"broker_session_timeout_ms": 600_000,
+                      "weir_broker_silence_timeout_ms": 2500}, {})
+    with Cluster(leader_imbalance_check_interval_seconds=1, **timers) as cluster:
+        cluster.create("t")
+        preferred = leaders(cluster)
+        load = Load(cluster.address, "t", 6)
+        for is_controller in (0, 1):
+            wait_for(lambda: metric_sum(cluster, active) == 1, 30, "one controller is active")
+            victim = next(each for each in cluster.members if each.metric(active) == is_controller)
+            others = [each for each in cluster.members if each is not victim]
+            gap = freeze_and_time(victim.process, others, "t", 6)
+            victim.process.send_signal(signal.SIGCONT)
+            print(f"node {victim.number} frozen: new leaders after {gap:.3f} s")
+            check_speed(gap, 3, "the failover")
+            cluster.await_in_sync()
+            wait_for(lambda: leaders(cluster) == preferred, 30, "the first replicas lead again")
+            load.await_progress()
+        load.finish()
+        fencings = sum(each.log().count("fencing broker") for each in cluster.members)
+        assert not FULL or fencings == 2, "a node that worked was fenced"
 
 
 def described(cluster, option):
@@ -230,6 +256,7 @@ if len(sys.argv) > 1:
     fails_over(gap_max=int(sys.argv[1]))
 else:
     fails_over(gap_max=1)
+    replaces_frozen_leaders()
     last_replica_serves(separate_roles())
     last_replica_serves(five_voters())
     elects_unclean_leader_only_if_configured()

@@ -168,7 +168,7 @@ plan<protocol::broker_heartbeat_response> controller_core::broker_heartbeat(
         return out;
     }
     auto& live = sessions_[id];
-    live.heard_at_ms = now_ms_;
+    live.heartbeat_at_ms = live.heard_at_ms = now_ms_;
     live.metadata_offset = request.current_metadata_offset;
     const auto cordoned = request.cordoned_log_dirs ? request.cordoned_log_dirs->size() : 0;
     live.is_cordoned = cordoned > 0 && cordoned >= image_.broker(id)->registration.log_dirs.size();
@@ -204,6 +204,11 @@ std::vector<std::pair<node_id, std::int64_t>> controller_core::expired_brokers()
             expired.emplace_back(id, broker->epoch);
     }
     return expired;
+}
+
+bool controller_core::has_heartbeat_since(node_id broker, std::int64_t time_ms) const {
+    const auto live = sessions_.find(broker);
+    return live != sessions_.end() && live->second.heartbeat_at_ms > time_ms;
 }
 
 void controller_core::extend_sessions() {

@@ -61,6 +61,8 @@ class controller_core {
     metadata_records fence(node_id broker, std::int64_t epoch);
     // The brokers whose session has ended, with their epochs.
     std::vector<std::pair<node_id, std::int64_t>> expired_brokers() const;
+    // Whether a heartbeat of the broker has reached this controller after that time.
+    bool has_heartbeat_since(node_id broker, std::int64_t time_ms) const;
     // Restarts all sessions, after the controller itself was paused.
     void extend_sessions();
     // Moves leaders back to their first replica if asked to, and holds the unclean elections that
@@ -80,7 +82,8 @@ class controller_core {
 
     // What only the active controller knows of a broker.
     struct session {
-        std::int64_t heard_at_ms = 0;
+        std::int64_t heard_at_ms = 0;  // or when the session was started or extended
+        std::optional<std::int64_t> heartbeat_at_ms = {};
         offset metadata_offset = no_offset;
         offset stopping_since = no_offset;
         bool is_cordoned = false;

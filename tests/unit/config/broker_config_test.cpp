@@ -119,6 +119,15 @@ TEST(broker_config, a_node_has_the_roles_that_the_voters_give_it) {
     }
 }
 
+TEST(broker_config, a_chosen_session_timeout_also_holds_for_silent_brokers) {
+    const std::string session = "broker.session.timeout.ms=20000\n";
+    EXPECT_EQ(make("").config.cluster.fenced_after_ms(), 2500);
+    EXPECT_EQ(make(session).config.cluster.fenced_after_ms(), 20'000);
+    EXPECT_EQ(
+        make(session + "weir.broker.silence.timeout.ms=4000").config.cluster.fenced_after_ms(),
+        4000);
+}
+
 TEST(broker_config, everything_that_is_wrong_is_told_at_once) {
     EXPECT_EQ(make("num.partitions=0\nlisteners=x\nweir.flush=never\nweir.metrics.listener=y\n")
                   .errors.size(),
