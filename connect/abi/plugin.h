@@ -39,8 +39,8 @@ typedef enum weir_status {
     WEIR_RETRY = 1,      /* temporary error: the host repeats the call after a backoff */
     WEIR_BAD_RECORD = 2, /* one record is rejected for good; the error policy applies */
     WEIR_FATAL = 3,      /* permanent error: the task becomes FAILED */
-    WEIR_RESTART = 4 /* poll() only: the host aborts uncommitted records and creates a new task at
-                        the committed positions */
+    WEIR_RESTART = 4 /* the host aborts a source's uncommitted records and creates a new task at the
+                        committed positions or offsets */
 } weir_status;
 
 /* An error message. The caller owns the buffer; the callee fills it, truncating if necessary. */
@@ -358,7 +358,7 @@ typedef struct weir_sink {
     weir_status (*create)(const weir_host* host, const weir_settings* settings, void** task,
                           weir_sink_wish* wish, weir_error* error);
     /* Called when partitions are assigned and revoked. The host calls committable() before close().
-     * Optional. */
+     * After WEIR_RETRY it repeats open() for up to 10 s, then restarts the task. Optional. */
     weir_status (*open)(void* task, const weir_partition* partitions, uint64_t count,
                         weir_error* error);
     weir_status (*close)(void* task, const weir_partition* partitions, uint64_t count,

@@ -32,8 +32,8 @@ inline outcome ok() {
 inline outcome retry(std::string reason) {
     return {WEIR_RETRY, std::move(reason)};
 }
-// For poll(): the host ends this task, aborts its uncommitted records (with exactly-once delivery),
-// and after a backoff creates a new task at the committed positions.
+// The host ends this task, aborts a source's uncommitted records (with exactly-once delivery), and
+// after a backoff creates a new task at the committed positions or offsets.
 inline outcome restart(std::string reason) {
     return {WEIR_RESTART, std::move(reason)};
 }

@@ -7,6 +7,11 @@
 namespace weir::connect::worker {
 namespace {
 
+// The group is not served meanwhile, so the task ends if open() keeps failing. The limit is long
+// enough for a connector to outwait the lock of a frozen predecessor.
+constexpr std::int64_t open_ms_max = 10'000;
+constexpr milliseconds open_backoff{250};
+
 std::vector<weir_partition> abi_partitions(const std::vector<kafka::assignment>& from) {
     std::vector<weir_partition> out;
     out.reserve(from.size());
@@ -45,7 +50,19 @@ void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
 read_result sink_reader::open_partitions(const partitions& what) {
     auto given = abi_partitions(what);
     set_topic_ids(given);
-    const auto opened = plugin_.open(given);
+    auto& control = *setup_.control;
+    const auto until_ms = steady_ms() + open_ms_max;
+    auto opened = plugin_.open(given);
+    if (opened.status == WEIR_RETRY)
+        base::log_warn("{}: cannot open: {}; retrying", task_name(setup_), opened.reason);
+    while (opened.status == WEIR_RETRY && steady_ms() < until_ms) {
+        setup_.metrics->count_retry(wall_ms());
+        control.set_trouble(opened.reason);
+        control.wait(open_backoff);
+        if (control.is_ending()) return std::unexpected(asked());
+        opened = plugin_.open(given);
+        if (opened.is_ok()) control.set_trouble({});
+    }
     if (!opened.is_ok()) return std::unexpected(end_of(opened));
     return {};
 }

@@ -19,6 +19,10 @@ constexpr std::size_t records_max_by_default = 8192;
 constexpr milliseconds idle_poll{100};
 constexpr std::int64_t idle_put_ms = 1000;
 
+bool ends_task(const call_end& call) {
+    return call.status == WEIR_FATAL || call.status == WEIR_RESTART;
+}
+
 // The records of one put(): where each came from, for dead letters and progress.
 struct batch_records {
     std::vector<weir_record> records;
@@ -109,7 +113,7 @@ class sink_run {
         put_at_ms_ = steady_ms();
         const auto put = plugin_.put({}, {});
         if (control_.is_given_up()) return std::unexpected(asked());
-        if (put.status == WEIR_FATAL) return std::unexpected(end_of(put));
+        if (ends_task(put)) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
             metrics_.count_retry(wall_ms());
@@ -202,7 +206,7 @@ class sink_run {
         put_at_ms_ = steady_ms();
         if (control_.is_given_up()) return std::unexpected(asked());
         metrics_.count_batch(batch.records.size(), microseconds_since(began));
-        if (put.status == WEIR_FATAL) return std::unexpected(end_of(put));
+        if (ends_task(put)) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
             pause_ms_ = retries.failed(steady_ms());

@@ -16,13 +16,15 @@ namespace weir::connectors::file::sink {
 struct failure {
     std::string reason;
     bool heals = false;
-    bool is_locked = false;  // by another task
+    bool is_locked = false;      // by another task
+    bool is_taken_over = false;  // only a new task can get the lock back
 };
 template <class T = void>
 using result = std::expected<T, failure>;
 
 // As the host takes it.
 inline sdk::outcome outcome_of(const failure& from) {
+    if (from.is_taken_over) return sdk::restart(from.reason);
     return from.heals ? sdk::retry(from.reason) : sdk::fatal(from.reason);
 }
 

@@ -132,7 +132,7 @@ void file_sink::drop_partition(std::size_t index, std::int64_t committed) {
 }
 
 sdk::outcome file_sink::open(std::span<const weir_partition> partitions) {
-    (void)close(partitions);
+    if (auto closed = close(partitions); !closed.is_ok()) return closed;
     // Of all of them before the first one is changed.
     for (const auto& each : partitions) {
         if (!options_.path.has_offset()) break;
@@ -160,7 +160,8 @@ void file_sink::renew_locks() {
 
 sdk::outcome file_sink::close(std::span<const weir_partition> partitions) {
     // Another task may append to them next.
-    if (!options_.path.has_offset() && !partitions.empty()) (void)finish_due(true);
+    const bool appends = !options_.path.has_offset() && !partitions.empty();
+    const auto finished = appends ? finish_due(true) : result<>{};
     for (const auto& each : partitions) {
         for (std::size_t index = partitions_.size(); index-- > 0;) {
             const auto& at = *partitions_[index];
@@ -168,7 +169,8 @@ sdk::outcome file_sink::close(std::span<const weir_partition> partitions) {
             if (same) drop_partition(index, each.offset);
         }
     }
-    return sdk::ok();
+    // Rows that did not fit on the disk are still buffered, and a later call writes them.
+    return finished || finished.error().heals ? sdk::ok() : outcome_of(finished.error());
 }
 
 bool file_sink::is_routed(const weir_record& record) const {
@@ -290,6 +292,10 @@ result<std::unique_ptr<writable>> file_sink::open_appended(const std::string& pa
                                                            bool& has_header) {
     constexpr std::size_t piece_bytes = std::size_t{1} << 20;
     auto opened = disk_->open(path, {.empty = false, .exclusive = true});
+    if (!opened && opened.error().is_locked) {
+        opened.error().reason +=
+            "; if its process is frozen, end it: only a path with {offset} is taken over";
+    }
     if (!opened) return opened;
     auto& at = **opened;
     // A crash may have torn the last row. CSV has to be read from its beginning, since a line break

@@ -9,9 +9,15 @@ std::unexpected<failure> no_memory() {
 
 }  // namespace
 
+// After such a failure the file's content is unknown, even if the same call then succeeds.
+result<> output_file::remember(result<> done) {
+    if (!done && !done.error().heals) state_ = done;
+    return done;
+}
+
 result<> output_file::write_packed() {
     if (packed_.empty()) return {};
-    if (const auto done = at_->append(packed_); !done) return done;
+    if (const auto done = remember(at_->append(packed_)); !done) return done;
     written_bytes_ += packed_.size();
     packed_.clear();
     synced_ = false;
@@ -19,9 +25,10 @@ result<> output_file::write_packed() {
 }
 
 result<> output_file::write() {
+    if (!state_) return state_;
     if (kind_ == compression::none) {
         if (buffer_.empty()) return {};
-        if (const auto done = at_->append(buffer_); !done) return done;
+        if (const auto done = remember(at_->append(buffer_)); !done) return done;
         written_bytes_ += buffer_.size();
         buffer_.clear();
         synced_ = false;
@@ -47,7 +54,7 @@ result<> output_file::finish(bool sync) {
     }
     if (const auto done = write_packed(); !done) return done;
     if (synced_ || !sync) return {};
-    if (const auto done = at_->sync(); !done) return done;
+    if (const auto done = remember(at_->sync()); !done) return done;
     synced_ = true;
     return {};
 }

@@ -44,6 +44,7 @@ class output_file {
 
   private:
     result<> write_packed();
+    result<> remember(result<> done);
 
     std::unique_ptr<writable> at_;
     compression kind_;
@@ -55,6 +56,7 @@ class output_file {
     std::uint64_t written_bytes_ = 0;
     bool packed_all_ = false;
     bool synced_ = true;
+    result<> state_;  // the first failure that does not heal
 };
 
 }  // namespace weir::connectors::file::sink

@@ -75,7 +75,7 @@ result<> partition_lock::check() {
     // The file is missing if the user has deleted the output directory.
     if (*found == token_ || !disk_.exists(stem_ + ".lock")) return {};
     return std::unexpected(
-        failure{.reason = stem_ + ".lock was taken over by another task", .heals = true});
+        failure{.reason = stem_ + ".lock was taken over by another task", .is_taken_over = true});
 }
 
 }  // namespace weir::connectors::file::sink

@@ -136,6 +136,44 @@ TEST_F(sinks, whose_calls_fail_for_a_while_lose_nothing) {
     EXPECT_TRUE(eventually([&] { return status_of(*running, "away").reason.empty(); }));
 }
 
+TEST_F(sinks, are_opened_again_in_the_same_task) {
+    create("in");
+    produce("in", numbers(5));
+    const auto stage = recording_stage_of("waiting");
+    stage->opens_to_refuse = 3;
+    const auto running = make_worker();
+    ASSERT_TRUE(running->start(sink("waiting", {"in"}), recording_connector()).has_value());
+    ASSERT_TRUE(eventually([&] { return stage->count() == 5; }));
+    EXPECT_EQ(status_of(*running, "waiting").reason, "");
+}
+
+TEST_F(sinks, that_cannot_open_report_it_and_can_be_stopped) {
+    create("in");
+    recording_stage_of("shut")->opens_to_refuse = UINT64_MAX;
+    auto impatient = options();
+    impatient.stop_timeout = 5s;
+    const auto running = make_worker(impatient);
+    ASSERT_TRUE(running->start(sink("shut", {"in"}), recording_connector()).has_value());
+    ASSERT_TRUE(eventually([&] { return status_of(*running, "shut").reason == "locked"; }));
+    running->stop_all();
+    EXPECT_FALSE(running->has_abandoned());
+}
+
+TEST_F(sinks, that_ask_for_a_restart_get_their_records_again) {
+    create("in");
+    produce("in", numbers(5));
+    const auto stage = recording_stage_of("renewed");
+    stage->interfere = [&stage]() -> std::optional<sdk::outcome> {
+        const std::lock_guard lock(stage->mutex);
+        if (stage->partitions.size() > 1) return std::nullopt;
+        return sdk::restart("taken over");
+    };
+    const auto running = make_worker();
+    ASSERT_TRUE(running->start(sink("renewed", {"in"}), recording_connector()).has_value());
+    ASSERT_TRUE(eventually([&] { return stage->count() == 5; }));
+    EXPECT_EQ(values(*stage), numbers(5));
+}
+
 TEST_F(sinks, are_well_again_when_a_call_without_records_succeeds) {
     create("in");
     const auto stage = recording_stage_of("recovering");

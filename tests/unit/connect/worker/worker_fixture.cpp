@@ -133,6 +133,7 @@ class recording_sink : public sdk::sink {
         return sdk::ok();
     }
     sdk::outcome open(std::span<const weir_partition> partitions) override {
+        if (opens_++ < stage_->opens_to_refuse) return sdk::retry("locked");
         return note("+", partitions);
     }
     sdk::outcome close(std::span<const weir_partition> partitions) override {
@@ -196,6 +197,7 @@ class recording_sink : public sdk::sink {
 
     std::shared_ptr<recording_stage> stage_;
     std::vector<std::string> reasons_;
+    std::uint64_t opens_ = 0;
 };
 
 std::optional<std::string> text_of(const std::optional<base::bytes_view>& bytes) {

@@ -58,6 +58,7 @@ struct recording_stage {
     std::function<std::optional<sdk::outcome>(const taken_record&)> judge;
     std::function<std::optional<sdk::outcome>()> interfere;
     std::function<void(std::span<weir_partition>)> committable;
+    std::uint64_t opens_to_refuse = 0;  // by each task, with WEIR_RETRY
     std::uint64_t empty_puts = 0;
     std::uint64_t flushes = 0;
     std::vector<std::string> partitions;  // "+orders-0", "-orders-0"

@@ -72,7 +72,23 @@ TEST_F(appended, a_file_has_one_task_at_a_time) {
                     [] { return 0L; });
     const sample made = {.json = "2"};
     const auto record = made.record();
-    EXPECT_EQ(put(other, {&record, 1}).outcome.status, WEIR_RETRY);
+    const auto refused = put(other, {&record, 1}).outcome;
+    EXPECT_EQ(refused.status, WEIR_RETRY);
+    EXPECT_NE(refused.reason.find("only a path with {offset} is taken over"), std::string::npos);
+}
+
+// The host asks for offsets even after an error, and by then the disk may work again.
+TEST_F(appended, nothing_is_committed_after_a_failed_write_or_sync) {
+    const weir_partition partition = {sdk::text("t"), 0, 0, -1};
+    for (const std::uint64_t failing_call : {1U, 2U}) {
+        start(options_for("out.jsonl"));
+        EXPECT_TRUE(take(0, "1").is_ok());
+        medium_.calls_left = failing_call;
+        EXPECT_EQ(task_->close({&partition, 1}).status, WEIR_FATAL);
+        medium_.calls_left = UINT64_MAX;
+        weir_partition other = {sdk::text("t"), 1, 0, 1};
+        EXPECT_EQ(task_->committable({&other, 1}).status, WEIR_FATAL);
+    }
 }
 
 }  // namespace

@@ -18,6 +18,11 @@ namespace {
 constexpr int partition_count = 3;
 constexpr int records_a_partition = 300;
 constexpr std::int64_t day_ms = 86'400'000;
+#ifdef WEIR_SANITIZED
+constexpr std::uint64_t seeds_in_full_run = 60;  // more would exceed the test's time limit
+#else
+constexpr std::uint64_t seeds_in_full_run = 600;
+#endif
 
 struct counts {
     std::uint64_t lost = 0;
@@ -184,7 +189,9 @@ class history {
         const std::string topic = "t";
         const auto committed = sources_[static_cast<std::size_t>(number)].committed;
         const weir_partition at = {sdk::text(topic), number, 0, below(2) == 0 ? committed : -1};
-        EXPECT_TRUE(sink_->close({&at, 1}).is_ok());
+        const auto closed = sink_->close({&at, 1});
+        EXPECT_TRUE(closed.is_ok() || (appended_ && medium_.is_broken())) << closed.reason;
+        if (!goes_on(closed)) return;
         for (int tries = 0; tries < 20; ++tries) {
             if (open_partition(number)) return;
             if (medium_.is_broken()) break;
@@ -275,7 +282,7 @@ class history {
 
 counts run_all(bool appended) {
     counts all;
-    const std::uint64_t seeds = weir::test::by_tier(60, 600);
+    const std::uint64_t seeds = weir::test::by_tier<std::uint64_t>(60, seeds_in_full_run);
     for (std::uint64_t seed = 0; seed < seeds; ++seed) {
         const auto before = all.lost + all.torn + (appended ? 0 : all.repeated);
         history(seed, appended, all).run();

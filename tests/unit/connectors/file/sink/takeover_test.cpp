@@ -53,6 +53,14 @@ TEST_F(takeover, does_not_happen_while_the_holder_is_alive) {
     EXPECT_EQ(await_partition(*next), 4);
 }
 
+TEST_F(takeover, restarts_a_holder_that_was_only_paused) {
+    const auto paused = make_task();
+    ASSERT_TRUE(open(*paused, "t", 0, 0).is_ok() && write(*paused, 0, 2));
+    ASSERT_EQ(await_partition(*make_task()), 5);
+    EXPECT_EQ(paused->flush().status, WEIR_RESTART);
+    EXPECT_EQ(output(), "");
+}
+
 TEST_F(takeover, does_not_happen_to_an_earlier_release) {
     const auto disk = make_crash_disk(*medium_);
     const auto lock = disk->open("out/.weir/test/0.lock", {.exclusive = true});
