@@ -197,7 +197,9 @@ class source_run {
     }
 
     write_result commit_if_due(bool drained) {
-        const bool late = writer_.age_ms() >= open_ms_max();
+        // A source may wait for the commit of its first position before it reads anything.
+        const bool is_awaited = !has_committed_ && !writer_.has_records();
+        const bool late = is_awaited || writer_.age_ms() >= open_ms_max();
         const bool big = writer_.bytes() >= setup_.options->transaction_bytes_max;
         if (!is_exactly_once()) {
             const bool sends = writer_.is_committable() && late;
@@ -214,6 +216,7 @@ class source_run {
     }
 
     write_result commit(bool all) {
+        has_committed_ = true;
         const auto began = clock::now();
         return committed(
             all ? writer_.commit_all(setup_.options->request_timeout) : writer_.commit(), began);
@@ -265,6 +268,7 @@ class source_run {
     source_plugin plugin_;
     clock::time_point pace_until_;  // no transaction begins before
     std::int64_t commit_ms_ = 0;    // of the last one
+    bool has_committed_ = false;
 };
 
 }  // namespace

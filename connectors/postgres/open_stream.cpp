@@ -65,22 +65,30 @@ std::string standing_in_the_way(const std::string& slot) {
 
 class opener {
   public:
-    opener(const sdk::host& host, const source_settings& settings, const open_request& request)
-        : host_(host), settings_(settings), request_(request), mark_(settings) {}
+    opener(const sdk::host& host, const source_settings& settings, const open_request& request,
+           opened_stream& out)
+        : host_(host), settings_(settings), request_(request), out_(out), mark_(settings) {}
 
-    std::expected<opened_stream, open_failure> run() {
+    step run() {
         step went = connect();
-        std::stop_callback interrupts(request_.stop, [this] {
-            if (out_.catalogue) out_.catalogue->interrupt();
-            if (out_.replication) out_.replication->interrupt();
-        });
+        const std::stop_callback interrupts(request_.stop, [this] { interrupt(); });
         if (went) went = survey();
         if (went) went = find_position();
-        if (!went) return std::unexpected(std::move(went.error()));
-        return std::move(out_);
+        return went;
+    }
+
+    step run_after_claim() {
+        const std::stop_callback interrupts(request_.stop, [this] { interrupt(); });
+        out_.claim.reset();
+        return replace_slot(true);
     }
 
   private:
+    void interrupt() const {
+        if (out_.catalogue) out_.catalogue->interrupt();
+        if (out_.replication) out_.replication->interrupt();
+    }
+
     step connect() {
         if (auto unknown = mark_.unknown_format(); !unknown.empty()) return for_good(unknown);
         auto server = server_of(settings_, request_.stop);
@@ -245,7 +253,8 @@ class opener {
     void find_owner() {
         stored_ = request_.at;
         const auto system = out_.server.system_id;
-        const bool is_marked = request_.is_first && mark_.is_set(system, stored_at());
+        const bool is_marked =
+            request_.is_first && (request_.claim == claim() || mark_.is_set(system, stored_at()));
         if (is_marked && settings_.snapshot.mode != snapshot_mode::never) stored_.reset();
         const bool is_stored = request_.at && request_.at->slot == settings_.slot.name &&
                                (request_.at->system_id == 0 || request_.at->system_id == system);
@@ -253,6 +262,11 @@ class opener {
     }
 
     lsn stored_at() const { return request_.at ? request_.at->at : lsn(); }
+
+    slot_claim claim() const {
+        return {
+            .slot = settings_.slot.name, .system_id = out_.server.system_id, .stored = stored_at()};
+    }
 
     // A promotion is no gap if it came behind the position: the history of the server's timeline
     // says where ours ended.
@@ -305,10 +319,14 @@ class opener {
             if (auto readable = check_grants(); !readable) return readable;
         }
         if (has_slot_ && !is_ours_) return for_good(standing_in_the_way(settings_.slot.name));
-        if (exported && !mark_.set(out_.server.system_id, stored_at()))
-            host_.warn("cannot write a file in " + settings_.data_dir +
-                       ": if this start is interrupted, you will have to drop the slot manually");
-        if (has_slot_) {
+        out_.replaces_slot = has_slot_;
+        if (!exported) return replace_slot(false);
+        out_.claim = claim();
+        return {};
+    }
+
+    step replace_slot(bool exported) {
+        if (out_.replaces_slot) {
             const auto dropped = out_.catalogue->query(drop_slot(settings_.slot.name));
             if (!dropped) return failed(dropped.error(), "cannot drop the slot");
         }
@@ -414,7 +432,7 @@ class opener {
     const sdk::host& host_;
     const source_settings& settings_;
     const open_request& request_;
-    opened_stream out_;
+    opened_stream& out_;
     slot_mark mark_;
     std::string user_;
     std::optional<position> stored_;
@@ -444,7 +462,18 @@ open_failure failure_from(const database_error& error, std::string_view doing) {
 std::expected<opened_stream, open_failure> open_stream(const sdk::host& host,
                                                        const source_settings& settings,
                                                        const open_request& request) {
-    return opener(host, settings, request).run();
+    opened_stream out;
+    if (auto went = opener(host, settings, request, out).run(); !went)
+        return std::unexpected(std::move(went.error()));
+    return out;
+}
+
+std::expected<void, open_failure> make_claimed_slot(const sdk::host& host,
+                                                    const source_settings& settings,
+                                                    opened_stream& opened, std::stop_token stop) {
+    open_request request;
+    request.stop = std::move(stop);
+    return opener(host, settings, request, opened).run_after_claim();
 }
 
 std::expected<void, open_failure> start_stream(const source_settings& settings,

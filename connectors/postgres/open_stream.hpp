@@ -23,9 +23,10 @@ namespace weir::connectors::postgres {
 struct open_request {
     // What was given up to now, by this task or those before; none: nothing ever.
     std::optional<position> at;
-    std::vector<oid> added;          // to the publication, by Weir
-    bool is_first = true;            // of this task, not after a loss of the connection
-    bool lacks_publication = false;  // the server did not know the publication at the position
+    std::optional<slot_claim> claim;  // committed
+    std::vector<oid> added;           // to the publication, by Weir
+    bool is_first = true;             // of this task, not after a loss of the connection
+    bool lacks_publication = false;   // the server did not know the publication at the position
     std::stop_token stop;
 };
 
@@ -51,11 +52,19 @@ struct opened_stream {
     given_pages sight;               // which transactions it sees
     std::uint32_t begins_after = 0;  // transactions from this one on are in the stream, whole
     std::uint32_t snapshot_transaction = 0;  // its rows' source.txId; 0 on a standby
+    // Set if the slot does not exist yet: commit this claim, then call make_claimed_slot().
+    std::optional<slot_claim> claim;
+    bool replaces_slot = false;
 };
 
 std::expected<opened_stream, open_failure> open_stream(const sdk::host& host,
                                                        const source_settings& settings,
                                                        const open_request& request);
+
+// Creates the slot and exports its snapshot.
+std::expected<void, open_failure> make_claimed_slot(const sdk::host& host,
+                                                    const source_settings& settings,
+                                                    opened_stream& opened, std::stop_token stop);
 
 // START_REPLICATION at a position.
 std::expected<void, open_failure> start_stream(const source_settings& settings,

@@ -50,15 +50,6 @@ bool slot_mark::is_set(std::uint64_t system_id, lsn stored) const {
     return read_mark(folder_ + file_name).text == text_of(system_id, stored);
 }
 
-bool slot_mark::set(std::uint64_t system_id, lsn stored) const {
-    std::error_code ignored;
-    std::filesystem::create_directories(folder_, ignored);
-    std::ofstream to(folder_ + file_name, std::ios::binary | std::ios::trunc);
-    to << version_label << format_version << '\n' << text_of(system_id, stored);
-    to.close();
-    return to.good();
-}
-
 void slot_mark::clear() const {
     std::error_code ignored;
     std::filesystem::remove(folder_ + file_name, ignored);

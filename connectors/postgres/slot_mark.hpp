@@ -1,7 +1,5 @@
-// slot_mark: a file that says that a slot is being made for a snapshot of which nothing is durable
-// yet. A slot that is there without a position would else be somebody else's; one that is marked is
-// made again. Written before the slot is there; it says nothing once a position is stored that
-// is another one than then, and goes soon after.
+// slot_mark: the local file in which earlier releases stored a slot_claim (slot/position.hpp). It
+// is only read and deleted, so that a first snapshot survives an upgrade.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +18,6 @@ class slot_mark {
     std::string unknown_format() const;
     // Of this slot on the server with that identifier, while `stored` is the position (none: 0).
     bool is_set(std::uint64_t system_id, lsn stored) const;
-    // False: it could not be written.
-    bool set(std::uint64_t system_id, lsn stored) const;
     void clear() const;
 
   private:

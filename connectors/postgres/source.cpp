@@ -19,6 +19,8 @@ constexpr milliseconds snapshot_unit_max{10'000};
 constexpr milliseconds idle_position{5'000};
 // How often is asked again for what may come by itself.
 constexpr milliseconds tables_again{10'000};
+// The host commits between two polls, so a poll that waits for a commit returns soon.
+constexpr milliseconds claim_wait{5};
 constexpr std::size_t snapshot_records = 8192;
 constexpr std::size_t snapshot_bytes = 1 << 20;
 
@@ -129,11 +131,18 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
         auto begun = opened_.exporter ? begin_rest() : end_former();
         if (!begun.is_ok()) return begun;
     }
+    if (phase_ == phase::claiming && opened_.claim == stored_.claim &&
+        committed_batches_ >= claimed_in_) {
+        if (auto made = make_slot(); !made.is_ok()) return made;
+    }
     if (writer_) writer_->start_batch();
     into.open = unit_is_open_;
     positions_.clear();
     sdk::outcome out;
     switch (phase_) {
+        case phase::claiming:
+            poll_claim(timeout, into);
+            break;
         case phase::snapshot:
             out = poll_snapshot(timeout, into);
             break;
@@ -192,6 +201,7 @@ sdk::outcome postgres_source::open() {
     }
     auto opened = open_stream(host_, settings_,
                               {.at = given_,
+                               .claim = stored_.claim,
                                .added = stored_.tables ? stored_.tables->added : std::vector<oid>(),
                                .is_first = !was_opened_,
                                .lacks_publication = std::exchange(lacks_publication_, false),
@@ -199,6 +209,34 @@ sdk::outcome postgres_source::open() {
     if (!opened) return fail(count_try(std::move(opened.error())));
     opened_ = std::move(*opened);
     slot_tries_ = 0;
+    return opened_.claim ? await_claim() : begin_reading();
+}
+
+sdk::outcome postgres_source::await_claim() {
+    if (!unit_is_open_) {
+        phase_ = phase::claiming;
+        return sdk::ok();
+    }
+    // The host commits nothing inside a unit, and the rest of this one will never arrive.
+    close();
+    return sdk::restart("the slot must be recreated, so an incomplete transaction is discarded");
+}
+
+void postgres_source::poll_claim(milliseconds timeout, sdk::source_batch& into) {
+    into.drained = true;
+    if (opened_.claim == stored_.claim) return wait(std::min(timeout, claim_wait));
+    stored_.claim = opened_.claim;
+    claimed_in_ = batches_ + 1;
+    claim_offset_ = offset_of(*stored_.claim);
+    positions_.push_back({sdk::text(claim_partition), sdk::text(claim_offset_)});
+}
+
+sdk::outcome postgres_source::make_slot() {
+    const auto made = make_claimed_slot(host_, settings_, opened_, stop_.get_token());
+    return made ? begin_reading() : fail(made.error());
+}
+
+sdk::outcome postgres_source::begin_reading() {
     if (!opened_.continues) forget_confirmed();
     confirmed_ = std::max(confirmed_, opened_.flushed);
     report(opened_.captured.findings);
@@ -521,6 +559,7 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
     if (asks_again) {
         close();
         if (auto opened = open(); !opened.is_ok()) return opened;
+        if (phase_ != phase::streaming) return sdk::ok();
     }
     const auto now = clock::now();
     const bool heartbeat_is_due = settings_.heartbeat_records && !events_->is_open() &&
@@ -549,6 +588,9 @@ void postgres_source::give(const position& at) {
     position_given_at_ = clock::now();
     log_offset_ = offset_of(at);
     positions_.push_back({sdk::text(log_partition), sdk::text(log_offset_)});
+    // From now on the position identifies the slot. An empty offset deletes the claim.
+    if (std::exchange(stored_.claim, std::nullopt))
+        positions_.push_back({sdk::text(claim_partition), sdk::text("")});
     if (!tables_are_due_ || !stored_.tables) return;
     tables_are_due_ = false;
     tables_offset_ = offset_of(*stored_.tables);
@@ -556,6 +598,7 @@ void postgres_source::give(const position& at) {
 }
 
 sdk::outcome postgres_source::committed(std::uint64_t batches) {
+    committed_batches_ = batches;
     lsn done;
     while (!unconfirmed_.empty() && unconfirmed_.front().batch <= batches) {
         if (marked_at_ && unconfirmed_.front().batch > *marked_at_) {

@@ -6,6 +6,7 @@
 //   comes with the last. A snapshot is a unit while it is short, then each range of it.
 // - A snapshot that fails ends the task: what of its unit was given is undone, and the next task
 //   reads the rest, behind the changes since (snapshot/README.md).
+// - The slot of a snapshot is created only after a claim to it is committed (slot/FORMAT.md).
 // - The server is told of a place only once the host says that all up to it is durable.
 #pragma once
 
@@ -53,11 +54,15 @@ class postgres_source : public sdk::source {
     void request_stop() override;
 
   private:
-    enum class phase : std::uint8_t { closed, snapshot, streaming, ended };
+    enum class phase : std::uint8_t { closed, claiming, snapshot, streaming, ended };
     using clock = std::chrono::steady_clock;
     using on_stop = std::stop_callback<std::function<void()>>;
 
     sdk::outcome open();
+    sdk::outcome await_claim();
+    void poll_claim(std::chrono::milliseconds timeout, sdk::source_batch& into);
+    sdk::outcome make_slot();
+    sdk::outcome begin_reading();
     void forget_confirmed();
     sdk::outcome begin_snapshot();
     sdk::outcome begin_rest();
@@ -107,6 +112,7 @@ class postgres_source : public sdk::source {
     clock::time_point unit_began_;  // of the snapshot
     slot_mark mark_;
     std::optional<std::uint64_t> marked_at_;  // the batch before which the slot was made
+    std::uint64_t claimed_in_ = 0;  // the batch that had stored_.claim; 0: an earlier task's
     std::unique_ptr<stream_events> events_;
     std::unique_ptr<replication> replication_;
     std::unique_ptr<heartbeat> heartbeat_;
@@ -115,6 +121,7 @@ class postgres_source : public sdk::source {
     std::optional<sdk::outcome> deferred_;  // trouble behind a batch that is good
     bool unit_is_open_ = false;
     std::uint64_t batches_ = 0;  // that were given
+    std::uint64_t committed_batches_ = 0;
     struct unconfirmed {
         std::uint64_t batch = 0;
         lsn at;
@@ -125,6 +132,7 @@ class postgres_source : public sdk::source {
     // Of the batch that was given last.
     std::string log_offset_;
     std::string tables_offset_;
+    std::string claim_offset_;
     std::vector<weir_position> positions_;
     bool tables_are_due_ = false;
     clock::time_point position_given_at_;

@@ -140,6 +140,16 @@ std::expected<known_tables, std::string> tables_from(const json_object& from) {
     return out;
 }
 
+std::expected<slot_claim, std::string> claim_from(const json_object& from) {
+    auto slot = from.text("slot");
+    if (!slot) return wrong("slot");
+    const auto system = unsigned_from(from.text("system_id").value_or(""));
+    if (!system) return wrong("system_id");
+    const auto stored = lsn_from(from.text("stored_lsn").value_or(""));
+    if (!stored) return wrong("stored_lsn");
+    return slot_claim{.slot = std::move(*slot), .system_id = *system, .stored = *stored};
+}
+
 }  // namespace
 
 std::string offset_of(const position& from) {
@@ -186,13 +196,30 @@ std::string offset_of(const known_tables& tables) {
     return out.take();
 }
 
+std::string offset_of(const slot_claim& claim) {
+    json_writer out;
+    out.put("version", offset_version);
+    out.put("slot", claim.slot);
+    out.put("system_id", std::to_string(claim.system_id));
+    out.put("stored_lsn", to_text(claim.stored));
+    return out.take();
+}
+
 std::expected<bool, std::string> take_position(std::string_view partition, std::string_view offset,
                                                stored_position& into) {
     const auto which = json_object::parse(partition);
-    if (!which || which->text("source") != "postgres") return false;
+    if (!which) return false;
+    const bool is_claim = which->text("source") == "postgres-slot";
+    if (!is_claim && which->text("source") != "postgres") return false;
     const auto given = json_object::parse(offset);
     if (given) {
         if (auto known = check_version(*given); !known) return std::unexpected(known.error());
+    }
+    if (is_claim) {
+        auto claim = given ? claim_from(*given) : wrong("slot");
+        if (!claim) return std::unexpected(std::move(claim.error()));
+        into.claim = std::move(*claim);
+        return true;
     }
     if (which->text("part") == "tables") {
         auto tables = given ? tables_from(*given) : wrong("tables");

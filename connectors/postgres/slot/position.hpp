@@ -43,17 +43,30 @@ struct position {
     bool operator==(const position&) const = default;
 };
 
+// Says that this source creates the slot for a snapshot, while `stored` is its position (none: 0).
+struct slot_claim {
+    std::string slot;
+    std::uint64_t system_id = 0;
+    lsn stored;
+
+    bool operator==(const slot_claim&) const = default;
+};
+
 // The partitions' JSON.
 inline constexpr std::string_view log_partition = R"({"source":"postgres"})";
 inline constexpr std::string_view tables_partition = R"({"source":"postgres","part":"tables"})";
+// Earlier releases ignore it. It sorts after log_partition, so the host writes it later.
+inline constexpr std::string_view claim_partition = R"({"source":"postgres-slot"})";
 
 std::string offset_of(const position& from);
 std::string offset_of(const known_tables& tables);
+std::string offset_of(const slot_claim& claim);
 
 // What the host gave back.
 struct stored_position {
     std::optional<position> log;
     std::optional<known_tables> tables;
+    std::optional<slot_claim> claim;
 
     bool operator==(const stored_position&) const = default;
 };

@@ -275,6 +275,17 @@ TEST(statements, the_stream_asks_for_what_the_version_offers) {
               R"("publication_names" '"p"', "streaming" 'off', "messages" 'true'))");
 }
 
+TEST(slot_claim, is_read_back_and_checked) {
+    const slot_claim claim{.slot = "weir_shop", .system_id = 7, .stored = {}};
+    stored_position stored;
+    EXPECT_EQ(take_position(claim_partition, offset_of(claim), stored), true);
+    EXPECT_EQ(stored.claim, claim);
+    EXPECT_FALSE(stored.log);
+    for (const auto* wrong : {"[]", "{}", R"({"slot":"s","system_id":"7"})", R"({"version":3})"})
+        EXPECT_FALSE(take_position(claim_partition, wrong, stored).has_value()) << wrong;
+    EXPECT_LT(log_partition, claim_partition);
+}
+
 // What releases before the first version number wrote is one line without it.
 TEST(slot_mark, says_its_version_and_is_refused_when_it_is_a_later_one) {
     const auto folder = std::filesystem::temp_directory_path() /
@@ -285,12 +296,11 @@ TEST(slot_mark, says_its_version_and_is_refused_when_it_is_a_later_one) {
     settings.slot.name = "weir_shop";
     const slot_mark mark(settings);
     EXPECT_FALSE(mark.is_set(7, {0x10}));
-    ASSERT_TRUE(mark.set(7, {0x10}));
+    const std::string text = "version 1\nweir_shop 7 0/10\n";
+    std::filesystem::create_directories(folder);
+    std::ofstream(file) << text;
     EXPECT_TRUE(mark.is_set(7, {0x10}));
     EXPECT_FALSE(mark.is_set(8, {0x10}));
-    std::string text;
-    std::getline(std::ifstream(file), text, '\0');
-    ASSERT_TRUE(text.starts_with("version 1\n")) << text;
     std::ofstream(file) << text.substr(10);
     EXPECT_TRUE(mark.is_set(7, {0x10}));
     EXPECT_EQ(mark.unknown_format(), "");

@@ -152,6 +152,14 @@ void source_rig::crash() {
 }
 
 bool source_rig::poll(std::chrono::milliseconds timeout) {
+    if (!poll_once(timeout)) return false;
+    const auto claim = pending_positions_.find(std::string(claim_partition));
+    if (claim == pending_positions_.end() || claim->second.empty()) return true;
+    commit();
+    return poll_once(timeout);
+}
+
+bool source_rig::poll_once(std::chrono::milliseconds timeout) {
     weir_batch batch = {};
     batch.size = sizeof batch;
     weir_error error = {};
@@ -184,6 +192,7 @@ void source_rig::commit() {
     pending_keys_.clear();
     for (const auto& [partition, offset] : pending_positions_)
         positions_[partition] = offset;
+    std::erase_if(positions_, [](const auto& each) { return each.second.empty(); });
     pending_positions_.clear();
     weir_error error = {};
     (void)functions::table.committed(task_, batches_, &error);

@@ -28,7 +28,10 @@ class source_rig {
     // What was polled since the last commit is as if it never had been.
     void crash();
     // One poll; what it gave is pending until commit(). False: it failed, see status() and error().
+    // A slot claim is committed at once and followed by another poll.
     bool poll(std::chrono::milliseconds timeout = std::chrono::milliseconds(100));
+    // The same without that commit.
+    bool poll_once(std::chrono::milliseconds timeout = std::chrono::milliseconds(100));
     // As a host does: what is pending is durable. Nothing happens within a unit.
     void commit();
     // Polls and commits until `count` records are durable, polling again after errors that may
@@ -46,6 +49,7 @@ class source_rig {
     // Of these records: "topic key", as "test.public.orders 1".
     const std::vector<std::string>& keys() const { return keys_; }
     std::size_t pending() const { return pending_.size(); }
+    const std::string& directory() const { return directory_; }
     int retries() const { return retries_; }
     int restarts() const { return restarts_; }
     std::map<std::string, std::string>& positions() { return positions_; }

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <fstream>
 
 #include "tests/unit/connectors/postgres/private_server.hpp"
 #include "tests/unit/connectors/postgres/source_rig.hpp"
@@ -146,7 +147,7 @@ TEST_F(source_on_server, a_first_start_that_was_cut_off_is_made_again_with_its_s
         while (rig_->pending() == 0)
             ASSERT_TRUE(rig_->poll() || rig_->status() == WEIR_RETRY) << rig_->error();
     }
-    EXPECT_TRUE(rig_->positions().empty());
+    EXPECT_THAT(rig_->positions(), ElementsAre(testing::Key(claim_partition)));
     ASSERT_TRUE(rig_->start());
     ASSERT_TRUE(rig_->wait_for(3)) << rig_->error();
     expect_rows(0, "r", 1, 3);
@@ -157,6 +158,46 @@ TEST_F(source_on_server, a_first_start_that_was_cut_off_is_made_again_with_its_s
     while (!rig_->poll() && rig_->status() == WEIR_RETRY) {
     }
     EXPECT_EQ(rig_->status(), WEIR_FATAL);
+}
+
+TEST_F(source_on_server, a_first_start_that_was_cut_off_continues_on_another_node) {
+    rows(1, 3);
+    ASSERT_TRUE(rig_->start());
+    while (rig_->pending() == 0)
+        ASSERT_TRUE(rig_->poll()) << rig_->error();
+    rig_->crash();
+    source_rig other(server_->dsn("captured"));
+    other.positions() = rig_->positions();
+    ASSERT_TRUE(other.start());
+    ASSERT_TRUE(other.wait_for(3)) << other.error();
+    EXPECT_THAT(other.records(), ElementsAre("r a 1 v1", "r a 2 v2", "r a 3 v3"));
+    expect_slots(1);
+}
+
+TEST_F(source_on_server, the_slot_is_created_only_after_its_claim_is_committed) {
+    rows(1, 3);
+    ASSERT_TRUE(rig_->start());
+    for (int polls = 0; polls < 5; ++polls)
+        ASSERT_TRUE(rig_->poll_once()) << rig_->error();
+    expect_slots(0);
+    rig_->commit();
+    ASSERT_TRUE(rig_->wait_for(3)) << rig_->error();
+    EXPECT_THAT(rig_->positions()[std::string(tables_partition)], HasSubstr("\"added\""));
+}
+
+TEST_F(source_on_server, the_local_claim_of_an_earlier_release_is_accepted) {
+    rows(1, 3);
+    must(*sql_, "SELECT pg_create_logical_replication_slot('weir_test', 'pgoutput')");
+    const auto system = must(*sql_, "SELECT system_identifier FROM pg_control_system()");
+    const auto file = rig_->directory() + "/slot-in-the-making";
+    std::filesystem::create_directories(rig_->directory());
+    std::ofstream(file) << "version 1\nweir_test " << system << " 0/0\n";
+    ASSERT_TRUE(rig_->start());
+    ASSERT_TRUE(rig_->wait_for(3)) << rig_->error();
+    expect_rows(0, "r", 1, 3);
+    while (rig_->is_open() && rig_->poll())
+        rig_->commit();
+    EXPECT_FALSE(std::filesystem::exists(file));
 }
 
 TEST_F(source_on_server, a_short_snapshot_that_fails_is_given_once) {
