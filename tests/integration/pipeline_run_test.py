@@ -176,6 +176,8 @@ def shares_its_directory(pipeline):
     for each in ("source.clock", "source.spoilt", "sink.out"):
         assert f"keeping {each}: it belongs to {mine}" in said, said
     assert "was removed from" not in said, said
+    # A component is recorded when its task starts, which may be after "ready".
+    wait_for(lambda: "source.other-0: token is" in pipeline.log()[begin:], 60, "the source runs")
     pipeline.stop()
     pipeline.file = mine
     pipeline.write(SOURCE % 3 + SINK % "w")
