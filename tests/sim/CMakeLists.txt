@@ -1,29 +1,32 @@
 # The simulation runs in the release build, for the number of seeds. `weir_sim` can be built in any.
-weir_library(weir_simulation world.cpp wire.cpp machine.cpp history.cpp referee.cpp session.cpp
-  clients.cpp transactions.cpp changes.cpp scenario.cpp
+weir_library(weir_sim_cluster world.cpp wire.cpp machine.cpp history.cpp referee.cpp cluster.cpp
   LINK weir_server weir_fault_disk)
+# The clients take little of a run's time, and their coroutines are slow to optimize.
+weir_library(weir_simulation session.cpp client.cpp clients.cpp transactions.cpp groups.cpp
+  changes.cpp scenario.cpp stage.cpp scripts.cpp
+  LINK weir_sim_cluster)
+target_compile_options(weir_simulation PRIVATE -O0)
 add_executable(weir_sim main.cpp)
 target_link_libraries(weir_sim PRIVATE weir_simulation)
 
-# The planted program links its own copies of two libraries, so their objects are never taken.
+# The planted program has its own copies of some sources, and the linker takes the first definition.
+# If the library has inlined a planted function into another source, add that one to plant.py.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-set(copies "")
-foreach(library raft replication)
-  get_target_property(sources weir_${library} SOURCES)
-  list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/broker/${library}/)
-  list(APPEND copies ${CMAKE_CURRENT_BINARY_DIR}/planted_${library}.cpp)
-  add_custom_command(OUTPUT planted_${library}.cpp DEPENDS plant.py ${sources}
-    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/plant.py planted_${library}.cpp
-            ${sources})
-endforeach()
-add_executable(weir_sim_planted main.cpp ${copies})
+add_custom_command(OUTPUT planted.cpp DEPENDS plant.py DEPFILE planted.d
+  COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/plant.py planted.cpp
+          ${PROJECT_SOURCE_DIR}/broker)
+add_executable(weir_sim_planted main.cpp ${CMAKE_CURRENT_BINARY_DIR}/planted.cpp)
 target_link_libraries(weir_sim_planted PRIVATE weir_simulation)
-set_source_files_properties(${copies} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_compile_options(weir_sim_planted PRIVATE -O0)
+target_link_options(weir_sim_planted PRIVATE LINKER:--allow-multiple-definition)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/planted.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON)
 set_target_properties(weir_sim weir_sim_planted PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 if(WEIR_SANITIZE OR WEIR_FUZZ)
-  set_target_properties(weir_simulation weir_sim weir_sim_planted PROPERTIES EXCLUDE_FROM_ALL ON)
+  set_target_properties(weir_sim_cluster weir_simulation weir_sim weir_sim_planted
+    PROPERTIES EXCLUDE_FROM_ALL ON)
   return()
 endif()
 weir_add_test(sim_seeds LABELS sim cluster COMMAND weir_sim 1 300)

@@ -1,17 +1,5 @@
 #include "tests/sim/clients.hpp"
 
-#include "broker/protocol/batch_builder.hpp"
-#include "broker/protocol/messages/create_topics_request.hpp"
-#include "broker/protocol/messages/create_topics_response.hpp"
-#include "broker/protocol/messages/fetch_request.hpp"
-#include "broker/protocol/messages/fetch_response.hpp"
-#include "broker/protocol/messages/init_producer_id_request.hpp"
-#include "broker/protocol/messages/init_producer_id_response.hpp"
-#include "broker/protocol/messages/offset_commit_request.hpp"
-#include "broker/protocol/messages/offset_commit_response.hpp"
-#include "broker/protocol/messages/offset_fetch_request.hpp"
-#include "broker/protocol/messages/offset_fetch_response.hpp"
-#include "broker/protocol/messages/produce_request.hpp"
 #include "broker/protocol/messages/produce_response.hpp"
 
 namespace weir::sim {
@@ -22,10 +10,7 @@ using namespace broker::protocol;
 namespace {
 
 constexpr io::duration stale_time_max = 70s;  // longer than all faults of a run
-
-std::optional<base::bytes_view> bytes_of(const std::optional<std::string>& text) {
-    return text ? std::optional(base::as_bytes(*text)) : std::nullopt;
-}
+constexpr target consumed_log = leader_of(plain_topic, 0);
 
 }  // namespace
 
@@ -33,20 +18,26 @@ clients::clients(world& in, wire& network, referee& judge, workload_options opti
     : world_(in),
       referee_(judge),
       options_(std::move(options)),
-      host_(in, network, options_.brokers),
+      host_(in, network, judge, options_.brokers),
       tasks_(host_.home) {
     host_.home.post([this] { tasks_.spawn(begin()); });
 }
 
 io::task<void> clients::begin() {
-    session via(host_);
-    const topic_configs configs = {{"segment.ms", "7000"}};
-    co_await create(via, plain_topic, plain_partitions, configs);
+    client via(host_);
+    auto plan = plan_for(plain_topic, {{"segment.ms", "7000"}});
+    plan.partitions = plain_partitions;
+    co_await via.create(plan);
     for (int partition = 0; partition < plain_partitions; ++partition)
         tasks_.spawn(run_producer(partition));
-    tasks_.spawn(run_consumer(0));
-    tasks_.spawn(run_transactions());
-    tasks_.spawn(run_offset_commits());
+    tasks_.spawn(run_consumer());
+    tasks_.spawn(run_transactions(false));
+    if (world_.chance(30)) tasks_.spawn(run_leader_acks());
+    if (world_.chance(35)) {
+        begin_group();
+    } else {
+        tasks_.spawn(run_offset_commits());
+    }
     co_await begin_changes(via);
     has_begun_ = true;
     co_await via.stop();
@@ -59,142 +50,138 @@ io::task<bool> clients::rest() {
     co_return is_finishing_;
 }
 
-io::task<void> clients::create(session& via, std::string_view topic, int partitions,
-                               topic_configs configs) {
-    create_topics_request request{.timeout_ms = 3000};
-    request.topics.push_back(
-        {.name = std::string(topic), .num_partitions = partitions, .replication_factor = 3});
+topic_plan clients::plan_for(std::string_view topic, topic_configs configs) const {
     configs["min.insync.replicas"] = std::to_string(options_.min_isr);
-    for (const auto& [name, value] : configs)
-        request.topics[0].configs.push_back({.name = name, .value = value});
-    const auto error_of = [](const auto& response) { return response.topics.at(0).error_code; };
-    const auto answer =
-        co_await via.insist<create_topics_response>(any_broker, request, error_of, 7);
-    const auto error = error_of(*answer);
-    if (error != error_code::none && error != error_code::topic_already_exists) {
-        world_.fail(fmt::format("CreateTopics failed with {}", error));
-    }
-}
-
-io::task<clients::producer> clients::init_producer(session& via,
-                                                   std::optional<std::string> transactional_id) {
-    const init_producer_id_request request{.transactional_id = transactional_id,
-                                           .transaction_timeout_ms = 10'000};
-    const auto error_of = [](const auto& response) { return response.error_code; };
-    const auto answer = co_await via.insist<init_producer_id_response>(
-        transactional_id ? transaction_coordinator : any_broker, request, error_of, 5);
-    if (answer->error_code != error_code::none) {
-        world_.fail(fmt::format("InitProducerId failed with {}", error_name(answer->error_code)));
-    }
-    co_return producer{.id = answer->producer_id,
-                       .epoch = answer->producer_epoch,
-                       .transactional_id = std::move(transactional_id)};
-}
-
-io::task<error_code> clients::produce(session& via, producer as, target to, record what) {
-    batch_builder builder;
-    builder.add(host_.home.wall_ms(), bytes_of(what.key), bytes_of(what.value));
-    auto batch = builder.finish({.producer_id = as.id,
-                                 .producer_epoch = as.epoch,
-                                 .base_sequence = what.sequence,
-                                 .transactional = as.transactional_id.has_value()});
-    produce_request request{
-        .transactional_id = as.transactional_id, .acks = -1, .timeout_ms = 3000};
-    request.topic_data.push_back({.name = std::string(to.topic)});
-    request.topic_data[0].partition_data.push_back(
-        {.index = partition_index(to.partition), .records = {.present = true, .memory = batch}});
-    const auto error_of = [](const auto& response) {
-        return response.responses.at(0).partition_responses.at(0).error_code;
-    };
-    const auto answer =
-        co_await via.insist<produce_response>(to, request, error_of, as.produce_version);
-    const auto& result = answer->responses[0].partition_responses[0];
-    if (result.error_code == error_code::none) {
-        referee_.confirm(to.directory(), result.base_offset, batch_view::unchecked(batch).crc());
-    } else if (!as.transactional_id) {
-        world_.fail(fmt::format("{}: Produce failed with {}", to.directory(),
-                                error_name(result.error_code)));
-    }
-    co_return result.error_code;
+    return {.name = std::string(topic),
+            .replication_factor = options_.replicas,
+            .configs = std::move(configs)};
 }
 
 io::task<void> clients::run_producer(int partition) {
-    session via(host_);
-    const auto as = co_await init_producer(via, std::nullopt);
+    client via(host_);
+    const auto as = co_await via.init_producer(std::nullopt);
     auto& sequence = progress_.at(static_cast<std::size_t>(partition));
     for (bool is_last = false; !is_last; ++sequence) {
         is_last = co_await rest();
         const record next{.value = std::string(1 + world_.random().below(600), 'x'),
                           .sequence = sequence};
-        (void)co_await produce(via, as, leader_of(plain_topic, partition), next);
+        (void)co_await via.produce(as, leader_of(plain_topic, partition), next);
     }
     co_await via.stop();
 }
 
-io::task<void> clients::run_consumer(int partition) {
-    session via(host_);
-    const auto from = leader_of(plain_topic, partition);
-    fetch_request request{.max_wait_ms = 2000, .min_bytes = 1};
-    request.topics.push_back({.topic = std::string(from.topic)});
-    auto& wish = request.topics[0].partitions.emplace_back();
-    wish = {.partition = partition_index(partition), .partition_max_bytes = 100'000};
-    const auto error_of = [](const auto& response) {
-        return response.responses.at(0).partitions.at(0).error_code;
-    };
-    for (bool is_last = false; !is_last;) {
-        is_last = co_await rest();
-        const auto answer = co_await via.insist<fetch_response>(from, request, error_of, 12);
-        if (error_of(*answer) != error_code::none) {
-            world_.fail(
-                fmt::format("Fetch from {} failed with {}", wish.fetch_offset, error_of(*answer)));
+// These writes continue below the minimum ISR, so leaders get long tails that are not committed.
+io::task<void> clients::run_leader_acks() {
+    client via(host_);
+    const auto& known = referee_.history_of(consumed_log.directory());
+    for (bool is_done = false; !is_done;) {
+        const bool is_last = co_await rest();
+        auto batch = via.batch_of({}, {.value = fmt::format("acks=1 {}", world_.random().next())});
+        auto request = client::request_for({}, consumed_log, batch);
+        request.acks = 1;
+        const auto epoch = known.newest_epoch();
+        const auto answer = co_await via.attempt<produce_response>(consumed_log, request, 12);
+        const auto* result = answer ? &answer->responses.at(0).partition_responses.at(0) : nullptr;
+        if (!result || result->error_code != error_code::none) continue;
+        is_done = is_last;
+        // The response does not name the epoch of the append.
+        if (epoch != known.newest_epoch() || known.leaders.at(epoch) != via.last_asked.value()) {
+            continue;
         }
-        base::bytes_view left = answer->responses[0].partitions[0].records.memory;
-        while (const auto batch = batch_view::parse(left)) {
-            referee_.confirm(from.directory(), wish.fetch_offset, batch->crc());
-            via.note_epoch(from, batch->partition_leader_epoch());
-            wish.fetch_offset = batch->next_offset();
-            left = left.subspan(batch->size());
-        }
+        receipts_.push_back(
+            {.at = result->base_offset, .epoch = epoch, .crc = batch_view::unchecked(batch).crc()});
     }
     co_await via.stop();
+}
+
+// With acks=1, a batch may be lost only together with its leader's epoch.
+void clients::check_receipts() {
+    const auto& known = referee_.history_of(consumed_log.directory());
+    for (const auto& each : receipts_) {
+        const auto found = known.batches.find(each.at);
+        const bool is_there = found != known.batches.end();
+        const bool may_be_lost =
+            is_there ? found->second.epoch != each.epoch : known.newest_epoch() > each.epoch;
+        if (may_be_lost || (is_there && found->second.crc == each.crc)) continue;
+        world_.fail(
+            fmt::format("{}: offset {} was acknowledged with acks=1 and is lost in epoch {}",
+                        known.name, each.at, each.epoch));
+    }
+}
+
+io::task<void> clients::run_consumer() {
+    client via(host_);
+    const bool uses_followers = world_.chance(30);
+    for (bool is_last = false; !is_last;) {
+        is_last = co_await rest();
+        if (world_.chance(30)) (void)co_await via.high_watermark(consumed_log);
+        if (uses_followers) via.forget();
+        const auto asked = uses_followers ? any_broker : consumed_log;
+        const auto answer = co_await via.fetch(asked, consumed_log, consumed_until_);
+        const auto& data = answer->responses[0].partitions[0];
+        if (uses_followers && data.error_code == error_code::offset_out_of_range) continue;
+        if (data.error_code != error_code::none) {
+            world_.fail(
+                fmt::format("Fetch from {} failed with {}", consumed_until_, data.error_code));
+        }
+        base::bytes_view left = data.records.memory;
+        while (const auto batch = batch_view::parse(left)) {
+            referee_.confirm(consumed_log.directory(), consumed_until_, batch->crc());
+            via.note_epoch(consumed_log, batch->partition_leader_epoch());
+            consumed_until_ = batch->next_offset();
+            left = left.subspan(batch->size());
+        }
+        std::vector<log::aborted_transaction> aborted;
+        if (data.aborted_transactions) {
+            for (const auto& each : *data.aborted_transactions)
+                aborted.push_back({.producer = each.producer_id, .first = each.first_offset});
+        }
+        filter_aborted(data.records.memory, std::move(aborted), consumed_);
+    }
+    co_await via.stop();
+}
+
+// As in Kafka, a coordinator that has been replaced answers reads until it learns of that.
+io::task<void> clients::await_offset(client& via, std::string group, std::set<offset> possible) {
+    for (const auto limit = world_.now() + stale_time_max;; via.forget()) {
+        const auto found = co_await via.committed(group);
+        if (possible.contains(found)) break;
+        if (world_.now() > limit) {
+            world_.fail(fmt::format("group {} has offset {}, not its last one", group, found));
+        }
+        co_await rest();
+    }
 }
 
 io::task<void> clients::run_offset_commits() {
-    session via(host_);
-    const std::string topic(plain_topic);
-    offset_commit_request commit{.group_id = "sim"};
-    commit.topics.push_back({.name = topic});
-    auto& position = commit.topics[0].partitions.emplace_back().committed_offset;
-    offset_fetch_request fetch{.group_id = "sim"};
-    fetch.topics->push_back({.name = topic, .partition_indexes = {partition_index(0)}});
-    const auto commit_error = [](const auto& response) {
-        return response.topics.at(0).partitions.at(0).error_code;
-    };
-    const auto fetch_error = [](const auto& response) { return response.error_code; };
+    client via(host_);
+    const group_member self{.group = "plain"};
     std::set<offset> in_doubt;  // an attempt to commit these may arrive after a later one
+    offset position;
     for (bool is_last = false; !is_last;) {
         position = position + 1;
         via.has_doubt = false;
-        const auto stored =
-            co_await via.insist<offset_commit_response>(group_coordinator, commit, commit_error, 8);
+        const auto error = co_await via.commit(self, position);
+        if (error != error_code::none)
+            world_.fail(fmt::format("OffsetCommit failed with {}", error));
         if (via.has_doubt) in_doubt.insert(position);
         is_last = co_await rest() || co_await rest();
-        if (commit_error(*stored) != error_code::none) {
-            world_.fail(fmt::format("OffsetCommit failed with {}", commit_error(*stored)));
-        }
-        // As in Kafka, a coordinator that has been replaced answers reads until it learns of that.
-        for (const auto limit = world_.now() + stale_time_max;; via.forget()) {
-            const auto read = co_await via.insist<offset_fetch_response>(group_coordinator, fetch,
-                                                                         fetch_error, 7);
-            const auto found = read->topics.at(0).partitions.at(0).committed_offset;
-            if (found == position || in_doubt.contains(found)) break;
-            if (world_.now() > limit) {
-                world_.fail(fmt::format("the group committed {}, but has {}", position, found));
-            }
-            co_await rest();
-        }
+        auto possible = in_doubt;
+        possible.insert(position);
+        co_await await_offset(via, self.group, std::move(possible));
     }
     co_await via.stop();
+}
+
+void clients::check_results() {
+    check_transactions();
+    check_receipts();
+    const auto& known = referee_.history_of(consumed_log.directory());
+    auto wanted = known.visible();
+    std::erase_if(wanted, [this](offset at) { return at >= consumed_until_; });
+    if (consumed_ != wanted && !known.has_holes) {
+        world_.fail("the read_committed consumer has not shown exactly the committed records");
+    }
 }
 
 }  // namespace weir::sim

@@ -13,7 +13,6 @@ using broker::protocol::batch_view;
 
 namespace {
 
-// As Kafka's consumer does it: from the list of aborted transactions and the markers.
 std::optional<std::vector<offset>> read_committed(broker::replication::partition& replica) {
     std::vector<offset> found;
     for (auto at = replica.log().start_offset(); at < replica.last_stable_offset();) {
@@ -21,23 +20,7 @@ std::optional<std::vector<offset>> read_committed(broker::replication::partition
             {.from = at, .max_bytes = 2000, .at_least_one_batch = true, .committed_only = true});
         base::bytes data(fetched ? fetched->slice.length : 0);
         if (data.empty() || !fetched->slice.read(data)) return std::nullopt;
-        std::set<broker::producer_id> aborting;
-        for (base::bytes_view rest = data; const auto batch = batch_view::parse(rest);) {
-            rest = rest.subspan(batch->size());
-            at = batch->next_offset();
-            std::erase_if(fetched->aborted, [&](const auto& each) {
-                if (each.first < at) aborting.insert(each.producer);
-                return each.first < at;
-            });
-            if (batch->is_control()) {
-                const auto marker = broker::log::marker_in(*batch);
-                if (marker && !marker->commits) aborting.erase(batch->producer_id());
-                continue;
-            }
-            const bool is_aborted =
-                batch->is_transactional() && aborting.contains(batch->producer_id());
-            if (!is_aborted && batch->count() > 0) found.push_back(batch->base_offset());
-        }
+        at = filter_aborted(data, std::move(fetched->aborted), found).value_or(at);
     }
     return found;
 }
@@ -68,6 +51,30 @@ std::string producer_difference(const broker::log::producer_state& known, const 
 }
 
 }  // namespace
+
+std::optional<offset> filter_aborted(base::bytes_view batches,
+                                     std::vector<broker::log::aborted_transaction> aborted,
+                                     std::vector<offset>& shown) {
+    std::optional<offset> end;
+    std::set<broker::producer_id> aborting;
+    while (const auto batch = batch_view::parse(batches)) {
+        batches = batches.subspan(batch->size());
+        end = batch->next_offset();
+        std::erase_if(aborted, [&](const auto& each) {
+            if (each.first < *end) aborting.insert(each.producer);
+            return each.first < *end;
+        });
+        if (batch->is_control()) {
+            const auto marker = broker::log::marker_in(*batch);
+            if (marker && !marker->commits) aborting.erase(batch->producer_id());
+            continue;
+        }
+        const bool is_aborted =
+            batch->is_transactional() && aborting.contains(batch->producer_id());
+        if (!is_aborted && batch->count() > 0) shown.push_back(batch->base_offset());
+    }
+    return end;
+}
 
 std::vector<offset> history::visible() const {
     std::vector<offset> found;

@@ -40,7 +40,16 @@ struct history {
 
     // The offsets of the batches that are neither markers nor in an aborted or open transaction.
     std::vector<broker::offset> visible() const;
+    broker::leader_epoch newest_epoch() const {
+        return leaders.empty() ? broker::no_leader_epoch : leaders.rbegin()->first;
+    }
 };
+
+// Appends the offsets of the batches that Kafka's read_committed consumer would show. Returns the
+// offset after the last whole batch.
+std::optional<broker::offset> filter_aborted(base::bytes_view batches,
+                                             std::vector<broker::log::aborted_transaction> aborted,
+                                             std::vector<broker::offset>& shown);
 
 // How a replica that has caught up differs from the history, for a read_committed consumer or in
 // the state of its producers; empty if it does not.

@@ -203,6 +203,7 @@ void machine::format() {
 machine::~machine() = default;
 
 void machine::start() {
+    if (running_ != nullptr) return;
     running_ = nodes_.emplace_back(std::make_unique<node>(*this)).get();
 }
 
@@ -215,12 +216,11 @@ void machine::kill(io::duration time) {
 }
 
 void machine::lose_power(io::duration time) {
-    if (running_ == nullptr) return;
     ++boots_;
     // Peers learn that their connections are gone only when the host is back.
     for (int other = 0; other < hosts_max; ++other)
         wire_.cut(host_.number, other, time);
-    end_process(time);
+    kill(time);
     if (world_.chance(50)) {
         disk_.crash(world_.random());
     } else {

@@ -20,7 +20,7 @@ class machine {
     ~machine();
 
     void start();
-    // Each starts the node again after `time`, and does nothing if it is not running.
+    // Each starts the node again after `time`. Only a power loss affects a node that is down.
     void stop(io::duration time);
     void kill(io::duration time);
     void lose_power(io::duration time);

@@ -1,4 +1,4 @@
-"""plant.py OUTPUT SOURCE...: joins the sources of a library, with bugs that WEIR_PLANT turns on.
+"""plant.py OUTPUT BROKER: joins sources of that folder, with bugs that WEIR_PLANT turns on.
 
 The product's sources have no switches for tests. A plant that no longer fits fails the build.
 """
@@ -14,15 +14,35 @@ static bool planted(std::string_view name) {
 }
 """
 
-# file: (text of the product, what takes its place)
+
+
+def turn_off(name, text):
+    """The condition `text` is false under this plant."""
+    return text, f'(!planted("{name}") && {text})'
+
+
+def skip(name, text):
+    """The statement that begins with `text` is left out."""
+    return text, f'if (!planted("{name}")) {text}'
+
+
+def leave(name, after, result=""):
+    """The function returns after `after`."""
+    return after, f'{after} if (planted("{name}")) return {result};'
+
+
+# file below broker/: (text of the product, what takes its place)
 PLANTS = {
-    "quorum_core.cpp": [
+    "raft/core/quorum_core.cpp": [
         (
             "return ballot_.voted == wish.candidate;",
             'return planted("vote_twice") ? is_up_to_date : ballot_.voted == wish.candidate;',
         ),
     ],
-    "partition.cpp": [
+    "raft/quorum_client.cpp": [
+        turn_off("trust_epochs", "theirs->crc() != own->crc"),
+    ],
+    "replication/partition.cpp": [
         (
             "    for (bool in_time = true;; in_time = co_await committed_.wait_until(deadline)) {\n"
             "        if (point.term",
@@ -31,8 +51,9 @@ PLANTS = {
             "    for (bool in_time = true;; in_time = co_await committed_.wait_until(deadline)) {\n"
             "        if (point.term",
         ),
+        leave("never_repair", "::check_for_damage(offset from) {"),
     ],
-    "replica_fetcher.cpp": [
+    "replication/replica_fetcher.cpp": [
         (
             "        take_added();\n",
             '        for (auto each : planted("truncate_by_high_watermark") ? added_\n'
@@ -40,35 +61,72 @@ PLANTS = {
             "            co_await cut(each, each.replica->high_watermark(), false);\n"
             "        take_added();\n",
         ),
-        (
-            "if (!each.replica->is_durable()) co_await",
-            'if (!planted("count_unsynced_follower") && !each.replica->is_durable()) co_await',
-        ),
+        skip("count_unsynced_follower", "if (!each.replica->is_durable()) co_await"),
         (
             "|| !replica.is_durable())",
             '|| (!planted("count_unsynced_follower") && !replica.is_durable()))',
         ),
+        turn_off("miss_tombstones", "shows_compaction(batches, asked_from)"),
+        turn_off("forget_log_start", "std::exchange(has_moved_start_, false)"),
+        skip("name_idle_partitions", "session_.shorten(request);"),
+    ],
+    "replication/log_cleaner.cpp": [turn_off("miss_tombstones", "target->is_under_replicated()")],
+    "replication/replica_manager.cpp": [
+        turn_off("hide_lost_records", "log.has_lost_records()"),
+        leave("keep_old_checkpoints", "partition_image& partition, node_id replica) {", "true"),
+        leave("lead_when_deposed", "::set_deposed(bool is_deposed) {"),
+    ],
+    "log/replicated.cpp": [leave("forget_gaps", "if (!first_dirty_) first_dirty_ = start_;", "{}")],
+    "log/recovery.cpp": [
+        leave("skip_missing_segment", "_missing_segment(const open_options& options) {", "{}"),
         (
-            "shows_compaction(batches, asked_from)",
-            '!planted("miss_tombstones") && shows_compaction(batches, asked_from)',
-        ),
-        (
-            "if (std::exchange(has_moved_start_, false))",
-            'if (std::exchange(has_moved_start_, false) && !planted("forget_log_start"))',
+            "std::max(segments_.front()->base_offset(), *restored)",
+            'std::max(planted("skip_deleted_markers") ? start_ : segments_.front()->base_offset(),'
+            " *restored)",
         ),
     ],
-    "log_cleaner.cpp": [
+    "log/topic_directory.cpp": [
+        ("dash, NAME_MAX -", 'dash, (planted("keep_long_name") ? 999 : NAME_MAX) -'),
+    ],
+    "controller/core/reassignments.cpp": [
+        skip("drop_eligible_replica", "unneeded = without(std::move(unneeded), *electable);"),
+    ],
+    "controller/core/controller_core.cpp": [
         (
-            "= target->is_under_replicated();",
-            '= !planted("miss_tombstones") && target->is_under_replicated();',
+            "[](partition_image&, change_rules&) {}",
+            '[](partition_image& each, change_rules&) { if (planted("clear_eligible_replicas"))'
+            " each.elr.clear(); }",
+        ),
+    ],
+    "api/group_access.cpp": [
+        turn_off("accept_late_offsets", "*writer.ended_before != known.transactions_ended"),
+        (
+            "coordinator::access::read",
+            'planted("refuse_offset_reads") ? coordinator::access::write'
+            " : coordinator::access::read",
+        ),
+    ],
+    "api/join_transaction.cpp": [skip("accept_late_records", "job.ended_while_open = known")],
+    "api/list_offsets.cpp": [turn_off("report_old_high_watermark", "up_to != bound::log_end")],
+    "server/engine.cpp": [
+        turn_off(
+            "keep_old_checkpoints", "forget_earlier_topics(disk, loader.image(), *recovered_)"
+        ),
+        turn_off("ignore_hung_sync", "sync_ms > startup_.cluster.replica_lag_time_max_ms"),
+        ("if (is_alone && image", 'if ((is_alone || planted("forget_incarnation")) && image'),
+        skip("forget_incarnation", "if (!has_stored_incarnation_) store_incarnations();\n    for"),
+    ],
+    "server/shard_parts.cpp": [
+        turn_off(
+            "ignore_hung_sync", "io::to_ms(io::time_point(replicas->sync_time())) > lag_ms_max"
         ),
     ],
 }
 
 
-def planted_text(source: Path) -> str:
+def planted_text(source: Path, plants) -> str:
     text = source.read_text()
-    for old, new in PLANTS.get(source.name, []):
+    for old, new in plants:
         if text.count(old) != 1:
             sys.exit(f"{source}: expected exactly one {old!r}")
         text = text.replace(old, new)
@@ -76,5 +134,8 @@ def planted_text(source: Path) -> str:
 
 
 if __name__ == "__main__":
-    parts = [planted_text(Path(name)) for name in sys.argv[2:]]
-    Path(sys.argv[1]).write_text(PRELUDE + "".join(parts))
+    output, broker = map(Path, sys.argv[1:])
+    parts = [planted_text(broker / name, plants) for name, plants in PLANTS.items()]
+    output.write_text(PRELUDE + "".join(parts))
+    sources = " ".join(str(broker / name).replace(" ", "\\ ") for name in PLANTS)
+    output.with_suffix(".d").write_text(f"{output.name}: {sources}\n")

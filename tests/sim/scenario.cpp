@@ -1,10 +1,9 @@
 #include "tests/sim/scenario.hpp"
 
-#include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "base/log.hpp"
 #include "tests/sim/clients.hpp"
+#include "tests/sim/cluster.hpp"
 
 namespace weir::sim {
 namespace {
@@ -12,11 +11,6 @@ namespace {
 constexpr io::duration run_time = 60s;
 constexpr io::duration settling_time = 120s;  // after the last fault has begun
 
-struct layout {
-    int voters = 3;
-    int first_broker = 1;
-    int nodes = 3;
-};
 constexpr std::array layouts = {layout{},
                                 layout{},
                                 layout{},
@@ -25,93 +19,72 @@ constexpr std::array layouts = {layout{},
                                 layout{.voters = 1, .first_broker = 2, .nodes = 4},
                                 layout{.first_broker = 4, .nodes = 6}};
 
-class scenario {
+class scenario : cluster {
   public:
     scenario(std::uint64_t seed, bool tells_story)
-        : world_(seed),
-          wire_(world_),
-          referee_(world_),
-          layout_(layouts[world_.random().below(layouts.size())]),
+        : cluster(seed, tells_story),
           is_durable_(world_.chance(80)),
-          min_isr_(is_durable_ && world_.chance(30) ? 1 : 2),
+          replicas_(is_durable_ && world_.chance(10) ? 1 : 3),
+          min_isr_(choose_min_isr()),
           changes_features_(is_durable_ && world_.chance(15)),
-          may_lose_copy_(is_durable_ && min_isr_ == 2 && !changes_features_) {
-        if (tells_story) world_.tell_story();
+          may_lose_copy_(is_durable_ && min_isr_ >= 2 && !changes_features_) {
         wire_.quality = {.delay_max = world_.chance(70) ? 1ms : 30ms,
                          .losses = world_.chance(50) ? 0U : 3U,
                          .duplicates = world_.chance(50) ? 0U : 20U};
-        const auto shared = shared_properties();
-        world_.say(shared);
-        for (int node = 1; node <= layout_.nodes; ++node)
-            machines_.emplace_back(world_, wire_, node, shared + own_properties(node)).start();
-        world_.after_event = [this](const process& of) {
-            if (of.host.number > 0) referee_.inspect(host(of.host.number));
-        };
+        const auto& shape = layouts[world_.random().below(layouts.size())];
+        start(shape, properties());
     }
 
     [[noreturn]] void run(std::uint64_t& trace) {
-        const bool has_one_fault = world_.chance(15);
-        workload_options options{.pause_max = world_.chance(20) ? 400ms : 1500ms,
+        const bool has_one_fault = min_isr_ < replicas_ && world_.chance(18);
+        workload_options options{.brokers = brokers(),
+                                 .pause_max = world_.chance(20) ? 400ms : 1500ms,
+                                 .replicas = replicas_,
                                  .min_isr = min_isr_,
                                  .reassigns = !has_one_fault && world_.chance(40),
                                  .deletes = world_.chance(50),
                                  .changes_configs = !has_one_fault && world_.chance(40),
                                  .changes_features = changes_features_};
-        for (int node = layout_.first_broker; node <= layout_.nodes; ++node)
-            options.brokers.emplace_back(node);
         clients load(world_, wire_, referee_, std::move(options));
         has_one_fault ? survive_one_fault(load) : inject_faults();
         wire_.quality = {};
         load.finish();
-        settle(load);
-        load.check_transactions();
+        // Once the faults are over, every client must succeed and every replica must catch up.
+        const auto limit = world_.now() + settling_time;
+        if (!world_.run(limit, [&load] { return load.have_finished(); })) {
+            give_up("the clients are stuck; the last error was " + load.last_error());
+        }
+        settle(limit);
+        load.check_results();
         trace = world_.trace();
         ::_exit(0);
     }
 
   private:
-    machine& host(int number) { return machines_[static_cast<std::size_t>(number - 1)]; }
-    int any_node() { return 1 + static_cast<int>(world_.random().below(machines_.size())); }
-    void idle(io::duration time) {
-        world_.run(world_.now() + time, [] { return false; });
+    int any_node() { return 1 + static_cast<int>(world_.random().below(machines().size())); }
+
+    int choose_min_isr() {
+        if (replicas_ == 1 || (is_durable_ && world_.chance(25))) return 1;
+        return world_.chance(12) ? 3 : 2;
     }
 
-    std::string shared_properties() {
-        std::string voters;
-        for (int node = 1; node <= layout_.voters; ++node)
-            voters += fmt::format("{}{}@n{}:{}", node > 1 ? "," : "", node, node, controller_port);
+    std::string properties() {
         const bool is_impatient = world_.chance(50);
         const int snapshot_bytes = world_.chance(50) ? 1500 : 20'000'000;
         const int journal_bytes = world_.chance(25) ? 0 : 1024 * 1024;
         return fmt::format(
-            "controller.quorum.voters={}\ncontroller.listener.names=CONTROLLER\n"
-            "cluster.id=c2ltdWxhdGVkLWNsdXN0ZQ\nweir.flush={}\nweir.journal.bytes={}\n"
-            "min.insync.replicas={}\ntransaction.state.log.min.isr={}\n"
-            "offsets.topic.num.partitions=1\ntransaction.state.log.num.partitions=1\n"
-            "offsets.topic.replication.factor=3\ntransaction.state.log.replication.factor=3\n"
-            "log.cleaner.backoff.ms=1000\nlog.cleaner.dedupe.buffer.size=100000\n"
-            "log.retention.check.interval.ms=3000\n"
-            "replica.lag.time.max.ms={}\nbroker.session.timeout.ms={}\n"
-            "metadata.log.max.record.bytes.between.snapshots={}\n"
-            "log.flush.offset.checkpoint.interval.ms=8000\n",
-            voters, is_durable_ ? "commit" : "os", journal_bytes, min_isr_, min_isr_,
-            is_impatient ? 3000 : 30'000, is_impatient ? 4500 : 9000, snapshot_bytes);
-    }
-
-    std::string own_properties(int node) {
-        std::vector<std::string> roles;
-        std::vector<std::string> listeners;
-        if (node >= layout_.first_broker) {
-            roles.emplace_back("broker");
-            listeners.push_back(fmt::format("PLAINTEXT://n{}:{}", node, client_port));
-        }
-        if (node <= layout_.voters) {
-            roles.emplace_back("controller");
-            listeners.push_back(fmt::format("CONTROLLER://n{}:{}", node, controller_port));
-        }
-        return fmt::format("node.id={}\nprocess.roles={}\nlisteners={}\nweir.shards={}\n", node,
-                           fmt::join(roles, ","), fmt::join(listeners, ","),
-                           world_.chance(30) ? 2 : 1);
+            "weir.flush={0}\nweir.journal.bytes={1}\n"
+            "min.insync.replicas={2}\ntransaction.state.log.min.isr={2}\n"
+            "offsets.topic.replication.factor={3}\ntransaction.state.log.replication.factor={3}\n"
+            "replica.lag.time.max.ms={4}\n{5}"
+            "metadata.log.max.record.bytes.between.snapshots={6}\n"
+            "log.flush.offset.checkpoint.interval.ms=8000\n"
+            "group.consumer.min.session.timeout.ms=6000\ngroup.consumer.session.timeout.ms=6000\n"
+            "group.consumer.min.heartbeat.interval.ms=1000\n"
+            "group.consumer.heartbeat.interval.ms=1000\n",
+            is_durable_ ? "commit" : "os", journal_bytes, min_isr_, replicas_,
+            is_impatient ? 3000 : 30'000, is_impatient ? "" : "broker.session.timeout.ms=9000\n",
+            snapshot_bytes);
     }
 
     void inject_faults() {
@@ -186,8 +159,8 @@ class scenario {
         const std::string call = world_.chance(50) ? "sync" : "write";
         on.disk().fail(call, EIO, paths.at(world_.random().below(paths.size())));
         world_.after(time, [&on, call] { on.disk().fail(call, 0); });
-        // The only copy of the metadata log stays offline until its node is restarted.
-        if (layout_.voters == 1 && on.config().is_voter()) {
+        // The only copy of a log stays offline until its node is restarted.
+        if (replicas_ == 1 || (layout_.voters == 1 && on.config().is_voter())) {
             world_.after(time + 1ms, [&on] { on.stop(1s); });
         }
         return "getting I/O errors";
@@ -260,7 +233,7 @@ class scenario {
                 return "without power";
             case 5:
                 if (!is_durable_) return "spared";
-                for (auto& each : machines_)
+                for (auto& each : machines())
                     each.lose_power(world_.between(1ms, time));
                 return "and all others without power";
             case 6:
@@ -304,51 +277,23 @@ class scenario {
     }
 
     const char* strike_leaders(io::duration time) {
-        for (auto& each : machines_) {
+        for (auto& each : machines()) {
             if (each.engine() && each.engine()->member().quorum().is_leader()) each.kill(time);
         }
         return "spared; the controller is killed";
     }
 
-    // Once the faults are over, every client must succeed and every replica must catch up.
-    void settle(const clients& load) {
-        const auto limit = world_.now() + settling_time;
-        if (!world_.run(limit, [&load] { return load.have_finished(); })) {
-            give_up("the clients are stuck; the last error was " + load.last_error());
-        }
-        for (;; idle(500ms)) {
-            std::string trouble;
-            for (auto& each : machines_) {
-                const auto found = referee_.unsettled(each);
-                if (!found.empty()) trouble = fmt::format("n{}: {}", each.host().number, found);
-            }
-            if (trouble.empty()) return;
-            if (world_.now() > limit) give_up("the cluster does not settle: " + trouble);
-        }
-    }
-
-    [[noreturn]] void give_up(const std::string& why) {
-        for (auto& each : machines_)
-            referee_.describe(each);
-        world_.fail(why);
-    }
-
-    world world_;
-    wire wire_;
-    referee referee_;
-    layout layout_;
     bool is_durable_;
+    int replicas_;  // of a new partition
     int min_isr_;
     bool changes_features_;
     bool may_lose_copy_;
     bool has_lost_power_ = false;
-    std::deque<machine> machines_;
 };
 
 }  // namespace
 
 void run_scenario(std::uint64_t seed, bool tells_story, std::uint64_t& trace) {
-    base::configure_log({.level = base::log_level::off});
     scenario(seed, tells_story).run(trace);
 }
 

@@ -5,19 +5,21 @@
 #include <set>
 
 #include "broker/rpc/link.hpp"
-#include "tests/sim/machine.hpp"
+#include "tests/sim/referee.hpp"
 
 namespace weir::sim {
 
 // Host 0, on which all sessions run.
 struct client_host {
-    client_host(world& in, wire& network, std::vector<broker::node_id> all)
+    client_host(world& in, wire& network, referee& by, std::vector<broker::node_id> all)
         : of(in),
+          judge(by),
           home(in, running),
           connector(network.connector_for(home)),
           brokers(std::move(all)) {}
 
     world& of;
+    referee& judge;
     host_state state;
     process running{.host = state};
     shard home;
@@ -71,14 +73,21 @@ class session {
             co_await io::sleep_until(on_.home, on_.home.now() + on_.of.between(20ms, 600ms));
         }
     }
-    // Sends the request at most once, and ignores the outcome.
+    // Sends the request at most once. Returns nothing if no response has arrived.
     template <class Response, class Request>
-    io::task<void> attempt(target to, const Request& request, std::int16_t version_max) {
+    io::task<std::optional<Response>> attempt(target to, const Request& request,
+                                              std::int16_t version_max) {
         const auto node = co_await find(to);
-        if (node != broker::no_node) (void)co_await call<Response>(node, request, version_max);
+        if (node == broker::no_node) co_return std::nullopt;
+        last_asked = node;
+        auto answer = co_await call<Response>(node, request, version_max);
+        if (!answer) co_return std::nullopt;
+        co_return std::move(answer->body);
     }
     // False if a later epoch is known.
     bool note_epoch(target of, broker::leader_epoch seen);
+    // The next request goes to this node.
+    void assume(target of, broker::node_id node) { known_[of] = node; }
     void forget() {
         known_.clear();
         epochs_.clear();
@@ -86,6 +95,10 @@ class session {
     io::task<void> stop() { return links_.stop(); }
 
     bool has_doubt = false;  // an attempt has failed, and may still take effect
+    broker::node_id last_asked = broker::no_node;  // by attempt()
+
+  protected:
+    client_host& on_;
 
   private:
     static bool is_passing(broker::error_code error);
@@ -98,7 +111,6 @@ class session {
     }
     io::task<broker::node_id> find(target wanted);
 
-    client_host& on_;
     broker::rpc::links links_;
     std::map<target, broker::node_id> known_;
     std::map<target, broker::leader_epoch> epochs_;

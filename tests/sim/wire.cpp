@@ -81,6 +81,7 @@ class wire::socket final : public io::connection {
     io::network_result<void> transmit(base::bytes data) {
         if (!is_open()) return failure(io::network_errc::closed, "the connection is closed");
         moved_ += data.size();
+        if (own_->host != 0 && own_->other->host != 0) wire_.bytes_between_nodes += data.size();
         wire_.world_.record(data);
         wire_.repeat_later(*own_, data);
         wire_.send(*own_, [to = own_->other, data = std::move(data)] {

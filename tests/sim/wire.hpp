@@ -39,6 +39,7 @@ class wire {
     void reset(int host, std::uint64_t percent);
 
     wire_quality quality;
+    std::uint64_t bytes_between_nodes = 0;
 
   private:
     class socket;
