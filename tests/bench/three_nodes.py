@@ -3,19 +3,22 @@
 import argparse
 import contextlib
 import os
+import signal
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
 
+from confluent_kafka.admin import AdminClient
+
 import machine
 import recorder
 import systems
 
 # isort: split
-from cluster import CLUSTER_ID, Load
-from node import free_port
+from cluster import CLUSTER_ID, QUICK_CLIENT, Load, freeze_and_time
+from node import free_port, wait_for
 
 DOCUMENT = os.path.join(systems.ROOT, "docs/BENCHMARKS.md")
 BEGIN, END = "<!-- three nodes: begin -->\n", "<!-- three nodes: end -->"
@@ -35,7 +38,9 @@ def make_nodes(system, parent, stack):
             "node.id": number, "controller.quorum.bootstrap.servers": "", "cluster.id": CLUSTER_ID,
             "controller.quorum.voters": voters, "listeners": listeners,
             "advertised.listeners": listeners, "default.replication.factor": 3,
-            "min.insync.replicas": 2, "num.partitions": PARTITIONS})
+            "min.insync.replicas": 2, "num.partitions": PARTITIONS,
+            "offsets.topic.replication.factor": 3, "transaction.state.log.replication.factor": 3,
+            "transaction.state.log.min.isr": 2})
         if system is systems.Kafka:
             subprocess.run([os.path.join(system.home, "bin/kafka-storage.sh"), "format", "-t",
                             CLUSTER_ID, "-c", node.file], check=True, stdout=subprocess.DEVNULL)
@@ -61,6 +66,21 @@ def start(nodes, kbench):
     return result["first_ack_ms"] / 1000
 
 
+def freeze(nodes, frozen):
+    admin = AdminClient({"bootstrap.servers": frozen.address, **QUICK_CLIENT})
+
+    def is_in_sync():
+        found = admin.list_topics("failover", timeout=10).topics["failover"].partitions.values()
+        return all(len(each.isrs) == len(nodes) for each in found)
+
+    wait_for(is_in_sync, 180, "the killed node has caught up")
+    try:
+        others = [each for each in nodes if each is not frozen]
+        return freeze_and_time(frozen.process, others, "failover", PARTITIONS)
+    finally:
+        frozen.process.send_signal(signal.SIGCONT)
+
+
 def measure(system, parent, kbench, options, victim):
     with contextlib.ExitStack() as stack:
         nodes = make_nodes(system, parent, stack)
@@ -75,7 +95,7 @@ def measure(system, parent, kbench, options, victim):
             result = recorder.run_json([
                 kbench, command, "--brokers", address, "--watch-pids", ",".join(map(str, pids)),
                 "--topic", topic, "--replicas", "3", "--partitions", str(PARTITIONS),
-                "--acks", "all", *map(str, flags)])
+                *map(str, flags)])
             assert result["ok"], result
             return result
 
@@ -85,17 +105,27 @@ def measure(system, parent, kbench, options, victim):
         found["CPU seconds of all nodes per million"] = done["broker_cpu_s_per_million"]
         found["memory of all nodes, MiB"] = done["broker_rss_mib"]
         machine.drop_cached(parent)
+        # A JVM compiles the code for small requests only after it has run for a while.
+        run("e2e", "warm-up-small", "--rate", RATES[0], "--duration", f"{options.warm_up}s",
+            "--warmup", "0s")
         for rate in RATES:
             done = run("e2e", f"e2e-{rate}", "--rate", rate, "--duration", f"{options.seconds}s",
                        "--warmup", f"{options.seconds / 4}s")
             for part in ("p50", "p99"):
                 found[f"end to end at {rate:,}/s, {part}, ms"] = done["e2e_ms"][part]
+            found[f"cores of all nodes at {rate:,}/s"] = done["broker_cores"]
+        for topic in ("warm-up", "copy"):
+            done = run("txn", topic, "--count", options.records // 20, "--batch", 10,
+                       "--workers", 1)
+        found["commit of a transaction, p50, ms"] = done["commit_ms"]["p50"]
         load = Load(address, "failover", PARTITIONS)
         load.longest_wait = 0
         nodes[victim].process.kill()
         load.await_progress()
         found["longest wait of a record after kill -9, s"] = load.longest_wait
         load.finish()
+        nodes[victim].launch()
+        found["new leaders after a node is frozen, s"] = freeze(nodes, nodes[victim - 1])
         return found
 
 
@@ -121,12 +151,14 @@ def main():
     parser.add_argument("--repetitions", type=int, default=3)
     parser.add_argument("--records", type=int, default=600_000)
     parser.add_argument("--seconds", type=float, default=6, help="of each latency measurement")
+    parser.add_argument("--warm-up", type=float, default=60, help="seconds before the latencies")
     parser.add_argument("--without-kafka", action="store_true")
     parser.add_argument("--quick", action="store_true", help="only test the harness")
     parser.add_argument("--write-docs", action="store_true", help="update docs/BENCHMARKS.md")
     options = parser.parse_args()
     if options.quick:
         options.repetitions, options.records, options.seconds = 1, 5000, 0.4
+        options.warm_up = 0.4
     options.ballast = machine.Ballast()
     results = {systems.WeirCommit: []}
     try:
