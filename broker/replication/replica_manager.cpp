@@ -199,7 +199,9 @@ replica_manager::opened_log replica_manager::open_log(log::open_options options,
                                                       partition_index index,
                                                       const log::journal_content* journaled) {
     const auto& state = topic.partitions[static_cast<std::size_t>(index.value())];
-    if (state.leader == options_.self) options.first_epoch = state.leader_epoch;
+    // Records from the journal bring their own epochs, which a later first epoch would hide.
+    const bool is_journaled = journaled != nullptr && journaled->contains({topic.id, index});
+    if (state.leader == options_.self && !is_journaled) options.first_epoch = state.leader_epoch;
     options.is_replicated = state.replicas.size() > 1;
     const auto removed = [this](const topic_id& id) {
         return checkpoints_->removed_topics.contains(id) ||
@@ -209,10 +211,8 @@ replica_manager::opened_log replica_manager::open_log(log::open_options options,
     auto opened = log::open_for_topic(disk_, batch_memory_, std::move(options), topic.id, removed);
     for (const auto& id : unmoved_)
         remove_directory(log::deleted_directory(directory, id));
-    if (!opened || journaled == nullptr) return opened;
-    const auto found = journaled->find({topic.id, index});
-    if (found == journaled->end()) return opened;
-    if (auto done = (*opened)->restore(found->second, home_.wall_ms()); !done) {
+    if (!opened || !is_journaled) return opened;
+    if (auto done = (*opened)->restore(journaled->at({topic.id, index}), home_.wall_ms()); !done) {
         return std::unexpected(std::move(done.error()));
     }
     return opened;
