@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <thread>
 #include <utility>
 
 #include "connectors/postgres/check.hpp"
@@ -19,6 +20,8 @@ namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::int32_t oldest_version = 130000;
+constexpr std::chrono::seconds slot_wait_max{20};
+constexpr std::chrono::milliseconds slot_wait_step{200};
 
 using step = std::expected<void, open_failure>;
 
@@ -156,7 +159,8 @@ class opener {
 
     step find_position() {
         if (settings_.snapshot.mode == snapshot_mode::initial_only) return read_without_stream();
-        auto slot = read_slot(*out_.catalogue, settings_.slot.name);
+        find_owner();
+        auto slot = await_slot();
         if (!slot) return failed(slot.error(), "cannot read the state of the slot");
         has_slot_ = slot->has_value();
         if (has_slot_) out_.flushed = (*slot)->confirmed_flush;
@@ -165,7 +169,6 @@ class opener {
                 host_.warn((each.option.empty() ? "" : std::string(each.option) + ": ") +
                            each.text);
         }
-        find_owner();
         server_situation now = {.system_id = out_.server.system_id,
                                 .timeline = out_.server.timeline,
                                 .in_recovery = out_.server.in_recovery,
@@ -183,7 +186,6 @@ class opener {
         const bool snapshots = settings_.snapshot.mode != snapshot_mode::never;
         if (!stored_ && has_slot_ && !is_ours_ && snapshots)
             return for_good(standing_in_the_way(settings_.slot.name));
-        if (verdict.is == kind::wait && is_ours_) end_silent_reader(now.slot->active_pid);
         if (verdict.is == kind::wait || verdict.is == kind::promote)
             return std::unexpected(open_failure{
                 .text = verdict.text, .retriable = true, .is_in_use = verdict.is == kind::wait});
@@ -206,6 +208,19 @@ class opener {
         if (verdict.is == kind::create || !verdict.from.is_set()) return make_slot(false);
         out_.at.at = verdict.from;
         return {};
+    }
+
+    // The host's backoff grows, and would leave a free slot unused for up to a minute.
+    std::expected<std::optional<slot_facts>, database_error> await_slot() {
+        const auto until = std::chrono::steady_clock::now() + slot_wait_max;
+        for (;;) {
+            auto slot = read_slot(*out_.catalogue, settings_.slot.name);
+            if (!slot || !*slot || !(*slot)->active || !is_ours_) return slot;
+            end_silent_reader((*slot)->active_pid);
+            if (!request_.waits_for_slot || request_.stop.stop_requested()) return slot;
+            if (std::chrono::steady_clock::now() >= until) return slot;
+            std::this_thread::sleep_for(slot_wait_step);
+        }
     }
 
     // A node that froze or lost its network keeps the slot until wal_sender_timeout, if that is

@@ -27,6 +27,7 @@ struct open_request {
     std::vector<oid> added;           // to the publication, by Weir
     bool is_first = true;             // of this task, not after a loss of the connection
     bool lacks_publication = false;   // the server did not know the publication at the position
+    bool waits_for_slot = false;      // if an earlier run of this source still holds it
     std::stop_token stop;
 };
 

@@ -205,6 +205,7 @@ sdk::outcome postgres_source::open() {
                                .added = stored_.tables ? stored_.tables->added : std::vector<oid>(),
                                .is_first = !was_opened_,
                                .lacks_publication = std::exchange(lacks_publication_, false),
+                               .waits_for_slot = slot_tries_ > 0 && !settings_.slot.retries,
                                .stop = stop_.get_token()});
     if (!opened) return fail(count_try(std::move(opened.error())));
     opened_ = std::move(*opened);
@@ -280,7 +281,8 @@ void postgres_source::forget_confirmed() {
 // Debezium's slot.max.retries and slot.retry.delay.ms.
 open_failure postgres_source::count_try(open_failure why) {
     if (!why.is_in_use) return why;
-    if (settings_.slot.retries && slot_tries_++ >= *settings_.slot.retries) {
+    ++slot_tries_;
+    if (settings_.slot.retries && slot_tries_ > *settings_.slot.retries) {
         why.text += "; giving up because slot.max.retries was reached";
         why.retriable = false;
     } else if (settings_.slot.retry_delay > milliseconds(0)) {

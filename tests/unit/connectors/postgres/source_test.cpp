@@ -450,6 +450,7 @@ TEST_F(source_on_server, a_slot_is_taken_from_an_earlier_run_that_is_silent) {
     while (!other.poll() && std::chrono::steady_clock::now() < deadline)
         ASSERT_EQ(other.status(), WEIR_RETRY) << other.error();
     EXPECT_TRUE(other.wait_for(1)) << other.error();
+    EXPECT_LE(other.retries(), 1) << "each retry would double the host's backoff";
 }
 
 TEST_F(source_on_server, a_table_that_is_added_is_read_beside_the_stream) {
