@@ -1,6 +1,7 @@
 #include "cli/pipeline/component_placer.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace weir::cli {
 namespace {
@@ -43,11 +44,17 @@ void component_placer::run() {
 
 void component_placer::place() {
     const auto assigned = node_.assigned_jobs();
-    std::erase_if(running_, [&](const std::string& key) {
-        const bool has_moved = std::ranges::find(assigned, key) == assigned.end();
-        if (has_moved) act_.stop(key);
-        return has_moved;
+    std::vector<std::string> moved;
+    std::ranges::copy_if(running_, std::back_inserter(moved), [&](const std::string& key) {
+        return std::ranges::find(assigned, key) == assigned.end();
     });
+    // Without the cluster each stop takes seconds, and successors wait for slots and locks.
+    for (const auto& key : moved)
+        act_.request_stop(key);
+    for (const auto& key : moved) {
+        act_.await_stop(key);
+        running_.erase(key);
+    }
     for (const auto& key : assigned) {
         if (running_.insert(key).second) act_.start(key);
     }

@@ -16,10 +16,11 @@ namespace weir::cli {
 
 class component_placer {
   public:
-    // Both are called with a component's key, never during change().
+    // All are called with a component's key, never during change().
     struct actions {
         std::function<void(const std::string&)> start;
-        std::function<void(const std::string&)> stop;
+        std::function<void(const std::string&)> request_stop;
+        std::function<void(const std::string&)> await_stop;
     };
 
     component_placer(broker::node& node, std::vector<std::string> keys, actions act);

@@ -232,6 +232,7 @@ constexpr std::array served{
 bool is_of_groups(std::string_view name) {
     constexpr std::array prefixes{"fetch.", "auto.", "group.", "heartbeat.", "session.", "queued."};
     constexpr std::array names{"check.crcs",
+                               "coordinator.query.interval.ms",
                                "max.poll.interval.ms",
                                "enable.auto.commit",
                                "enable.auto.offset.store",

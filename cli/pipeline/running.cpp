@@ -193,12 +193,17 @@ void running_pipeline::start_components() {
     const auto start = [this](const std::string& key) {
         if (const auto what = component_named(key)) start_component(*what);
     };
-    const auto stop = [this](const std::string& key) {
+    const auto request_stop = [this](const std::string& key) {
         base::log_info("{}: stopping here: it is no longer assigned to this node", key);
+        if (const auto what = component_named(key)) (void)worker_->stop(id_of(*what));
+    };
+    const auto await_stop = [this](const std::string& key) {
         if (const auto what = component_named(key)) (void)worker_->forget(id_of(*what));
     };
     placer_ = std::make_unique<component_placer>(
-        *node_, keys(), component_placer::actions{.start = start, .stop = stop});
+        *node_, keys(),
+        component_placer::actions{
+            .start = start, .request_stop = request_stop, .await_stop = await_stop});
 }
 
 void running_pipeline::start_component(const component& what) {

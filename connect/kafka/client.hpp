@@ -55,6 +55,8 @@ struct log_event {
 struct client_options {
     std::vector<std::pair<std::string, std::string>> settings;
     std::function<void(const log_event&)> on_log;
+    // Defaults for a group_consumer's own client, if another reader fetches the records.
+    std::vector<std::pair<std::string, std::string>> membership_settings = {};
 };
 
 struct header {

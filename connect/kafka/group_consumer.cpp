@@ -173,6 +173,10 @@ client_result<std::unique_ptr<group_consumer>> group_consumer::create(
         if (!reader) return std::unexpected(reader.error());
         made->reader = std::move(*reader);
     }
+    if (made->reader) {
+        const auto& defaults = options.membership_settings;
+        options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
+    }
     auto opened = handle::create(
         client_kind::consumer, std::move(options), made.get(),
         [](rd_kafka_conf_t* conf) { rd_kafka_conf_set_rebalance_cb(conf, &state::on_rebalance); });

@@ -46,6 +46,14 @@ read_result group_reader::open() {
         // Within this time a topic that a pattern matches is found.
         {"topic.metadata.refresh.interval.ms", "1000"},
     };
+    if (setup_.options->clear_group) {
+        // A frozen coordinator sends no error, so the client must keep asking for its successor.
+        defaults.emplace_back("coordinator.query.interval.ms", "1000");
+        // That request may go to the frozen broker too. A large fetch can need more time than this.
+        options.membership_settings = {{"socket.timeout.ms", "3000"},
+                                       {"api.version.request.timeout.ms", "3000"},
+                                       {"socket.connection.setup.timeout.ms", "3000"}};
+    }
     if (!topics.hidden.empty()) defaults.emplace_back("topic.blacklist", topics.hidden);
     options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
     options.settings.emplace_back("isolation.level", "read_committed");

@@ -112,10 +112,14 @@ read_result sink_reader::commit_offsets() {
     if (auto durable = letters_.flush(); !durable) {
         return std::unexpected(may_heal("cannot write dead letters: " + durable.error().text));
     }
-    const auto began = std::chrono::steady_clock::now();
-    const auto done = consumer().commit(offsets, setup_.options->request_timeout, [this] {
+    const auto is_out_of_time = [this] {
         return setup_.control->is_out_of_time(setup_.options->stop_timeout);
-    });
+    };
+    // The client does not close before every commit has been answered or has timed out.
+    if (last_commit_failed_ && is_out_of_time()) return {};
+    const auto began = std::chrono::steady_clock::now();
+    const auto done = consumer().commit(offsets, setup_.options->request_timeout, is_out_of_time);
+    last_commit_failed_ = !done;
     auto& metrics = *setup_.metrics;
     if (!done) {
         // Somebody else has the partitions by now, or the coordinator is away: they come again.

@@ -27,6 +27,7 @@ class sink_reader final : public group_reader {
 
     sink_plugin& plugin_;
     dead_letter_writer& letters_;
+    bool last_commit_failed_ = false;
 };
 
 }  // namespace weir::connect::worker

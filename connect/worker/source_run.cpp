@@ -56,6 +56,7 @@ class source_run {
                                              .component = component_.name,
                                              .timeout = setup_.options->request_timeout,
                                              .stop = [this] { return control_.is_ending(); }});
+        if (!found && control_.is_ending()) return std::unexpected(asked());
         if (!found) return std::unexpected(may_heal(found.error().text));
         const auto made = plugin_.create(*found, out_.content_bytes_max());
         add(made.is_ok() ? setup_.metrics->startups : setup_.metrics->startup_failures);
@@ -252,8 +253,9 @@ class source_run {
             auto done = commit(true);
             if (!done) how = done.error();
         }
-        out_.abort();
+        // The abort may wait for the cluster, and a successor may wait for the connector's slot.
         plugin_.destroy();
+        out_.abort();
         return how;
     }
 

@@ -21,6 +21,8 @@ from tier import check_speed
 EXAMPLE = "examples/cluster/cluster.toml"
 TAKEOVER_SECONDS = 3
 PAUSED_SECONDS = 25  # below the 30 s in which a request to the paused node times out
+SESSION_SECONDS = 4
+CONTINUE_SECONDS = 15  # after the fencing
 
 
 def ports():
@@ -79,7 +81,8 @@ def pause_source(cluster):
 def fails_over(place):
     file = f"{place}/cluster.toml"
     with open(EXAMPLE, encoding="utf-8") as text, open(file, "w", encoding="utf-8") as out:
-        sessions = '"broker.session.timeout.ms" = 4000\n"broker.heartbeat.interval.ms" = 500\n'
+        sessions = (f'"broker.session.timeout.ms" = {SESSION_SECONDS * 1000}\n'
+                    '"broker.heartbeat.interval.ms" = 500\n')
         out.write(text.read().replace("[broker]\n", "[broker]\n" + sessions))
     shared = {**ports(), "WEIR_DATA": place}
     with Cluster([Runner(number, file, shared) for number in (1, 2, 3)]) as cluster:
@@ -113,6 +116,7 @@ def fails_over(place):
             check_speed(took, PAUSED_SECONDS, "the takeover")
             written = len(in_files(place))
             wait_for(lambda count=written: len(in_files(place)) > count, 60, "the sink continues")
+            check_speed(time.monotonic() - began, SESSION_SECONDS + CONTINUE_SECONDS, "the sink")
             victim.process.send_signal(signal.SIGCONT)
             cluster.await_in_sync()
             wait_for(victim.components, 30, "they return")
@@ -143,6 +147,7 @@ def example_runs(place):
             said = log.read()
             print(said)
     assert code == 0 and len(re.findall(r"node \d: .* ready: clients", said)) == 3
+    assert "using the librdkafka" not in said
     assert not any(os.path.exists(f"/proc/{pid}") for pid in re.findall(r"process (\d+),", said))
 
 
