@@ -59,6 +59,7 @@ std::expected<bool, error_code> state_log::load_some(const visitor& each) {
     for (std::uint32_t bytes = 0; loaded_ < end();) {
         if (bytes >= read_bytes) return false;
         const auto slice = log.read(loaded_, read_bytes, end(), true);
+        if (!slice) partition_->check_for_damage(loaded_);
         if (!slice) return std::unexpected(slice.error());
         if (slice->length == 0) break;  // the last records were compacted away (KAFKA-9065)
         bytes += slice->length;
@@ -71,7 +72,9 @@ std::expected<bool, error_code> state_log::load_some(const visitor& each) {
             }
         }
         if (walker.failure()) return std::unexpected(error_code::kafka_storage_error);
-        if (walker.damage()) return std::unexpected(error_code::corrupt_message);
+        if (!walker.damage()) continue;
+        partition_->check_for_damage(loaded_);
+        return std::unexpected(error_code::corrupt_message);
     }
     return true;
 }

@@ -106,6 +106,7 @@ struct open_options {
     offset start_offset{0};             // from the log-start-offset checkpoint
     std::optional<offset> first_dirty;  // from the cleaner-offset-checkpoint
     bool clean = false;                 // the last shutdown wrote everything
+    std::uint64_t size_at_stop = 0;     // of all segments at that shutdown, if known
     // What was synced must be there: damage below the recovery point fails the opening (metadata).
     bool refuse_damage = false;
     bool is_replicated = false;  // other nodes have copies
@@ -121,6 +122,8 @@ inline bool is_compacted(const protocol::batch_view& batch) {
 
 // In the directory of a log that has copied a gap from its leader (FORMAT.md).
 inline constexpr const char* gaps_file = "weir-gaps";
+// In the directory of a log that has lost segments, until it is copied again.
+inline constexpr const char* incomplete_file = "weir-incomplete";
 // Names the topic id of a log's directory (topic_directory.hpp).
 inline constexpr const char* topic_id_file = "partition.metadata";
 
@@ -151,9 +154,16 @@ class partition_log {
     io::disk_result<void> truncate_to(offset end);
     // The same for all batches; the log continues at `start`.
     io::disk_result<void> restart_at(offset start);
-    // Repair (repair.cpp). Checks the batches in the megabyte from this offset on, and returns the
-    // offset after the last good one before a damaged one.
+    // Repair (repair.cpp). Checks up to a megabyte of batches from this offset on.
+    struct check_result {
+        offset end;  // after the last good batch
+        bool is_damaged = false;
+    };
+    check_result check_batches(offset from);
+    // The end of that check if a damaged batch follows.
     std::optional<offset> find_damage(offset from);
+    // Checks the checksums in a result of read(). Returns the bytes before the first damaged batch.
+    std::uint32_t whole_length(const io::file_slice& slice, std::int64_t wall_ms);
     // Overwrites the damaged batches from `at` on with the same ones of another replica. Returns
     // the offset after the last one written; `at` if `batches` do not fit.
     io::disk_result<offset> repair(offset at, base::bytes_view batches);
@@ -246,7 +256,13 @@ class partition_log {
     bool may_come_back() const;
     void set_replicated(bool is_replicated) { is_replicated_ = is_replicated; }
     // Recovery has met evidence that synced records are missing.
-    bool has_lost_records() const { return has_journal_gap_ || size_bytes() < size_before_cut_; }
+    bool has_lost_records() const {
+        return is_incomplete_ || has_journal_gap_ || size_bytes() < size_before_cut_;
+    }
+    // Segments are missing at an unknown place. restart_at() ends this state.
+    bool is_incomplete() const { return is_incomplete_; }
+    // No other replica is better: this log counts as complete from now on.
+    io::disk_result<void> accept_as_complete();
     const std::optional<io::disk_error>& offline_reason() const { return offline_; }
 
     // Writes indexes and snapshot so that the next start needs no scan. The owner has synced.
@@ -260,6 +276,14 @@ class partition_log {
 
     // Reads the files of the log (recovery.hpp).
     class recovery;
+
+    // Bytes of one segment that were whole a moment ago, so that consumers share one check.
+    struct checked_range {
+        const io::file* in = nullptr;
+        std::uint64_t begin = 0;
+        std::uint64_t end = 0;
+        std::int64_t since_ms = 0;
+    };
 
     // replicated.cpp
     io::disk_result<bool> restore_from(base::bytes_view batches, std::int64_t wall_ms);
@@ -327,6 +351,8 @@ class partition_log {
     std::optional<io::disk_error> offline_;
     bool is_replicated_ = false;
     bool has_gaps_file_ = false;
+    bool is_incomplete_ = false;
+    checked_range checked_;
     bool has_journal_gap_ = false;
     std::uint64_t size_before_cut_ = 0;  // if recovery has set whole batches aside
     std::string last_read_error_;

@@ -56,9 +56,14 @@ io::disk_result<void> partition_log::recovery::recover(const open_options& optio
     const auto before_gap = find_missing_segment(options);
     bool trusted = false;
     if (options.clean && !before_gap) {
-        const auto looked = trust_files();
+        const auto looked = trust_files(options.recovery_point);
         if (!looked) return std::unexpected(looked.error());
         trusted = *looked;
+    }
+    if (!was_empty && has_hidden_loss(options, trusted)) {
+        log_.is_incomplete_ = true;
+        auto marked = io::replace_file(disk_, directory_ + "/" + incomplete_file, {});
+        if (!marked) return marked;
     }
     leader_epochs saved;
     if (!trusted) {
@@ -101,6 +106,7 @@ io::disk_result<void> partition_log::recovery::find_segments() {
             }
         }
         log_.has_gaps_file_ = log_.has_gaps_file_ || entry.name == gaps_file;
+        log_.is_incomplete_ = log_.is_incomplete_ || entry.name == incomplete_file;
         const auto base = offset_in(entry.name, ".log");
         if (!base) continue;
         const auto file = disk_.open(path, io::open_mode::read);
@@ -110,6 +116,20 @@ io::disk_result<void> partition_log::recovery::find_segments() {
         segments_.push_back(std::make_unique<segment>(disk_, directory_, *base, *size));
     }
     return {};
+}
+
+// Whether bytes are missing that no scan would find: the first segment, the end of a sealed one, or
+// any of a compacted log. The records that are left stay until another replica can replace them.
+bool partition_log::recovery::has_hidden_loss(const open_options& options, bool is_trusted) const {
+    const bool may_hide_loss = is_trusted || log_.config_.compacted || log_.first_dirty_ ||
+                               segments_.front()->base_offset() > start_;
+    const auto size = log_.size_bytes();
+    if (!options.is_replicated || !may_hide_loss || size >= options.size_at_stop) return false;
+    base::log_error(
+        "{}: the segments have {} bytes, but had {} when the broker stopped; the log is copied "
+        "from another replica",
+        directory_, size, options.size_at_stop);
+    return true;
 }
 
 // Checks that the segments which are not scanned join. Returns the base of the one before a gap, if
@@ -131,9 +151,10 @@ std::optional<offset> partition_log::recovery::find_missing_segment(const open_o
 }
 
 // After a clean stop: whether the end of the log is as it was left. If not, it has to be scanned.
-io::disk_result<bool> partition_log::recovery::trust_files() {
+io::disk_result<bool> partition_log::recovery::trust_files(offset recovery_point) {
     const auto tail = segments_.back()->find_tail();
     if (!tail) return std::unexpected(tail.error());
+    if (tail->whole && tail->end < recovery_point) return false;  // the scan reports the loss
     const bool has_epochs = epochs_.load(disk_, directory_) || tail->last_epoch == no_leader_epoch;
     const bool epochs_fit =
         tail->last_epoch == no_leader_epoch || epochs_.latest() == tail->last_epoch;

@@ -44,8 +44,9 @@ class partition_log::recovery {
 
     io::disk_result<void> find_segments();
     io::disk_result<void> make_files(leader_epoch epoch);
-    io::disk_result<bool> trust_files();
+    io::disk_result<bool> trust_files(offset recovery_point);
     std::optional<offset> find_missing_segment(const open_options& options);
+    bool has_hidden_loss(const open_options& options, bool is_trusted) const;
     io::disk_result<void> scan(const open_options& options, offset from);
     io::disk_result<scan_outcome> scan_above(offset recovery_point);
     io::disk_result<void> scan_segment(std::size_t index, offset recovery_point,

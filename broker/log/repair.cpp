@@ -9,31 +9,35 @@ namespace weir::broker::log {
 namespace {
 
 constexpr std::uint64_t check_bytes = 1024UL * 1024;
+constexpr std::int64_t check_lasts_ms = 1000;
 
-struct damaged_place {
+// Where a check has ended.
+struct checked_place {
     std::uint64_t position = 0;
     offset at;  // after the good batch before it
+    bool is_damaged = false;
 };
 
 // Walks from `position`, until a megabyte of batches from the offset `from` on is checked.
-std::optional<damaged_place> damage_after(segment& in, std::uint64_t position, offset from) {
+checked_place check_after(segment& in, std::uint64_t position, offset from) {
+    checked_place next{.position = position, .at = position == 0 ? in.base_offset() : no_offset};
     const auto file = in.file();
-    if (!file) return std::nullopt;
-    damaged_place next{.position = position, .at = position == 0 ? in.base_offset() : no_offset};
+    if (!file) return next;
     batch_walker walker(**file, position, in.size());
-    std::uint64_t checked = 0;
-    while (const auto batch = walker.next_verified()) {
+    for (std::uint64_t checked = 0; checked < check_bytes;) {
+        const auto batch = walker.next_verified();
+        if (!batch) break;
         next = {.position = batch->end(), .at = batch->header.next_offset()};
         checked += next.at > from ? batch->header.size() : 0;
-        if (checked >= check_bytes) return std::nullopt;
     }
-    return walker.damage() ? std::optional(next) : std::nullopt;
+    next.is_damaged = walker.damage().has_value();
+    return next;
 }
 
-std::optional<damaged_place> first_damage(segment& in, offset from) {
-    const auto found = damage_after(in, in.position_before(from), from);
+checked_place check_from(segment& in, offset from) {
+    const auto found = check_after(in, in.position_before(from), from);
     // If the indexed batch is itself damaged, only those before it show its offset.
-    return found && found->at == no_offset ? damage_after(in, 0, from) : found;
+    return found.at == no_offset ? check_after(in, 0, from) : found;
 }
 
 // In a log that may be compacted, only an equal header shows that the two batches are the same.
@@ -45,33 +49,67 @@ bool has_header(const io::file& in, std::uint64_t position, const protocol::batc
 
 }  // namespace
 
+partition_log::check_result partition_log::check_batches(offset from) {
+    if (offline_ || from < start_ || from >= end_) return {.end = end_};
+    // `from` may lie in a gap after the last batch of its segment.
+    for (auto in = std::ranges::find(segments_, segment_of(from), &std::unique_ptr<segment>::get);
+         in != segments_.end(); ++in) {
+        const auto found = check_from(**in, from);
+        if (found.is_damaged || found.at > from)
+            return {.end = found.at, .is_damaged = found.is_damaged};
+    }
+    return {.end = end_};
+}
+
 std::optional<offset> partition_log::find_damage(offset from) {
-    if (offline_ || from < start_ || from >= end_) return std::nullopt;
-    const auto found = first_damage(*segment_of(from), from);
-    return found ? std::optional(found->at) : std::nullopt;
+    const auto found = check_batches(from);
+    return found.is_damaged ? std::optional(found.end) : std::nullopt;
+}
+
+std::uint32_t partition_log::whole_length(const io::file_slice& slice, std::int64_t wall_ms) {
+    const bool continues = checked_.in == slice.from.get() && checked_.begin <= slice.position &&
+                           slice.position <= checked_.end &&
+                           std::abs(wall_ms - checked_.since_ms) < check_lasts_ms;
+    if (!continues) {
+        checked_ = {.in = slice.from.get(),
+                    .begin = slice.position,
+                    .end = slice.position,
+                    .since_ms = wall_ms};
+    }
+    batch_walker walker(*slice.from, checked_.end, slice.position + slice.length);
+    while (const auto batch = walker.next_verified())
+        checked_.end = batch->end();
+    return walker.damage() ? static_cast<std::uint32_t>(checked_.end - slice.position)
+                           : slice.length;
+}
+
+io::disk_result<void> partition_log::accept_as_complete() {
+    if (!std::exchange(is_incomplete_, false)) return {};
+    const auto removed = disk_.remove(directory_ + "/" + incomplete_file);
+    return removed ? disk_.sync_directory(directory_) : removed;
 }
 
 io::disk_result<offset> partition_log::repair(offset at, base::bytes_view batches) {
     if (offline_) return std::unexpected(*offline_);
     auto& in = *segment_of(at);
-    auto next = first_damage(in, at);
-    if (!next || next->at != at) return at;
+    auto next = check_from(in, at);
+    if (!next.is_damaged || next.at != at) return at;
     const auto file = disk_.open(in.path(".log"), io::open_mode::read_write);
     if (!file) return std::unexpected(file.error());
     while (const auto batch = protocol::batch_view::parse(batches)) {
         batches = batches.subspan(batch->size());
         const bool is_same = first_dirty_
-                                 ? has_header(**file, next->position, *batch)
-                                 : batch->base_offset() == next->at && !is_compacted(*batch);
-        if (!is_same || !batch->crc_matches() || next->position + batch->size() > in.size()) break;
+                                 ? has_header(**file, next.position, *batch)
+                                 : batch->base_offset() == next.at && !is_compacted(*batch);
+        if (!is_same || !batch->crc_matches() || next.position + batch->size() > in.size()) break;
         const base::bytes_view pieces[] = {batch->bytes()};
-        if (auto written = (*file)->write_at(next->position, pieces); !written) {
+        if (auto written = (*file)->write_at(next.position, pieces); !written) {
             return std::unexpected(written.error());
         }
-        next = {.position = next->position + batch->size(), .at = batch->next_offset()};
+        next = {.position = next.position + batch->size(), .at = batch->next_offset()};
     }
     if (auto synced = (*file)->sync(); !synced) return std::unexpected(synced.error());
-    return next->at;
+    return next.at;
 }
 
 }  // namespace weir::broker::log

@@ -171,13 +171,14 @@ io::disk_result<void> partition_log::remove_segments(offset start) {
         if (!offset_in(entry.name, ".snapshot")) continue;
         if (auto removed = disk_.remove(directory_ + "/" + entry.name); !removed) return removed;
     }
-    return {};
+    return accept_as_complete();
 }
 
 // Rebuilds what was derived from the removed batches, and syncs the log.
 io::disk_result<void> partition_log::finish_cut(io::disk_result<void> outcome) {
     ++cuts_;
     size_before_cut_ = 0;
+    checked_ = {};
     producers_ = {};
     aborted_ = {};
     const auto synced = std::min(ledger_.synced(), end_);

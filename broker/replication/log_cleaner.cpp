@@ -73,7 +73,7 @@ log_cleaner::due_log log_cleaner::dirtiest() {
         const auto ratio = need.dirty_ratio();
         const bool due = need.overdue || ratio > each->log().config().min_cleanable_dirty_ratio;
         const bool more = need.dirty_bytes > 0 && due && ratio > most.dirty_ratio;
-        if (more && !uncleanable_.contains({each->id(), each->index()})) {
+        if (more && !each->damage() && !uncleanable_.contains({each->id(), each->index()})) {
             most = {.target = each, .dirty_ratio = ratio};
         }
     });
@@ -92,12 +92,29 @@ bool log_cleaner::may_go_on(const partition& target) const {
     return !stopping_ && !target.is_closed() && !target.log().is_offline();
 }
 
-void log_cleaner::give_up(partition& target, const io::disk_error& why) {
+// True if the log has a damaged batch that another replica may have whole.
+io::task<bool> log_cleaner::start_repair(partition& target) {
+    auto& log = target.log();
+    auto at = log.start_offset();
+    while (at < log.end_offset() && !target.is_sole_replica() && may_go_on(target)) {
+        const auto found = log.check_batches(std::max(at, log.start_offset()));
+        at = found.end;
+        if (found.is_damaged) {
+            target.check_for_damage(std::max(at, log.start_offset()));
+            break;
+        }
+        co_await io::next_turn(home_);
+    }
+    co_return target.damage().has_value();
+}
+
+io::task<void> log_cleaner::give_up(partition& target, const io::disk_error& why) {
     // A segment that retention has taken meanwhile is nobody's fault.
-    if (why.code == ENOENT || !may_go_on(target)) return;
+    if (why.code == ENOENT || !may_go_on(target)) co_return;
     base::log_error("{}: compaction failed: {}", target.log().directory(), why.message);
     // Damage stays, and so it is not tried again; a full disk may become empty.
-    if (why.code != EBADMSG) return;
+    if (why.code != EBADMSG) co_return;
+    if (co_await start_repair(target)) co_return;
     uncleanable_.emplace(target.id(), target.index());
     counters_.uncleanable = uncleanable_.size();
 }
@@ -162,7 +179,7 @@ io::task<log_cleaner::outcome> log_cleaner::step(partition& target,
         std::chrono::duration_cast<std::chrono::nanoseconds>(home_.now() - begun).count());
     // The segments of the plan may have other content after a truncation.
     if (target.log().cuts() != cuts) co_return outcome::failed;
-    if (!progress) give_up(target, progress.error());
+    if (!progress) co_await give_up(target, progress.error());
     if (!progress || !may_go_on(target)) co_return outcome::failed;
     if (*progress == cleaning_progress::more) co_return outcome::goes_on;
     if (*progress == cleaning_progress::done) {

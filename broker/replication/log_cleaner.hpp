@@ -73,7 +73,8 @@ class log_cleaner {
     io::task<outcome> step(partition& target, log::cleaning::cleaning_pass& pass,
                            std::uint64_t cuts);
     io::task<void> slow_down(io::time_point begun, const log::cleaning::cleaning_counts& counts);
-    void give_up(partition& target, const io::disk_error& why);
+    io::task<bool> start_repair(partition& target);
+    io::task<void> give_up(partition& target, const io::disk_error& why);
     bool may_go_on(const partition& target) const;
 
     io::shard& home_;

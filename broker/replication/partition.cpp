@@ -6,6 +6,11 @@
 #include "broker/controller/core/features.hpp"
 
 namespace weir::broker::replication {
+namespace {
+
+constexpr auto repair_patience = std::chrono::seconds(10);
+
+}  // namespace
 
 class partition::view final : public leader_view {
   public:
@@ -62,6 +67,8 @@ void partition::become(node_id self, const controller::partition_image& image) {
     if (!leads || (is_other_epoch && leader_epoch_ - 1 != epoch_before)) end_term();
     const auto size_before = leader_ ? leader_->committed().isr.size() : image.isr.size();
     if (leads) {
+        if (const auto accepted = log_->accept_as_complete(); !accepted)
+            flush_failed(accepted.error());
         if (!leader_ || is_other_epoch) leader_.emplace(self, log_->end_offset());
         leader_->assign(image.replicas,
                         {.isr = image.isr,
@@ -121,7 +128,8 @@ error_code partition::check_leader(broker::leader_epoch claimed) const {
 }
 
 error_code partition::check_reader(broker::leader_epoch claimed) const {
-    return followed_ == no_node ? check_leader(claimed) : check_epoch(claimed);
+    const bool is_usable_copy = followed_ != no_node && !log_->is_incomplete();
+    return is_usable_copy ? check_epoch(claimed) : check_leader(claimed);
 }
 
 log::append_context partition::context_of(const append_manner& manner) const {
@@ -258,10 +266,16 @@ io::task<error_code> partition::wait_deleted(offset start, io::time_point deadli
 }
 
 std::expected<fetched, error_code> partition::fetch(const fetch_wish& wish) {
-    return read(wish, wish.committed_only ? last_stable_offset() : high_watermark_);
+    const auto bound = wish.committed_only ? last_stable_offset() : high_watermark_;
+    auto answer = read(wish, bound, !is_sole_replica_);
+    // Clients stop at this error, and a repair normally takes milliseconds.
+    const bool awaits_repair = !answer && answer.error() == error_code::corrupt_message &&
+                               damage_ && home_.now() < damage_found_at_ + repair_patience;
+    return awaits_repair ? read(wish, wish.from, false) : answer;
 }
 
-std::expected<fetched, error_code> partition::read(const fetch_wish& wish, offset bound) {
+std::expected<fetched, error_code> partition::read(const fetch_wish& wish, offset bound,
+                                                   bool checks) {
     fetched answer{.high_watermark = high_watermark_,
                    .last_stable = last_stable_offset(),
                    .log_start = log_->start_offset()};
@@ -271,6 +285,10 @@ std::expected<fetched, error_code> partition::read(const fetch_wish& wish, offse
     }
     if (wish.from >= bound) return answer;
     auto slice = log_->read(wish.from, wish.max_bytes, bound, wish.at_least_one_batch);
+    if (checks && slice && slice->length > 0) {
+        slice->length = log_->whole_length(*slice, home_.wall_ms());
+        if (slice->length == 0) slice = std::unexpected(error_code::corrupt_message);
+    }
     if (!slice && slice.error() == error_code::corrupt_message) check_for_damage(wish.from);
     if (!slice) return std::unexpected(slice.error());
     if (wish.committed_only && slice->length > 0) {
@@ -314,7 +332,7 @@ error_code partition::note_fetch(const follower_fetch& fetch) {
 std::expected<fetched, error_code> partition::fetch_for(node_id follower, const fetch_wish& wish) {
     auto* known = leader_->follower(follower);
     if (!known) return std::unexpected(error_code::unknown_leader_epoch);
-    auto answer = read(wish, log_->end_offset());
+    auto answer = read(wish, log_->end_offset(), false);  // followers check what they append
     if (!answer) return answer;
     answer->has_records = known->has_got_records = answer->slice.length > 0;
     known->read = {answer->high_watermark, answer->log_start};
@@ -326,6 +344,7 @@ void partition::check_for_damage(offset from) {
     if (is_sole_replica_ || damage_) return;
     damage_ = log_->find_damage(from);
     if (!damage_) return;
+    damage_found_at_ = home_.now();
     base::log_error("{}: the batch at offset {} is damaged; copying it from another replica",
                     log_->directory(), *damage_);
     context_.to_repair.push_back(key());

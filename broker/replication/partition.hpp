@@ -220,7 +220,7 @@ class partition {
 
     append_outcome announce(append_outcome outcome);
     log::append_context context_of(const append_manner& manner) const;
-    std::expected<fetched, error_code> read(const fetch_wish& wish, offset bound);
+    std::expected<fetched, error_code> read(const fetch_wish& wish, offset bound, bool checks);
     error_code check_epoch(broker::leader_epoch claimed) const;
     error_code check_term(std::uint64_t term) const;
     offset durable_end() const;
@@ -247,6 +247,7 @@ class partition {
     bool is_under_replicated_ = false;
     bool is_fresh_copy_ = false;
     std::optional<offset> damage_;
+    io::time_point damage_found_at_;
     bool is_barred_ = false;
     bool closed_ = false;
     bool failure_told_ = false;

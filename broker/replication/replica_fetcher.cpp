@@ -92,6 +92,7 @@ io::task<void> replica_fetcher::run() {
                 const auto nothing = [](log::partition_log&) { return io::disk_result<void>(); };
                 co_await replicas_.cut(each.replica, each.epoch, nothing);
             }
+            if (each.replica->log().is_incomplete()) co_await copy_again(each);
             if (!each.replica->is_durable()) co_await each.replica->wait_durable();
         }
         if (!added_.empty() || is_stopping_) continue;
@@ -132,7 +133,7 @@ io::time_point replica_fetcher::fill(protocol::fetch_request& request) {
         if (is_throttled(replica)) due = std::max(due, throttle_.free_at());
         if (due > now) next_due = std::min(next_due, due);
         if (due > now || !replica.follows(leader_, each.epoch) || !replica.is_durable()) continue;
-        if (replicas_.was_here_before(key)) continue;
+        if (replicas_.was_here_before(key) || replica.log().is_incomplete()) continue;
         if (request.topics.empty() || request.topics.back().topic_id != key.topic) {
             request.topics.emplace_back().topic_id = key.topic;
         }
@@ -317,6 +318,13 @@ io::task<void> replica_fetcher::carry_out(repair what) {
         is_done = co_await cut(of, end, false);
     }
     if (!is_done) of.core.on_failure(now_ms());
+}
+
+// Before the first Fetch, which could make this replica a member of the ISR.
+io::task<void> replica_fetcher::copy_again(followed& of) {
+    if (now_ms() < of.core.due_ms()) co_return;
+    const auto start = co_await ask_offset(of, earliest_offset);
+    if (!co_await cut(of, start, true)) of.core.on_failure(now_ms());
 }
 
 io::task<bool> replica_fetcher::reposition(followed& of) {

@@ -67,6 +67,7 @@ class replica_fetcher {
     void note_stall(followed& of, std::string_view reason);
     void report_stalls();
     io::task<void> carry_out(repair what);
+    io::task<void> copy_again(followed& of);
     io::task<bool> reposition(followed& of);
     io::task<offset> ask_offset(const followed& of, std::int64_t which);
     io::task<bool> cut(const followed& of, offset at, bool restarts);

@@ -185,6 +185,8 @@ log::open_options replica_manager::options_at_start(const std::string& directory
     if (recovery != checkpoints_->recovery_points.end()) {
         options.recovery_point = recovery->second;
         options.clean = checkpoints_->clean;
+        const auto size = checkpoints_->sizes.find(directory);
+        if (size != checkpoints_->sizes.end()) options.size_at_stop = size->second;
     }
     const auto start = checkpoints_->log_starts.find(directory);
     if (start != checkpoints_->log_starts.end()) options.start_offset = start->second;
@@ -432,7 +434,8 @@ std::vector<replica_manager::checkpoint_row> replica_manager::checkpoint_rows() 
              .recovery_point = may_be_cut ? std::min(synced, each->high_watermark()) : synced,
              .log_start = each->log().start_offset(),
              .high_watermark = each->high_watermark(),
-             .first_dirty = each->log().first_dirty()});
+             .first_dirty = each->log().first_dirty(),
+             .replicated_bytes = may_be_cut ? each->log().size_bytes() : 0});
     });
     return rows;
 }

@@ -41,6 +41,7 @@ struct recovered_checkpoints {
     std::map<std::string, offset> log_starts;
     std::map<std::string, offset> high_watermarks;
     std::map<std::string, offset> first_dirty;    // of logs that were ever compacted
+    std::map<std::string, std::uint64_t> sizes;   // of replicated logs, at a clean stop
     std::unordered_set<topic_id> removed_topics;  // by the metadata log
     bool clean = false;
 };
@@ -158,6 +159,7 @@ class replica_manager {
         offset log_start;
         offset high_watermark;
         std::optional<offset> first_dirty;
+        std::uint64_t replicated_bytes = 0;  // the size of a log that has other replicas
     };
     std::vector<checkpoint_row> checkpoint_rows() const;
     const flush_counters& flush_stats() const { return commits_.counters(); }

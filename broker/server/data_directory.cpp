@@ -25,6 +25,9 @@ constexpr const char* recovery_file = "recovery-point-offset-checkpoint";
 constexpr const char* start_file = "log-start-offset-checkpoint";
 constexpr const char* dirty_file = "cleaner-offset-checkpoint";
 constexpr const char* high_watermark_file = "replication-offset-checkpoint";
+constexpr const char* size_file = "log-size-checkpoint";
+// Kafka and earlier releases write another marker, and leave an outdated file of sizes.
+constexpr std::string_view marker_with_sizes = R"({"version":0,"hasLogSizes":true})";
 
 std::string random_id() {
     std::random_device entropy;
@@ -60,12 +63,13 @@ std::expected<identity, std::string> format(io::disk& disk, const identity& want
     return made;
 }
 
-void read_offsets(io::disk& disk, const char* file, std::map<std::string, offset>& into) {
+template <class Number>
+void read_numbers(io::disk& disk, const char* file, std::map<std::string, Number>& into) {
     const auto rows = log::read_checkpoint(disk, file, 3);
     if (!rows) return;
     for (const auto& row : *rows) {
         const auto at = log::parse_number(row[2]);
-        if (at && *at >= 0) into[row[0] + "-" + row[1]] = offset(*at);
+        if (at && *at >= 0) into[row[0] + "-" + row[1]] = Number(*at);
     }
 }
 
@@ -136,14 +140,17 @@ std::expected<identity, std::string> open_identity(io::disk& disk, const identit
 
 std::expected<replication::recovered_checkpoints, std::string> read_checkpoints(io::disk& disk) {
     replication::recovered_checkpoints read;
-    read_offsets(disk, recovery_file, read.recovery_points);
-    read_offsets(disk, start_file, read.log_starts);
-    read_offsets(disk, high_watermark_file, read.high_watermarks);
-    read_offsets(disk, dirty_file, read.first_dirty);
+    read_numbers(disk, recovery_file, read.recovery_points);
+    read_numbers(disk, start_file, read.log_starts);
+    read_numbers(disk, high_watermark_file, read.high_watermarks);
+    read_numbers(disk, dirty_file, read.first_dirty);
     const auto clean = disk.exists(clean_marker);
     if (!clean) return std::unexpected(clean.error().message);
     read.clean = *clean;
     if (!read.clean) return read;
+    const auto marker = io::read_file(disk, clean_marker, marker_with_sizes.size());
+    if (marker && base::as_text(*marker) == marker_with_sizes)
+        read_numbers(disk, size_file, read.sizes);
     if (auto removed = disk.remove(clean_marker); !removed) {
         return std::unexpected(removed.error().message);
     }
@@ -185,8 +192,20 @@ io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkp
     return {};
 }
 
-io::disk_result<void> mark_clean_stop(io::disk& disk) {
-    return io::replace_file(disk, clean_marker, base::as_bytes("{\"version\":0}"));
+bool write_sizes(io::disk& disk, const std::vector<checkpoint_row>& rows) {
+    log::checkpoint_rows sizes;
+    for (const auto& row : rows) {
+        if (row.replicated_bytes == 0) continue;
+        sizes.push_back(
+            {row.topic, std::to_string(row.index.value()), std::to_string(row.replicated_bytes)});
+    }
+    return !sizes.empty() &&
+           io::replace_file(disk, size_file, base::as_bytes(log::format_checkpoint(sizes)));
+}
+
+io::disk_result<void> mark_clean_stop(io::disk& disk, bool has_sizes) {
+    return io::replace_file(disk, clean_marker,
+                            base::as_bytes(has_sizes ? marker_with_sizes : R"({"version":0})"));
 }
 
 std::expected<directory_lock, std::string> directory_lock::take(const std::string& root,

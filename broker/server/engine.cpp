@@ -454,6 +454,10 @@ io::task<std::string> engine::trouble(status_check check) {
     auto look = [&found](shard_parts& part) {
         std::ranges::move(part.replicas->offline_partitions(),
                           std::back_inserter(found.partitions));
+        part.replicas->for_each([&found](const replication::partition_ref& each) {
+            if (each->damage())
+                found.damaged.emplace_back(each->log().directory(), *each->damage());
+        });
     };
     co_await on_each_shard(look);
     auto text = describe(found);
@@ -499,10 +503,11 @@ io::task<void> engine::stop() {
     auto& disk = platform_.disk;
     // The checkpoints and journals of the last run stay until its logs have been recovered.
     if (!has_opened_logs_) {
-        if (recovered_->clean) (void)mark_clean_stop(disk);
+        if (recovered_->clean) (void)mark_clean_stop(disk, !recovered_->sizes.empty());
         co_return;
     }
-    bool is_clean = write_checkpoints(disk, co_await gather_rows()).has_value();
+    const auto rows = co_await gather_rows();
+    bool is_clean = write_checkpoints(disk, rows).has_value();
     auto check = [&](shard_parts& part) {
         is_clean = is_clean && part.replicas->all_closed_cleanly();
     };
@@ -512,7 +517,7 @@ io::task<void> engine::stop() {
     (void)log::remove_journals(disk);
     incarnations_.mark_synced();
     if (!startup_.flush_on_commit) store_incarnations();
-    (void)mark_clean_stop(disk);
+    (void)mark_clean_stop(disk, write_sizes(disk, rows));
 }
 
 }  // namespace weir::broker::server

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <functional>
 #include <iterator>
+#include <ranges>
 
 namespace weir::broker::server {
 namespace {
@@ -37,6 +38,10 @@ std::string describe(const log_failures& all) {
     }
     const auto left = found.partitions.size() - shown;
     if (left > 0) fmt::format_to(out, "{} more partitions are offline\n", left);
+    for (const auto& [directory, at] : found.damaged | std::views::take(lines_max)) {
+        fmt::format_to(out, "partition {} in {} is damaged at offset {}, and not yet repaired\n",
+                       directory, found.data_directory, at);
+    }
     return text;
 }
 

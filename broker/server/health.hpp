@@ -13,6 +13,7 @@ struct log_failures {
     std::string data_directory;
     std::string metadata_log;  // why it is offline; empty: it is not
     std::vector<replication::offline_partition> partitions;
+    std::vector<std::pair<std::string, offset>> damaged = {};  // directories that await a repair
 };
 
 // Empty when there are none, else some lines.

@@ -110,6 +110,7 @@ constexpr auto in_root = std::to_array<kept_file>({
     {"log-start-offset-checkpoint", 0, on_first_line},
     {"cleaner-offset-checkpoint", 0, on_first_line},
     {"replication-offset-checkpoint", 0, on_first_line},
+    {"log-size-checkpoint", 0, on_first_line},
     {"broker-incarnations", 0, on_first_line},
     {"commit-journal-*", 1, in_journal},
 });

@@ -7,9 +7,12 @@ import shutil
 import subprocess
 import urllib.error
 
+import confluent_kafka
+
 from cluster import CLUSTER_ID, Cluster, Member, write_file
 from node import WEIR, wait_for
 from raw_client import RawClient, batch
+from reading import read_to_end
 
 RECORD = b"x" * 200_000  # five fill a segment
 NOT_COORDINATOR = 16
@@ -54,8 +57,8 @@ def recreates_the_longest_name(cluster):
     wait_for(lambda: not glob.glob(f"{cluster[3].data}/xxx*"), 30, "its directories are removed")
 
 
-def segments(node):
-    return sorted(glob.glob(f"{node.data}/t-0/*.log"))
+def segments(node, topic="t"):
+    return sorted(glob.glob(f"{node.data}/{topic}-0/*.log"))
 
 
 def repairs_damage(cluster):
@@ -85,6 +88,52 @@ def repairs_damage(cluster):
     assert RawClient(cluster[1].port).read_all("t", 0) == [(each, RECORD) for each in range(16)]
 
 
+def await_lead(node, topic):
+    wait_for(lambda: RawClient(node.port).list_offset(topic, 0, -1)[0] == 0, 60,
+             f"node {node.number} leads {topic}")
+    return RawClient(node.port)
+
+
+def repairs_what_only_consumers_read(cluster):
+    with open(segments(cluster[1])[2], "r+b") as file:
+        file.seek(300_000)
+        file.write(b"YYYY")
+    assert [each.value() for each in read_to_end(cluster.address, "t", 1)] == [RECORD] * 16
+    assert "t-0: repaired offset 11" in cluster[1].log()
+
+
+def repairs_a_loss_that_offsets_do_not_show(cluster):
+    cluster.create("keyed", 1, replica_assignment=[[1, 2, 3]],
+                   config={"cleanup.policy": "compact", "segment.bytes": "1048576"})
+    await_lead(cluster[1], "keyed")
+    producer = confluent_kafka.Producer({"bootstrap.servers": cluster[1].address})
+    for number in range(16):
+        producer.produce("keyed", key=b"%d" % number, value=RECORD)
+        assert producer.flush(30) == 0
+    cluster[1].stop()
+    os.remove(segments(cluster[1])[0])
+    os.remove(segments(cluster[1], "keyed")[1])
+    cluster[1].start()
+    for topic in ("t", "keyed"):
+        assert f"{topic}-0: the segments have" in cluster[1].log()
+        assert await_lead(cluster[1], topic).read_all(topic, 0) == list(enumerate([RECORD] * 16))
+
+
+def repairs_for_the_coordinator(cluster):
+    wait_for(lambda: RawClient(cluster[1].port).find_coordinator("g") == 0, 30, "a coordinator")
+    cluster.await_in_sync()
+    first = cluster[cluster.partitions("__consumer_offsets")[0].replicas[0]]
+    client = await_lead(first, "__consumer_offsets")
+    for position in (3, 4):
+        wait_for(lambda at=position: client.commit("g", "t", 0, at) == 0, 30, "a commit")
+    first.stop()
+    with open(segments(first, "__consumer_offsets")[0], "r+b") as file:
+        file.seek(70)
+        file.write(b"XXXX")
+    first.start()
+    wait_for(lambda: RawClient(first.port).committed("g", "t", 0) == (0, 4), 60, "the offset")
+
+
 def keeps_other_partitions_online(cluster):
     cluster.create("mixed", 1, replica_assignment=[[1, 2, 3]])
     metadata = f"{cluster[1].data}/mixed-0/partition.metadata"
@@ -106,12 +155,15 @@ def keeps_other_partitions_online(cluster):
 
 
 def three_nodes():
-    cluster = Cluster(leader_imbalance_check_interval_seconds=1)
+    cluster = Cluster(leader_imbalance_check_interval_seconds=1, offsets_topic_num_partitions=1)
     cluster[2].environment["KAFKA_NUM_PARTITIONS"] = "2"
     with cluster:
         uses_the_settings_of_the_asked_node(cluster)
         recreates_the_longest_name(cluster)
         repairs_damage(cluster)
+        repairs_what_only_consumers_read(cluster)
+        repairs_a_loss_that_offsets_do_not_show(cluster)
+        repairs_for_the_coordinator(cluster)
         keeps_other_partitions_online(cluster)
 
 

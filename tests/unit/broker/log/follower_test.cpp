@@ -135,6 +135,26 @@ TEST_F(followers, end_before_a_missing_segment_even_after_a_clean_stop) {
     EXPECT_EQ(test::read_all(*log_, 0), test::read_all(*leader_, 0));
 }
 
+TEST_F(followers, stay_incomplete_without_their_first_segment_until_they_start_again) {
+    copy(batches(0));
+    test::flush(*log_, *disk_);
+    ASSERT_TRUE(log_->close().has_value());
+    const open_options options{.recovery_point = offset(12),
+                               .clean = true,
+                               .size_at_stop = log_->size_bytes(),
+                               .is_replicated = true};
+    log_.reset();
+    EXPECT_FALSE(test::open_log(*disk_, options)->has_lost_records());
+    ASSERT_TRUE(disk_->remove("t-0/00000000000000000000.log").has_value());
+    EXPECT_TRUE(test::open_log(*disk_, options)->has_lost_records());
+    disk_->crash_hard();
+    log_ = open(*disk_);
+    EXPECT_TRUE(log_->is_incomplete());
+    EXPECT_EQ(log_->end_offset(), offset(12));
+    ASSERT_TRUE(log_->restart_at(offset(0)).has_value());
+    EXPECT_FALSE(open(*disk_)->is_incomplete());
+}
+
 TEST_F(followers, know_that_they_lack_records_after_damage_above_the_recovery_point) {
     copy(batches(0));
     test::flush(*log_, *disk_);

@@ -178,6 +178,24 @@ TEST_F(partitions, epochs_that_do_not_agree_are_told_apart) {
     EXPECT_FALSE(one->has_enough_replicas());
 }
 
+TEST_F(partitions, give_consumers_no_damaged_batch_while_another_replica_may_have_it) {
+    const auto one = make(false);
+    append(*one, 1);
+    append(*one, 1);
+    const auto size = readable(*one, 1);
+    disk_.rot("t-0/00000000000000000000.log", 2 * size - 2);
+    one->become(node_id(1), {.replicas = {node_id(1), node_id(2)},
+                             .isr = {node_id(1), node_id(2)},
+                             .leader = node_id(1),
+                             .leader_epoch = leader_epoch(6)});
+    EXPECT_EQ(readable(*one, 0), size);
+    const fetch_wish second{.from = offset(1), .max_bytes = 1 << 20};
+    EXPECT_EQ(one->fetch(second).value().slice.length, 0U);
+    EXPECT_EQ(one->damage(), offset(1));
+    shard_.advance(11s);
+    EXPECT_EQ(one->fetch(second).error(), error_code::corrupt_message);
+}
+
 // Kafka's controller counts the replicas that are being added, and keeps node 2 eligible.
 TEST_F(partitions, commit_nothing_that_an_eligible_replica_would_lack) {
     auto image = std::make_shared<controller::metadata_image>();
