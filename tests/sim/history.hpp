@@ -36,6 +36,9 @@ struct history {
     std::map<broker::leader_epoch, int> leaders;
     std::map<int, broker::offset> durable;              // by node
     std::map<int, broker::offset> durable_before_loss;  // by node, if it has lost files
+    // By node, if a reassignment has removed its replica and another has added it again: the epoch
+    // of the empty replica, and the durable end of the removed one.
+    std::map<int, std::pair<broker::leader_epoch, broker::offset>> durable_before_move;
     std::map<std::pair<broker::producer_id, broker::producer_epoch>, std::int32_t> sequences;
 
     // The offsets of the batches that are neither markers nor in an aborted or open transaction.

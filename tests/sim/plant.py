@@ -74,6 +74,7 @@ PLANTS = {
     "replication/replica_manager.cpp": [
         turn_off("hide_lost_records", "log.has_lost_records()"),
         leave("keep_old_checkpoints", "partition_image& partition, node_id replica) {", "true"),
+        ("self && !is_journaled", 'self && (planted("hide_journaled_epochs") || !is_journaled)'),
         leave("lead_when_deposed", "::set_deposed(bool is_deposed) {"),
     ],
     "log/replicated.cpp": [leave("forget_gaps", "if (!first_dirty_) first_dirty_ = start_;", "{}")],

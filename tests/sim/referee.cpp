@@ -81,6 +81,11 @@ void referee::inspect_replica(machine& of, const broker::replication::partition_
         world_.fail(fmt::format("{}: the high watermark of n{} went back from {} to {}",
                                 log.directory(), node, seen.high_watermark, committed));
     }
+    const bool was_added = seen.durable == broker::no_offset && of.is_serving() &&
+                           !replica->is_reopened() && log.size_bytes() == 0;
+    if (was_added) {
+        seen.of->durable_before_move[node] = {replica->leader_epoch(), seen.of->durable[node]};
+    }
     if (seen.durable != log.flushed_offset()) {
         seen.of->durable[node] = seen.durable = log.flushed_offset();
     }
@@ -101,6 +106,9 @@ void referee::inspect_replica(machine& of, const broker::replication::partition_
         for (const auto member : replica->leadership()->committed().isr) {
             if (seen.of->durable[member.value()] >= committed) continue;
             if (seen.of->durable_before_loss[member.value()] >= committed) continue;
+            // A leader with late metadata still counts what the removed replica had confirmed.
+            const auto [added_in, durable] = seen.of->durable_before_move[member.value()];
+            if (replica->leader_epoch() < added_in && durable >= committed) continue;
             world_.fail(fmt::format("{}: n{} committed {}, which n{} has not synced",
                                     log.directory(), node, committed, member));
         }

@@ -182,6 +182,25 @@ void damaged_replica_returns_first(stage& at) {
     at.idle(2s);
 }
 
+// After a power loss, a leader has records of an earlier epoch only in its journal.
+void leader_restored_from_journal(stage& at) {
+    at.begin(rare_checkpoints);
+    auto plan = on({2, 3, 4});
+    plan.partitions = 12;
+    at.create(plan);
+    // A shard uses its journal only after some syncs.
+    for (int partition = 1; partition < plan.partitions; ++partition)
+        at.write(leader_of(plain_topic, partition), 12);
+    at.write(first_log, 5);
+    at.move(first_log, {2, 3});  // begins an epoch
+    at.stop({3});
+    at.idle(2s);
+    // As if the kernel had stored the segment, but not the topic id.
+    at.host(2).kill(0s);
+    at.host(2).disk().put("t-0/partition.metadata", {});
+    at.idle(2s);
+}
+
 // A segment rolls during a transaction, and DeleteRecords moves the log start past its marker.
 void marker_below_log_start(stage& at) {
     at.begin(frequent_checkpoints);
@@ -377,6 +396,7 @@ constexpr std::array scripts = {
     script{"missing_segment", missing_segment},
     script{"damaged_batch_on_leader", damaged_batch_on_leader},
     script{"damaged_replica_returns_first", damaged_replica_returns_first},
+    script{"leader_restored_from_journal", leader_restored_from_journal},
     script{"marker_below_log_start", marker_below_log_start},
     script{"records_deleted_then_crash", records_deleted_then_crash},
     script{"offsets_after_abort", offsets_after_abort},

@@ -23,6 +23,7 @@ SCRIPTS = {
     "missing_segment": ("skip_missing_segment", "has no batch at"),
     "damaged_batch_on_leader": ("never_repair", "is under-replicated"),
     "damaged_replica_returns_first": ("hide_lost_records", "with a log that ends at"),
+    "leader_restored_from_journal": ("hide_journaled_epochs", "went back"),
     "marker_below_log_start": ("skip_deleted_markers", "has an open transaction"),
     "records_deleted_then_crash": ("forget_log_start", "which were deleted"),
     "offsets_after_abort": ("accept_late_offsets", "has an open transaction"),
