@@ -78,8 +78,10 @@ PLANTS = {
         leave("lead_when_deposed", "::set_deposed(bool is_deposed) {"),
     ],
     "log/replicated.cpp": [leave("forget_gaps", "if (!first_dirty_) first_dirty_ = start_;", "{}")],
-    "log/recovery.cpp": [
+    "log/losses.cpp": [
         leave("skip_missing_segment", "_missing_segment(const open_options& options) {", "{}"),
+    ],
+    "log/recovery.cpp": [
         (
             "std::max(segments_.front()->base_offset(), *restored)",
             'std::max(planted("skip_deleted_markers") ? start_ : segments_.front()->base_offset(),'

@@ -76,15 +76,14 @@ class scenario : cluster {
             "weir.flush={0}\nweir.journal.bytes={1}\n"
             "min.insync.replicas={2}\ntransaction.state.log.min.isr={2}\n"
             "offsets.topic.replication.factor={3}\ntransaction.state.log.replication.factor={3}\n"
-            "replica.lag.time.max.ms={4}\n{5}"
+            "replica.lag.time.max.ms={4}\nbroker.session.timeout.ms={5}\n"
             "metadata.log.max.record.bytes.between.snapshots={6}\n"
             "log.flush.offset.checkpoint.interval.ms=8000\n"
             "group.consumer.min.session.timeout.ms=6000\ngroup.consumer.session.timeout.ms=6000\n"
             "group.consumer.min.heartbeat.interval.ms=1000\n"
             "group.consumer.heartbeat.interval.ms=1000\n",
             is_durable_ ? "commit" : "os", journal_bytes, min_isr_, replicas_,
-            is_impatient ? 3000 : 30'000, is_impatient ? "" : "broker.session.timeout.ms=9000\n",
-            snapshot_bytes);
+            is_impatient ? 3000 : 30'000, is_impatient ? 4500 : 9000, snapshot_bytes);
     }
 
     void inject_faults() {
