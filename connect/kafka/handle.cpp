@@ -172,7 +172,9 @@ client_result<std::vector<topic_info>> handle::all_topics(milliseconds timeout) 
 }
 
 void follow_rebalance(rd_kafka_s* client, bool come, rd_kafka_topic_partition_list_s* partitions) {
-    if (std::string_view(rd_kafka_rebalance_protocol(client)) != "COOPERATIVE") {
+    // Null if the client has left its group since the event was queued.
+    const char* protocol = rd_kafka_rebalance_protocol(client);
+    if (protocol == nullptr || std::string_view(protocol) != "COOPERATIVE") {
         (void)rd_kafka_assign(client, come ? partitions : nullptr);
     } else if (come) {
         (void)result_of(rd_kafka_incremental_assign(client, partitions));

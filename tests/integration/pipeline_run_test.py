@@ -5,10 +5,12 @@ import itertools
 import json
 import os
 import signal
+import time
 
 from node import wait_for
 from pipeline_process import Pipeline, weir
 from reading import read_to_end
+from tier import by_tier
 
 SECRET = "planted-secret-4711"
 OTHER = "another-secret-4712"
@@ -188,6 +190,18 @@ def shares_its_directory(pipeline):
     assert f"keeping source.other: it belongs to {other}" in said, said
 
 
+def stops_while_sinks_join():
+    """An assignment may reach a consumer that is closing. The signal comes at varying times."""
+    sinks = "".join(SINK.replace("out", f"out{number}") % "u" for number in range(25))
+    pipeline = Pipeline(SOURCE % 5 + sinks.replace("${file:token}", "none"), PLANTED=SECRET)
+    with pipeline:
+        rounds = by_tier(4, 50)
+        for number in range(rounds):
+            time.sleep(0.6 * number / rounds)
+            pipeline.stop()
+            pipeline.start()
+
+
 def run():
     made = Pipeline(SOURCE % 2 + FAILING + SINK % "u", PLANTED=SECRET)
     with open(os.path.join(made.directory, "token"), "w", encoding="utf-8") as out:
@@ -209,6 +223,7 @@ def run():
         assert SECRET not in tells and OTHER not in tells
         shares_its_directory(pipeline)
         second_signal(pipeline)
+    stops_while_sinks_join()
 
 
 main()
