@@ -24,6 +24,8 @@ client_result<void> failed(std::string text) {
 // A node that hands a component over commits its offsets and leaves the group within this time.
 constexpr auto handover_time_max = 400ms;
 constexpr auto handover_poll = 20ms;
+// After an outage the coordinator may be loading the group, or moving to another broker.
+constexpr auto coordinator_wait_max = 3s;
 
 tools::admin_options options_for(const std::string& bootstrap) {
     tools::admin_options options{.log_name = "", .client_id = "weir", .api_timeout = 3s};
@@ -68,7 +70,10 @@ client_result<void> clear(const std::string& bootstrap, const std::string& group
         const auto& described = answer->body.groups.front();
         const auto& others = described.members;
         if (others.empty() && described.error_code == broker::error_code::none) return {};
-        if (std::chrono::steady_clock::now() < deadline) continue;
+        const auto now = std::chrono::steady_clock::now();
+        const bool is_known = described.error_code == broker::error_code::none;
+        if (!is_known && now < deadline + coordinator_wait_max) continue;
+        if (now < deadline) continue;
         for (const auto& each : others) {
             if (auto left = leave(client, group, each.member_id); !left) return left;
         }
