@@ -5,7 +5,6 @@ import itertools
 import json
 import os
 import signal
-import time
 
 from node import wait_for
 from pipeline_process import Pipeline, weir
@@ -191,13 +190,13 @@ def shares_its_directory(pipeline):
 
 
 def stops_while_sinks_join():
-    """An assignment may reach a consumer that is closing. The signal comes at varying times."""
+    """An assignment may reach a consumer that is closing. The signal follows the first one."""
     sinks = "".join(SINK.replace("out", f"out{number}") % "u" for number in range(25))
     pipeline = Pipeline(SOURCE % 5 + sinks.replace("${file:token}", "none"), PLANTED=SECRET)
     with pipeline:
-        rounds = by_tier(4, 50)
-        for number in range(rounds):
-            time.sleep(0.6 * number / rounds)
+        for _ in range(by_tier(4, 50)):
+            wait_for(lambda: pipeline.metric("kafka_connect_sink_task_partition_count"), 60,
+                     "a sink has its partition")
             pipeline.stop()
             pipeline.start()
 
