@@ -73,7 +73,6 @@ PLANTS = {
     "replication/log_cleaner.cpp": [turn_off("miss_tombstones", "target->is_under_replicated()")],
     "replication/replica_manager.cpp": [
         turn_off("hide_lost_records", "log.has_lost_records()"),
-        leave("keep_old_checkpoints", "partition_image& partition, node_id replica) {", "true"),
         ("self && !is_journaled", 'self && (planted("hide_journaled_epochs") || !is_journaled)'),
         leave("lead_when_deposed", "::set_deposed(bool is_deposed) {"),
     ],
@@ -112,8 +111,10 @@ PLANTS = {
     "api/join_transaction.cpp": [skip("accept_late_records", "job.ended_while_open = known")],
     "api/list_offsets.cpp": [turn_off("report_old_high_watermark", "up_to != bound::log_end")],
     "server/engine.cpp": [
-        turn_off(
-            "keep_old_checkpoints", "forget_earlier_topics(disk, loader.image(), *recovered_)"
+        (
+            "begin_journals(were_read,",
+            'begin_journals(were_read && !(planted("take_recreation_for_loss")'
+            " && had_earlier_topics),",
         ),
         turn_off("ignore_hung_sync", "sync_ms > startup_.cluster.replica_lag_time_max_ms"),
         ("if (is_alone && image", 'if ((is_alone || planted("forget_incarnation")) && image'),

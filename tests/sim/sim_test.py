@@ -15,7 +15,7 @@ IS_FULL = bool(os.environ.get("WEIR_FULL"))
 SCRIPTS = {
     "gaps_then_crash": ("forget_gaps", "with a log that ends at"),
     "reassignment_rolled_back": ("drop_eligible_replica", "with a log that ends at"),
-    "topic_recreated_meanwhile": ("keep_old_checkpoints", "expected n3 as leader"),
+    "topic_recreated_meanwhile": ("take_recreation_for_loss", "expected n3 as leader"),
     "feature_raised": ("forget_incarnation", "expected n3 as leader"),
     "min_isr_set_to_its_value": ("clear_eligible_replicas", "expected n4 as leader"),
     "longest_name_recreated": ("keep_long_name", "expected a leader"),
