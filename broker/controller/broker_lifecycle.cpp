@@ -172,7 +172,7 @@ io::task<error_code> broker_lifecycle::send_registration() {
     request.cluster_id = profile_.cluster_id;
     request.rack = profile_.rack;
     request.log_dirs = {profile_.directory};
-    request.previous_broker_epoch = profile_.previous_epoch;
+    write_loss(profile_.loss, request);
     auto calling = gateway_.call(std::move(request), {.timeout = call_time_max});
     const auto response = co_await std::move(calling);
     const auto error = response.error_code;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker/controller/controller_gateway.hpp"
+#include "broker/controller/core/partial_loss.hpp"
 
 namespace weir::broker::controller {
 
@@ -18,8 +19,8 @@ struct node_profile {
     std::vector<std::string> labels;
     // The defaults for new topics, such as "num.partitions=6" (defaults_of).
     std::vector<std::string> defaults;
-    // The epoch of the previous process, if all that it acknowledged is still on the disk.
-    std::int64_t previous_epoch = -1;
+    // What is still on the disk of all that the previous process has acknowledged.
+    partial_loss loss;
 };
 
 bool has_label(const broker_image& broker, std::string_view label);

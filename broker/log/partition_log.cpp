@@ -280,6 +280,11 @@ segment* partition_log::segment_of(offset at) {
 
 // A read that fails is told to whoever asked, and once in the log: consumers ask again and again.
 error_code partition_log::unreadable(const io::disk_error& error) {
+    // Another replica can serve what this disk cannot.
+    if (is_replicated_ && io::is_io_error(error)) {
+        failed(error);
+        return error_code::kafka_storage_error;
+    }
     if (error.message != last_read_error_) base::log_error("{}", error.message);
     last_read_error_ = error.message;
     return error.code == EBADMSG ? error_code::corrupt_message : error_code::kafka_storage_error;

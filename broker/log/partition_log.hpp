@@ -99,6 +99,12 @@ struct flush_work {
     io::disk_result<void> carry_out(io::disk& disk) const;
 };
 
+// What a start compares with the last clean stop, to notice missing files.
+struct log_size {
+    std::int64_t bytes = 0;    // of all segments; 0 in a log without other replicas
+    std::int64_t aborted = 0;  // transactions that end at or after the log start
+};
+
 struct open_options {
     std::string directory;  // relative to the disk's root: "orders-0"
     log_config config;
@@ -106,7 +112,7 @@ struct open_options {
     offset start_offset{0};             // from the log-start-offset checkpoint
     std::optional<offset> first_dirty;  // from the cleaner-offset-checkpoint
     bool clean = false;                 // the last shutdown wrote everything
-    std::uint64_t size_at_stop = 0;     // of all segments at that shutdown, if known
+    log_size size_at_stop = {};         // at that shutdown, if known
     // What was synced must be there: damage below the recovery point fails the opening (metadata).
     bool refuse_damage = false;
     bool is_replicated = false;  // other nodes have copies
@@ -162,8 +168,8 @@ class partition_log {
     check_result check_batches(offset from);
     // The end of that check if a damaged batch follows.
     std::optional<offset> find_damage(offset from);
-    // Checks the checksums in a result of read(). Returns the bytes before the first damaged batch.
-    std::uint32_t whole_length(const io::file_slice& slice, std::int64_t wall_ms);
+    // Checks a result of read(from). Returns the bytes before the first damaged batch.
+    std::uint32_t whole_length(const io::file_slice& slice, offset from, std::int64_t wall_ms);
     // Overwrites the damaged batches from `at` on with the same ones of another replica. Returns
     // the offset after the last one written; `at` if `batches` do not fit.
     io::disk_result<offset> repair(offset at, base::bytes_view batches);
@@ -259,6 +265,7 @@ class partition_log {
     bool has_lost_records() const {
         return is_incomplete_ || has_journal_gap_ || size_bytes() < size_before_cut_;
     }
+    log_size checked_size() const;
     // Segments are missing at an unknown place. restart_at() ends this state.
     bool is_incomplete() const { return is_incomplete_; }
     // No other replica is better: this log counts as complete from now on.
@@ -282,9 +289,12 @@ class partition_log {
         const io::file* in = nullptr;
         std::uint64_t begin = 0;
         std::uint64_t end = 0;
+        offset next = no_offset;  // of the batch at `end`
         std::int64_t since_ms = 0;
     };
 
+    bool may_have_gaps() const { return config_.compacted || first_dirty_; }
+    std::size_t index_of_segment(offset at);
     // replicated.cpp
     io::disk_result<bool> restore_from(base::bytes_view batches, std::int64_t wall_ms);
     io::disk_result<void> remove_last_segment();

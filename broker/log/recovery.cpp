@@ -60,10 +60,8 @@ io::disk_result<void> partition_log::recovery::recover(const open_options& optio
         if (!looked) return std::unexpected(looked.error());
         trusted = *looked;
     }
-    if (!was_empty && has_hidden_loss(options, trusted)) {
-        log_.is_incomplete_ = true;
-        auto marked = io::replace_file(disk_, directory_ + "/" + incomplete_file, {});
-        if (!marked) return marked;
+    if (!was_empty) {
+        if (auto noted = note_hidden_loss(options, trusted); !noted) return noted;
     }
     leader_epochs saved;
     if (!trusted) {
@@ -81,7 +79,20 @@ io::disk_result<void> partition_log::recovery::recover(const open_options& optio
         if (auto made = make_files(options.first_epoch); !made) return made;
     }
     // After a crash what is beside the log is only believed where it was synced with it.
-    return restore_producers(trusted ? end_ : options.recovery_point);
+    return restore_transactions(options, trusted ? end_ : options.recovery_point);
+}
+
+// A segment without aborted transactions has no transaction index, so only other signs show that
+// one was removed.
+io::disk_result<void> partition_log::recovery::restore_transactions(const open_options& options,
+                                                                    offset synced) {
+    const auto restored = restore_producers(std::min(synced, unindexed_from_));
+    if (!restored || log_.checked_size().aborted >= options.size_at_stop.aborted) return restored;
+    base::log_warn("{}: aborted transactions are missing; rebuilding their index from the log",
+                   directory_);
+    log_.producers_ = {};
+    log_.aborted_ = {};
+    return restore_producers(segments_.front()->base_offset());
 }
 
 io::disk_result<void> partition_log::recovery::make_files(leader_epoch epoch) {
@@ -100,7 +111,12 @@ io::disk_result<void> partition_log::recovery::find_segments() {
     if (!entries) return std::unexpected(entries.error());
     for (const auto& entry : *entries) {
         const auto path = directory_ + "/" + entry.name;
-        if (entry.name.ends_with(".deleted") || entry.name.ends_with(".tmp")) {
+        const auto deleted = offset_in(entry.name, ".log.deleted");
+        if (deleted && log_.is_replicated_ && segments_.empty() && !has_deleted_segments_) {
+            // It stays until the checkpoint files have the new log start.
+            has_deleted_segments_ = true;
+            log_.doomed_.push_back({.path = path, .remove_at_ms = 0});
+        } else if (entry.name.ends_with(".deleted") || entry.name.ends_with(".tmp")) {
             if (auto removed = disk_.remove(path); !removed) {
                 base::log_warn("{}", removed.error().message);
             }
@@ -114,40 +130,11 @@ io::disk_result<void> partition_log::recovery::find_segments() {
         const auto size = (*file)->size();
         if (!size) return std::unexpected(size.error());
         segments_.push_back(std::make_unique<segment>(disk_, directory_, *base, *size));
+        const auto index = offset_name(*base) + ".index";
+        if (!std::ranges::binary_search(*entries, index, {}, &io::directory_entry::name))
+            unindexed_from_ = std::min(unindexed_from_, *base);
     }
     return {};
-}
-
-// Whether bytes are missing that no scan would find: the first segment, the end of a sealed one, or
-// any of a compacted log. The records that are left stay until another replica can replace them.
-bool partition_log::recovery::has_hidden_loss(const open_options& options, bool is_trusted) const {
-    const bool may_hide_loss = is_trusted || log_.config_.compacted || log_.first_dirty_ ||
-                               segments_.front()->base_offset() > start_;
-    const auto size = log_.size_bytes();
-    if (!options.is_replicated || !may_hide_loss || size >= options.size_at_stop) return false;
-    base::log_error(
-        "{}: the segments have {} bytes, but had {} when the broker stopped; the log is copied "
-        "from another replica",
-        directory_, size, options.size_at_stop);
-    return true;
-}
-
-// Checks that the segments which are not scanned join. Returns the base of the one before a gap, if
-// the log is to end there and copy the rest from another replica. In a log that Kafka has
-// compacted, segments do not join.
-std::optional<offset> partition_log::recovery::find_missing_segment(const open_options& options) {
-    if (log_.config_.compacted || log_.first_dirty_) return std::nullopt;
-    for (std::size_t index = 0; index + 1 < segments_.size(); ++index) {
-        const auto next = segments_[index + 1]->base_offset();
-        if (next > options.recovery_point && !options.clean) break;
-        const auto end = next > start_ ? segments_[index]->stored_end() : std::nullopt;
-        if (!end || *end >= next) continue;
-        base::log_error(
-            "{}: no segment has the offsets {} to {}; {}", directory_, *end, next - 1,
-            options.is_replicated ? "they are copied from another replica" : "consumers skip them");
-        if (options.is_replicated) return segments_[index]->base_offset();
-    }
-    return std::nullopt;
 }
 
 // After a clean stop: whether the end of the log is as it was left. If not, it has to be scanned.

@@ -45,8 +45,12 @@ class partition_log::recovery {
     io::disk_result<void> find_segments();
     io::disk_result<void> make_files(leader_epoch epoch);
     io::disk_result<bool> trust_files(offset recovery_point);
+    io::disk_result<void> restore_transactions(const open_options& options, offset synced);
+    // losses.cpp
+    std::optional<std::size_t> find_gap(const open_options& options) const;
     std::optional<offset> find_missing_segment(const open_options& options);
-    bool has_hidden_loss(const open_options& options, bool is_trusted) const;
+    std::string hidden_loss(const open_options& options, bool is_trusted) const;
+    io::disk_result<void> note_hidden_loss(const open_options& options, bool is_trusted);
     io::disk_result<void> scan(const open_options& options, offset from);
     io::disk_result<scan_outcome> scan_above(offset recovery_point);
     io::disk_result<void> scan_segment(std::size_t index, offset recovery_point,
@@ -67,6 +71,9 @@ class partition_log::recovery {
     leader_epochs& epochs_;
     offset& start_;
     offset& end_;
+    bool has_deleted_segments_ = false;  // files show that the log's start was moved lately
+    // The first segment whose transaction index may have been removed.
+    offset unindexed_from_ = offset(std::numeric_limits<std::int64_t>::max());
 };
 
 }  // namespace weir::broker::log

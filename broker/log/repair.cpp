@@ -16,45 +16,69 @@ struct checked_place {
     std::uint64_t position = 0;
     offset at;  // after the good batch before it
     bool is_damaged = false;
+    std::optional<io::disk_error> failure = {};
+};
+
+// The checksum does not cover a batch's base offset, so it is compared with its neighbours.
+struct offset_rules {
+    offset end;  // of the segment
+    bool allows_gaps = false;
+
+    bool fits(const protocol::batch_view& batch, offset expected) const {
+        if (batch.next_offset() > end || batch.base_offset() < expected) return false;
+        return allows_gaps || expected == no_offset || batch.base_offset() == expected;
+    }
 };
 
 // Walks from `position`, until a megabyte of batches from the offset `from` on is checked.
-checked_place check_after(segment& in, std::uint64_t position, offset from) {
+checked_place check_after(segment& in, std::uint64_t position, offset from, offset_rules rules) {
     checked_place next{.position = position, .at = position == 0 ? in.base_offset() : no_offset};
     const auto file = in.file();
     if (!file) return next;
     batch_walker walker(**file, position, in.size());
     for (std::uint64_t checked = 0; checked < check_bytes;) {
         const auto batch = walker.next_verified();
-        if (!batch) break;
+        next.is_damaged = batch ? !rules.fits(batch->header, next.at) : walker.damage().has_value();
+        if (!batch || next.is_damaged) break;
         next = {.position = batch->end(), .at = batch->header.next_offset()};
         checked += next.at > from ? batch->header.size() : 0;
     }
-    next.is_damaged = walker.damage().has_value();
+    next.failure = walker.failure();
     return next;
 }
 
-checked_place check_from(segment& in, offset from) {
-    const auto found = check_after(in, in.position_before(from), from);
+checked_place check_from(segment& in, offset from, offset_rules rules) {
+    const auto position = in.position_before(from);
+    const auto found = check_after(in, position, from, rules);
     // If the indexed batch is itself damaged, only those before it show its offset.
-    return found.at == no_offset ? check_after(in, 0, from) : found;
+    return found.is_damaged && position > 0 ? check_after(in, 0, from, rules) : found;
 }
 
 // In a log that may be compacted, only an equal header shows that the two batches are the same.
 bool has_header(const io::file& in, std::uint64_t position, const protocol::batch_view& batch) {
-    std::array<std::byte, protocol::batch_header_size> stored{};
-    return in.read_at(position, stored).value_or(0) == stored.size() &&
-           std::ranges::equal(stored, batch.bytes().first(stored.size()));
+    constexpr std::size_t base_offset_size = 8;
+    std::array<std::byte, protocol::batch_header_size - base_offset_size> stored{};
+    return in.read_at(position + base_offset_size, stored).value_or(0) == stored.size() &&
+           std::ranges::equal(stored, batch.bytes().subspan(base_offset_size, stored.size()));
 }
 
 }  // namespace
 
+std::size_t partition_log::index_of_segment(offset at) {
+    const auto found = std::ranges::find(segments_, segment_of(at), &std::unique_ptr<segment>::get);
+    return static_cast<std::size_t>(found - segments_.begin());
+}
+
 partition_log::check_result partition_log::check_batches(offset from) {
     if (offline_ || from < start_ || from >= end_) return {.end = end_};
     // `from` may lie in a gap after the last batch of its segment.
-    for (auto in = std::ranges::find(segments_, segment_of(from), &std::unique_ptr<segment>::get);
-         in != segments_.end(); ++in) {
-        const auto found = check_from(**in, from);
+    for (auto index = index_of_segment(from); index < segments_.size(); ++index) {
+        const auto found =
+            check_from(*segments_[index], from, {end_of_segment(index), may_have_gaps()});
+        if (found.failure) {
+            (void)unreadable(*found.failure);
+            break;
+        }
         if (found.is_damaged || found.at > from)
             return {.end = found.at, .is_damaged = found.is_damaged};
     }
@@ -66,7 +90,8 @@ std::optional<offset> partition_log::find_damage(offset from) {
     return found.is_damaged ? std::optional(found.end) : std::nullopt;
 }
 
-std::uint32_t partition_log::whole_length(const io::file_slice& slice, std::int64_t wall_ms) {
+std::uint32_t partition_log::whole_length(const io::file_slice& slice, offset from,
+                                          std::int64_t wall_ms) {
     const bool continues = checked_.in == slice.from.get() && checked_.begin <= slice.position &&
                            slice.position <= checked_.end &&
                            std::abs(wall_ms - checked_.since_ms) < check_lasts_ms;
@@ -76,11 +101,27 @@ std::uint32_t partition_log::whole_length(const io::file_slice& slice, std::int6
                     .end = slice.position,
                     .since_ms = wall_ms};
     }
+    const offset_rules rules{.end = end_, .allows_gaps = may_have_gaps()};
     batch_walker walker(*slice.from, checked_.end, slice.position + slice.length);
-    while (const auto batch = walker.next_verified())
+    while (const auto batch = walker.next_verified()) {
+        // Only the batches before the first one show whether it may begin after `from`.
+        const bool skips = checked_.next == no_offset && batch->header.base_offset() > from;
+        if (!rules.fits(batch->header, checked_.next) ||
+            (skips && !rules.allows_gaps && find_damage(from)))
+            return static_cast<std::uint32_t>(batch->position - slice.position);
         checked_.end = batch->end();
+        checked_.next = batch->header.next_offset();
+    }
+    if (walker.failure()) (void)unreadable(walker);
     return walker.damage() ? static_cast<std::uint32_t>(checked_.end - slice.position)
                            : slice.length;
+}
+
+log_size partition_log::checked_size() const {
+    if (offline_) return {};
+    const auto counts = [this](const auto& each) { return each.last >= start_; };
+    return {.bytes = is_replicated_ ? static_cast<std::int64_t>(size_bytes()) : 0,
+            .aborted = std::ranges::count_if(aborted_.rows(), counts)};
 }
 
 io::disk_result<void> partition_log::accept_as_complete() {
@@ -92,15 +133,16 @@ io::disk_result<void> partition_log::accept_as_complete() {
 io::disk_result<offset> partition_log::repair(offset at, base::bytes_view batches) {
     if (offline_) return std::unexpected(*offline_);
     auto& in = *segment_of(at);
-    auto next = check_from(in, at);
+    auto next = check_from(in, at, {end_of_segment(index_of_segment(at)), may_have_gaps()});
     if (!next.is_damaged || next.at != at) return at;
     const auto file = disk_.open(in.path(".log"), io::open_mode::read_write);
     if (!file) return std::unexpected(file.error());
     while (const auto batch = protocol::batch_view::parse(batches)) {
         batches = batches.subspan(batch->size());
-        const bool is_same = first_dirty_
-                                 ? has_header(**file, next.position, *batch)
-                                 : batch->base_offset() == next.at && !is_compacted(*batch);
+        const bool is_same =
+            first_dirty_
+                ? batch->base_offset() >= next.at && has_header(**file, next.position, *batch)
+                : batch->base_offset() == next.at && !is_compacted(*batch);
         if (!is_same || !batch->crc_matches() || next.position + batch->size() > in.size()) break;
         const base::bytes_view pieces[] = {batch->bytes()};
         if (auto written = (*file)->write_at(next.position, pieces); !written) {

@@ -263,13 +263,18 @@ io::disk_result<segment_tail> segment::find_tail() {
 std::optional<offset> segment::stored_end() const {
     const auto opened = disk_.open(path(".log"), io::open_mode::read);
     if (!opened) return std::nullopt;
-    const auto from = last_indexed_position(disk_, stem_);
-    if (from > 0 && from >= size_) return std::nullopt;
-    batch_walker walker(**opened, from, size_);
-    auto end = base_;
-    while (const auto batch = walker.next())
-        end = batch->header.next_offset();
-    return walker.failure() || walker.damage() ? std::nullopt : std::optional(end);
+    // The index may be wrong, or of a longer file.
+    for (const auto from : {last_indexed_position(disk_, stem_), std::uint64_t{0}}) {
+        if (from > 0 && from >= size_) continue;
+        batch_walker walker(**opened, from, size_);
+        auto end = base_;
+        while (const auto batch = walker.next())
+            end = batch->header.next_offset();
+        if (walker.failure()) break;
+        const bool is_cut_off = from == 0 && walker.damage() == protocol::batch_errc::truncated;
+        if (!walker.damage() || is_cut_off) return end;
+    }
+    return std::nullopt;
 }
 
 std::uint64_t segment::position_before(offset wanted) {

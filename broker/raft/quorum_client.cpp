@@ -171,6 +171,12 @@ bool quorum_client::check(node_id peer, error_code error) {
     return error == error_code::none;
 }
 
+void quorum_client::doubt_leader(node_id peer, error_code error) {
+    fetches_.to(peer).doubt_peer();
+    if (error == error_code::unknown_topic_id)
+        problems_[peer] = "its port in controller.quorum.voters is a client listener";
+}
+
 io::task<void> quorum_client::send_messages(node_id peer) {
     while (!is_stopping_) {
         const bool is_online = !quorum_.log().is_offline();
@@ -282,7 +288,7 @@ io::task<bool> quorum_client::compare_histories(node_id peer) {
     if (!response || !check(peer, response->body.error_code)) co_return false;
     const auto* answer = only_partition(response->body.responses);
     if (!answer) co_return false;
-    if (answer->error_code != error_code::none) fetches_.to(peer).doubt_peer();
+    if (answer->error_code != error_code::none) doubt_leader(peer, answer->error_code);
     if (!accept(peer, asked_in, verdict_of_fetch(*answer))) co_return quorum_.epoch() != asked_in;
     const auto theirs = protocol::batch_view::parse(answer->records.memory);
     if (theirs && theirs->partition_leader_epoch() == own->epoch && theirs->crc() != own->crc) {
@@ -308,7 +314,7 @@ io::task<bool> quorum_client::fetch_once(node_id peer) {
     if (!response || !check(peer, response->body.error_code)) co_return false;
     const auto* answer = only_partition(response->body.responses);
     if (!answer) co_return false;
-    if (answer->error_code != error_code::none) fetches_.to(peer).doubt_peer();
+    if (answer->error_code != error_code::none) doubt_leader(peer, answer->error_code);
     if (!accept(peer, asked_in, verdict_of_fetch(*answer))) co_return quorum_.epoch() != asked_in;
     if (log.tip().end != asked_at.end || log.is_syncing()) co_return true;
     if (answer->diverging_epoch.epoch != no_leader_epoch) {

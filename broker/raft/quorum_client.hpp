@@ -30,6 +30,7 @@ class quorum_client {
     bool accept(node_id peer, leader_epoch asked_in, const verdict& answer);
     void note_failure(node_id peer, const rpc::rpc_error& error);
     bool check(node_id peer, error_code error);
+    void doubt_leader(node_id peer, error_code error);
     rpc::call_options call_options() const;
     io::task<void> back_off();
 

@@ -286,10 +286,12 @@ std::expected<fetched, error_code> partition::read(const fetch_wish& wish, offse
     if (wish.from >= bound) return answer;
     auto slice = log_->read(wish.from, wish.max_bytes, bound, wish.at_least_one_batch);
     if (checks && slice && slice->length > 0) {
-        slice->length = log_->whole_length(*slice, home_.wall_ms());
+        slice->length = log_->whole_length(*slice, wish.from, home_.wall_ms());
         if (slice->length == 0) slice = std::unexpected(error_code::corrupt_message);
     }
     if (!slice && slice.error() == error_code::corrupt_message) check_for_damage(wish.from);
+    wake_if_failed();
+    if (log_->is_offline()) return std::unexpected(error_code::kafka_storage_error);
     if (!slice) return std::unexpected(slice.error());
     if (wish.committed_only && slice->length > 0) {
         auto aborted = log_->aborted_in(*slice, wish.from, bound);
@@ -343,6 +345,7 @@ std::expected<fetched, error_code> partition::fetch_for(node_id follower, const 
 void partition::check_for_damage(offset from) {
     if (is_sole_replica_ || damage_) return;
     damage_ = log_->find_damage(from);
+    wake_if_failed();
     if (!damage_) return;
     damage_found_at_ = home_.now();
     base::log_error("{}: the batch at offset {} is damaged; copying it from another replica",

@@ -242,12 +242,15 @@ void replica_manager::open_partition(const controller::metadata_image& image,
         went_offline().notify_all();
     }
     const auto& log = **opened;
-    const bool may_lack_records =
-        log.is_offline() || log.has_lost_records() ||
-        log.end_offset() < std::max(options.recovery_point, high_watermark);
-    has_lost_records_ = has_lost_records_ ||
-                        (may_lack_records &&
-                         may_be_elected(image, *image.partition(topic.id, index), options_.self));
+    const auto stored_end = std::max(options.recovery_point, high_watermark);
+    const bool is_short = !log.is_offline() && log.end_offset() < stored_end;
+    if (is_short && image.partition(topic.id, index)->replicas.size() > 1) {
+        base::log_warn("{}: this replica has lost the offsets {} to {}", directory,
+                       log.end_offset(), stored_end - 1);
+    }
+    const bool may_lack_records = log.is_offline() || log.has_lost_records() || is_short;
+    if (may_lack_records && may_be_elected(image, *image.partition(topic.id, index), options_.self))
+        with_lost_records_.push_back({.topic = topic.id, .index = index});
     make_partition(topic, policy, {.index = index, .high_watermark = high_watermark},
                    std::move(*opened));
 }
@@ -435,7 +438,7 @@ std::vector<replica_manager::checkpoint_row> replica_manager::checkpoint_rows() 
              .log_start = each->log().start_offset(),
              .high_watermark = each->high_watermark(),
              .first_dirty = each->log().first_dirty(),
-             .replicated_bytes = may_be_cut ? each->log().size_bytes() : 0});
+             .size = each->log().checked_size()});
     });
     return rows;
 }

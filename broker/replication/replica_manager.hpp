@@ -41,9 +41,10 @@ struct recovered_checkpoints {
     std::map<std::string, offset> log_starts;
     std::map<std::string, offset> high_watermarks;
     std::map<std::string, offset> first_dirty;    // of logs that were ever compacted
-    std::map<std::string, std::uint64_t> sizes;   // of replicated logs, at a clean stop
+    std::map<std::string, log::log_size> sizes;   // at a clean stop
     std::unordered_set<topic_id> removed_topics;  // by the metadata log
     bool clean = false;
+    bool has_lost_starts = false;  // the file of log starts is missing or damaged
 };
 
 // A partition whose log cannot be used now.
@@ -77,8 +78,8 @@ class replica_manager {
     void restore_from(std::shared_ptr<const log::journal_content> journaled);
     // Every partition that was opened has taken it: the journals may go.
     bool has_restored_all() const { return restored_all_; }
-    // A log that was opened may lack acknowledged records, and the controller counts on it.
-    bool has_lost_records() const { return has_lost_records_; }
+    // The logs that may lack acknowledged records while the controller counts on them.
+    const std::vector<partition_key>& with_lost_records() const { return with_lost_records_; }
     void keep_earlier_journals() { commits_.keep_earlier_journals(); }
     // Forgets them, and may make a journal of this size from now on.
     void use_journal(std::uint64_t bytes);
@@ -159,7 +160,7 @@ class replica_manager {
         offset log_start;
         offset high_watermark;
         std::optional<offset> first_dirty;
-        std::uint64_t replicated_bytes = 0;  // the size of a log that has other replicas
+        log::log_size size = {};
     };
     std::vector<checkpoint_row> checkpoint_rows() const;
     const flush_counters& flush_stats() const { return commits_.counters(); }
@@ -196,7 +197,7 @@ class replica_manager {
     bool closed_cleanly_ = false;
     std::shared_ptr<const log::journal_content> to_restore_;
     bool restored_all_ = true;
-    bool has_lost_records_ = false;
+    std::vector<partition_key> with_lost_records_;
     bool has_removed_ = false;
     bool is_retired_ = false;
     std::set<partition_key> moved_away_;

@@ -4,6 +4,7 @@
 
 #include "broker/controller/broker_lifecycle.hpp"
 #include "broker/controller/core/features.hpp"
+#include "broker/server/topic_policies.hpp"
 
 namespace weir::broker::server {
 namespace {
@@ -37,6 +38,20 @@ std::string describe_lag(const controller::metadata_image& image, node_id broker
     return found.empty() ? "" : fmt::format("the node is catching up with {}\n", found);
 }
 
+std::string describe_shared_address(const controller::metadata_image& image,
+                                    const controller::broker_image& self) {
+    for (const auto& [id, other] : image.brokers()) {
+        if (id == self.id || other.fenced) continue;
+        for (const auto& own : self.endpoints) {
+            const auto* theirs = other.endpoint(own.listener);
+            if (!theirs || theirs->host != own.host || theirs->port != own.port) continue;
+            return fmt::format("broker {} also advertises {}:{}; correct advertised.listeners\n",
+                               id, own.host, own.port);
+        }
+    }
+    return {};
+}
+
 std::string describe_risk(const controller::metadata_image& image,
                           const config::broker_config& config) {
     std::string text;
@@ -51,7 +66,12 @@ std::string describe_risk(const controller::metadata_image& image,
 }
 
 std::vector<std::string> topic_defaults(const config::broker_config& config) {
-    return {fmt::format("num.partitions={}", config.num_partitions),
+    const auto log = policy_of(config, {}, "").log;
+    const auto* cleanup = log.deletes ? "compact,delete" : "compact";
+    return {fmt::format("log.retention.ms={}", log.retention_ms),
+            fmt::format("log.retention.bytes={}", log.retention_bytes),
+            fmt::format("log.cleanup.policy={}", log.compacted ? cleanup : "delete"),
+            fmt::format("num.partitions={}", config.num_partitions),
             fmt::format("default.replication.factor={}", config.default_replication_factor)};
 }
 
@@ -65,11 +85,15 @@ std::set<std::string> disagreements(const controller::metadata_image& image,
             for (const auto& other : controller::defaults_of(broker)) {
                 if (!other.starts_with(name) || other == own) continue;
                 found.insert(fmt::format(
-                    "this node has {}, but broker {} has {}; a new topic depends on the node that "
-                    "creates it, so set the same value on all nodes",
+                    "this node has {}, but broker {} has {}; topics then depend on the node that "
+                    "creates or leads them, so set the same value on all nodes",
                     own, id, other));
             }
         }
+    }
+    if (const auto* self = image.broker(node_id(config.node_id))) {
+        const auto line = describe_shared_address(image, *self);
+        if (!line.empty()) found.insert(line.substr(0, line.size() - 1));
     }
     constexpr const char* min_isr = "min.insync.replicas";
     const auto& shared = image.configs({.type = controller::resource_type::broker});

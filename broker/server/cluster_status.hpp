@@ -14,6 +14,9 @@ namespace weir::broker::server {
 // The replicas of a broker that have a leader and are not in sync with it. Those that a
 // reassignment is adding do not count.
 std::string describe_lag(const controller::metadata_image& image, node_id broker);
+// Another running broker that advertises the same address.
+std::string describe_shared_address(const controller::metadata_image& image,
+                                    const controller::broker_image& self);
 // What could stop working if any one node were stopped now.
 std::string describe_risk(const controller::metadata_image& image,
                           const config::broker_config& config);

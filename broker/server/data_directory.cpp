@@ -63,13 +63,22 @@ std::expected<identity, std::string> format(io::disk& disk, const identity& want
     return made;
 }
 
-template <class Number>
-void read_numbers(io::disk& disk, const char* file, std::map<std::string, Number>& into) {
+// False if the file is missing or damaged.
+bool read_offsets(io::disk& disk, const char* file, std::map<std::string, offset>& into) {
     const auto rows = log::read_checkpoint(disk, file, 3);
-    if (!rows) return;
+    if (!rows) return false;
     for (const auto& row : *rows) {
         const auto at = log::parse_number(row[2]);
-        if (at && *at >= 0) into[row[0] + "-" + row[1]] = Number(*at);
+        if (at && *at >= 0) into[row[0] + "-" + row[1]] = offset(*at);
+    }
+    return true;
+}
+
+void read_sizes(io::disk& disk, std::map<std::string, log::log_size>& into) {
+    for (const auto& row :
+         log::read_checkpoint(disk, size_file, 4).value_or(log::checkpoint_rows())) {
+        into[row[0] + "-" + row[1]] = {.bytes = log::parse_number(row[2]).value_or(0),
+                                       .aborted = log::parse_number(row[3]).value_or(0)};
     }
 }
 
@@ -140,17 +149,23 @@ std::expected<identity, std::string> open_identity(io::disk& disk, const identit
 
 std::expected<replication::recovered_checkpoints, std::string> read_checkpoints(io::disk& disk) {
     replication::recovered_checkpoints read;
-    read_numbers(disk, recovery_file, read.recovery_points);
-    read_numbers(disk, start_file, read.log_starts);
-    read_numbers(disk, high_watermark_file, read.high_watermarks);
-    read_numbers(disk, dirty_file, read.first_dirty);
+    read_offsets(disk, recovery_file, read.recovery_points);
+    // The first checkpoint has only the metadata log, and a crash may have interrupted it.
+    read.has_lost_starts =
+        !read_offsets(disk, start_file, read.log_starts) && read.recovery_points.size() > 1;
+    if (read.has_lost_starts) {
+        base::log_error(
+            "{}/{} is missing or damaged; deleted records return unless another replica leads",
+            disk.root(), start_file);
+    }
+    read_offsets(disk, high_watermark_file, read.high_watermarks);
+    read_offsets(disk, dirty_file, read.first_dirty);
     const auto clean = disk.exists(clean_marker);
     if (!clean) return std::unexpected(clean.error().message);
     read.clean = *clean;
     if (!read.clean) return read;
     const auto marker = io::read_file(disk, clean_marker, marker_with_sizes.size());
-    if (marker && base::as_text(*marker) == marker_with_sizes)
-        read_numbers(disk, size_file, read.sizes);
+    if (marker && base::as_text(*marker) == marker_with_sizes) read_sizes(disk, read.sizes);
     if (auto removed = disk.remove(clean_marker); !removed) {
         return std::unexpected(removed.error().message);
     }
@@ -195,9 +210,9 @@ io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkp
 bool write_sizes(io::disk& disk, const std::vector<checkpoint_row>& rows) {
     log::checkpoint_rows sizes;
     for (const auto& row : rows) {
-        if (row.replicated_bytes == 0) continue;
-        sizes.push_back(
-            {row.topic, std::to_string(row.index.value()), std::to_string(row.replicated_bytes)});
+        if (row.size.bytes == 0 && row.size.aborted == 0) continue;
+        sizes.push_back({row.topic, std::to_string(row.index.value()),
+                         std::to_string(row.size.bytes), std::to_string(row.size.aborted)});
     }
     return !sizes.empty() &&
            io::replace_file(disk, size_file, base::as_bytes(log::format_checkpoint(sizes)));

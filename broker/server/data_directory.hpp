@@ -33,7 +33,7 @@ std::expected<replication::recovered_checkpoints, std::string> read_checkpoints(
 using checkpoint_row = replication::replica_manager::checkpoint_row;
 // Writes the checkpoint files.
 io::disk_result<void> write_checkpoints(io::disk& disk, const std::vector<checkpoint_row>& rows);
-// Stores the sizes of the closed logs that have other replicas. False if none were stored.
+// Stores the sizes of the closed logs. False if none were stored.
 bool write_sizes(io::disk& disk, const std::vector<checkpoint_row>& rows);
 io::disk_result<void> mark_clean_stop(io::disk& disk, bool has_sizes = false);
 

@@ -48,7 +48,10 @@ std::expected<std::unique_ptr<engine>, std::string> engine::open(platform on,
     made->filesystem_ = std::move(*whole);
     auto recovered = read_checkpoints(disk);
     if (!recovered) return std::unexpected(recovered.error());
-    const auto synced = recovered->recovery_points[raft::metadata_directory];
+    // A node of a cluster can fetch the whole metadata log again.
+    const bool is_new =
+        made->startup_.has_other_voters() && !disk.exists(raft::metadata_directory).value_or(true);
+    const auto synced = is_new ? offset(0) : recovered->recovery_points[raft::metadata_directory];
     made->recovered_ = std::make_shared<replication::recovered_checkpoints>(std::move(*recovered));
     auto member = quorum_member::open(made->dialer(0), disk, made->startup_, made->self_, synced,
                                       made->random_);
@@ -290,11 +293,12 @@ io::task<engine::outcome> engine::begin_journals(bool were_read, bool had_conten
         const auto synced = log::sync_all(platform_.disk, filesystem_.get());
         if (!synced) co_return std::unexpected(synced.error().message);
     }
-    has_all_logs_ = were_read;
+    may_be_complete_ = were_read && !recovered_->has_lost_starts;
     bool has_restored_all = were_read;
     auto check = [&](shard_parts& part) {
         has_restored_all = has_restored_all && part.replicas->has_restored_all();
-        has_all_logs_ = has_all_logs_ && !part.replicas->has_lost_records();
+        for (const auto& each : part.replicas->with_lost_records())
+            loss_.partitions.emplace(each.topic, each.index);
     };
     co_await on_each_shard(check);
     replication::log_reopener::journal_keepers keepers;
@@ -329,18 +333,20 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
     if (startup_.cluster.is_broker) {
         profile.endpoints = std::move(endpoints);
         profile.defaults = topic_defaults(startup_);
-        if (!has_all_logs_) {
+        const bool has_all_logs = may_be_complete_ && loss_.partitions.empty();
+        const auto* last = member_->loader().image().broker(self_.node);
+        if (last && may_be_complete_ && incarnations_.inherit(last->registration.incarnation_id))
+            loss_.previous_epoch = last->epoch;
+        profile.loss = std::exchange(loss_, {});
+        // The next process would not know of the loss, unless this one has registered by then.
+        if (!has_all_logs) {
             const auto removed = incarnations_.remove();
             if (!removed) co_return std::unexpected(removed.error().message);
-        }
-        const auto* last = member_->loader().image().broker(self_.node);
-        if (last && incarnations_.inherit(last->registration.incarnation_id)) {
-            profile.previous_epoch = last->epoch;
         }
         incarnations_.add(incarnation_, startup_.flush_on_commit);
         store_incarnations();
         may_checkpoint_ = true;
-        if (!recovered_->clean || has_leftovers_ || !has_all_logs_) checkpoints_.invalidate();
+        if (!recovered_->clean || has_leftovers_ || !has_all_logs) checkpoints_.invalidate();
         co_await checkpoint_removals();
         co_await checkpoints_.await_valid();
         auto follow = [this](shard_parts& part) {
@@ -462,13 +468,15 @@ io::task<std::string> engine::trouble(status_check check) {
     co_await on_each_shard(look);
     auto text = describe(found);
     const auto& image = member_->loader().image();
-    const auto* entry = image.broker(self_.node);
+    const auto* entry = startup_.cluster.is_broker ? image.broker(self_.node) : nullptr;
     auto problem = lifecycle_->rejection().empty() ? member_->problem() : lifecycle_->rejection();
     if (problem.empty() && !has_started_) problem = "the node is starting";
     if (problem.empty() && ((entry && entry->fenced) || lifecycle_->has_stepped_down()))
         problem = "the controller has fenced this broker";
     if (!problem.empty()) co_return text + problem + "\n";
-    if (check != status_check::health || !has_caught_up_) text += describe_lag(image, self_.node);
+    if (entry) text += describe_shared_address(image, *entry);
+    if (entry && (check != status_check::health || !has_caught_up_))
+        text += describe_lag(image, self_.node);
     co_return check == status_check::cluster ? text + describe_risk(image, startup_) : text;
 }
 

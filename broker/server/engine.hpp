@@ -103,7 +103,8 @@ class engine {
     checkpointer checkpoints_;
     bool has_stored_incarnation_ = false;
     bool has_opened_logs_ = false;
-    bool has_all_logs_ = false;
+    bool may_be_complete_ = false;  // apart from the partitions in `loss_`
+    controller::partial_loss loss_;
     bool has_leftovers_ = false;
     bool may_checkpoint_ = false;  // the start no longer needs the checkpoints of the last run
     bool has_started_ = false;

@@ -39,7 +39,8 @@ io::disk_result<void> incarnation_file::store() const {
     return io::replace_file(disk_, incarnations_name, base::as_bytes(text));
 }
 
-io::disk_result<void> incarnation_file::remove() const {
+io::disk_result<void> incarnation_file::remove() {
+    rows_.clear();
     if (auto removed = disk_.remove(incarnations_name); !removed) return removed;
     return disk_.sync_directory(".");
 }

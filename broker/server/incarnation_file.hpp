@@ -27,7 +27,7 @@ class incarnation_file {
     void mark_synced();
 
     io::disk_result<void> store() const;
-    io::disk_result<void> remove() const;
+    io::disk_result<void> remove();
 
   private:
     io::disk& disk_;

@@ -344,6 +344,17 @@ std::vector<std::string> node::assigned_jobs() const {
     });
 }
 
+bool node::is_offered_by_others(const std::string& job) const {
+    auto& in = *parts_;
+    return in.is_running && run_here(in.home(), [&in, &job] {
+               const auto offers = [&](const auto& each) {
+                   return each.first != node_id(in.config.node_id) &&
+                          controller::has_label(each.second, job);
+               };
+               return std::ranges::any_of(in.engine->member().loader().image().brokers(), offers);
+           });
+}
+
 std::expected<std::unique_ptr<node>, std::string> node::start(config::broker_config config,
                                                               node_options options) {
     auto made = std::unique_ptr<node>(new node(std::make_unique<parts>()));

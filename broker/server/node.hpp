@@ -64,6 +64,8 @@ class node {
     // The offered jobs that this node has to run now. Each job belongs to one of the live brokers
     // that offer it. A node that has lost contact with the controller has none.
     std::vector<std::string> assigned_jobs() const;
+    // Whether another broker offers the job, or did when it stopped.
+    bool is_offered_by_others(const std::string& job) const;
     // Hands over its partitions, finishes running requests, syncs and marks a clean shutdown. May
     // be called more than once.
     void stop();

@@ -8,6 +8,12 @@ std::expected<std::unique_ptr<quorum_member>, std::string> quorum_member::open(
     const rpc::dialer& dialer, io::disk& disk, const config::broker_config& config,
     const identity& self, offset recovery_point, base::prng& random) {
     auto log = raft::metadata_log::open(disk, dialer.home, recovery_point);
+    if (!log && config.has_other_voters()) {
+        return std::unexpected(fmt::format(
+            "{}; if the other controllers are running, move {}/{} away, and this node fetches it "
+            "again",
+            log.error(), disk.root(), raft::metadata_directory));
+    }
     if (!log) return std::unexpected(log.error());
     if (auto problem = raft::check_voters(**log, quorum_options(config, self))) {
         return std::unexpected(fmt::format("{}: {}", disk.root(), *problem));
@@ -45,8 +51,12 @@ io::task<void> quorum_member::register_voter(controller::node_profile profile) {
 }
 
 std::string quorum_member::problem() const {
-    if (log_->is_offline() || quorum_.leader() != no_node) return {};
+    if (log_->is_offline()) return {};
     const auto details = client_.problems();
+    if (quorum_.leader() != no_node) {
+        const bool is_stuck = !loader_.is_caught_up() && !details.empty();
+        return is_stuck ? "the metadata has not been fetched; " + details : std::string();
+    }
     return fmt::format("the metadata quorum has no leader; it needs {} of its {} voters{}{}",
                        quorum_.settings().voters.size() / 2 + 1, quorum_.settings().voters.size(),
                        details.empty() ? "" : "; ", details);

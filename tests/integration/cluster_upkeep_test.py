@@ -41,6 +41,7 @@ def uses_the_settings_of_the_asked_node(cluster):
         assert len(cluster.partitions(name)) == partitions
     wait_for(lambda: "num.partitions=6, but broker 2 has num.partitions=2" in cluster[1].log(), 30,
              "node 1 reports the difference")
+    assert "but broker 2 has log.retention.ms=360000000" in cluster[1].log()
     cluster.tool("kafka-configs", "--alter", "--broker-defaults", "--add-config",
                  "min.insync.replicas=1")
     wait_for(lambda: "min.insync.replicas=2 has no effect" in cluster[1].log(), 30,
@@ -154,9 +155,38 @@ def keeps_other_partitions_online(cluster):
              "node 1 leads the partition again")
 
 
+def elects_a_whole_replica_of_each_partition(cluster):
+    names = {each: f"of{each.number}" for each in cluster.members}
+    for name in names.values():
+        cluster.create(name, 1, replica_assignment=[[1, 2, 3]], config={"min.insync.replicas": "2"})
+        assert await_lead(cluster[1], name).produce(name, 0, batch([b"a"])) == (0, 0)
+    cluster.await_in_sync()
+    cluster.stop()
+    for each, name in names.items():
+        os.remove(segments(each, name)[0])
+    cluster.start()
+    for name in names.values():
+        assert await_lead(cluster[1], name).read_all(name, 0) == [(0, b"a")]
+    assert not any("unclean election" in each.log() for each in cluster.members)
+
+
+def fetches_a_damaged_metadata_log_again(cluster):
+    node = cluster[3]
+    node.stop()
+    with open(segments(node, "__cluster_metadata")[0], "r+b") as file:
+        file.seek(900)
+        file.write(b"XXXX")
+    node.launch()
+    assert node.process.wait(60) != 0 and "away, and this node fetches it again" in node.log()
+    shutil.rmtree(f"{node.data}/__cluster_metadata-0")
+    node.start()
+    await_status(node, "/ready/cluster", 200)
+    assert segments(node, "t")
+
+
 def three_nodes():
     cluster = Cluster(leader_imbalance_check_interval_seconds=1, offsets_topic_num_partitions=1)
-    cluster[2].environment["KAFKA_NUM_PARTITIONS"] = "2"
+    cluster[2].environment.update(KAFKA_NUM_PARTITIONS="2", KAFKA_LOG_RETENTION_HOURS="100")
     with cluster:
         uses_the_settings_of_the_asked_node(cluster)
         recreates_the_longest_name(cluster)
@@ -165,6 +195,8 @@ def three_nodes():
         repairs_a_loss_that_offsets_do_not_show(cluster)
         repairs_for_the_coordinator(cluster)
         keeps_other_partitions_online(cluster)
+        elects_a_whole_replica_of_each_partition(cluster)
+        fetches_a_damaged_metadata_log_again(cluster)
 
 
 def reads_offsets_below_the_minimum_and_retires_a_broker():

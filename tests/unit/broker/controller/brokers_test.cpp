@@ -2,6 +2,7 @@
 // Method: the requests of four brokers go into the pure core.
 #include <gtest/gtest.h>
 
+#include "broker/controller/core/partial_loss.hpp"
 #include "tests/support/joining.hpp"
 
 namespace weir::broker::controller {
@@ -131,6 +132,24 @@ TEST_F(clusters, elect_an_eligible_replica_only_if_it_has_kept_its_data) {
     test::join(core_, {.id = 2, .epoch = 22, .previous_epoch = 2});
     EXPECT_EQ(partition().leader, node_id(2));
     EXPECT_FALSE(partition().is_recovering);
+}
+
+TEST_F(clusters, take_the_eligibility_only_for_the_partitions_that_a_broker_has_lost) {
+    protocol::create_topics_request creation;
+    creation.topics.push_back({.name = "u", .num_partitions = -1, .replication_factor = -1});
+    creation.topics[0].assignments.push_back({.broker_ids = ids({1, 2, 3})});
+    core_.create_topics(creation);
+    fence({3, 2, 1});
+    auto request = test::registration_of({.id = 2, .epoch = 40});
+    write_loss({.previous_epoch = 2, .partitions = {{topic().id, partition_index(0)}}}, request);
+    EXPECT_EQ(request.previous_broker_epoch, -1);  // for Kafka's controller
+    core_.set_position(0, offset(40));
+    core_.broker_registration(request);
+    beat(2, 40);
+    EXPECT_EQ(partition().elr, ids({1}));
+    EXPECT_EQ(partition().leader, no_node);
+    EXPECT_EQ(topic("u").partitions[0].leader, node_id(2));
+    EXPECT_FALSE(topic("u").partitions[0].is_recovering);
 }
 
 TEST_F(clusters, keep_a_replica_eligible_across_a_registration_that_was_never_unfenced) {

@@ -139,10 +139,11 @@ TEST_F(followers, stay_incomplete_without_their_first_segment_until_they_start_a
     copy(batches(0));
     test::flush(*log_, *disk_);
     ASSERT_TRUE(log_->close().has_value());
-    const open_options options{.recovery_point = offset(12),
-                               .clean = true,
-                               .size_at_stop = log_->size_bytes(),
-                               .is_replicated = true};
+    const open_options options{
+        .recovery_point = offset(12),
+        .clean = true,
+        .size_at_stop = {.bytes = static_cast<std::int64_t>(log_->size_bytes())},
+        .is_replicated = true};
     log_.reset();
     EXPECT_FALSE(test::open_log(*disk_, options)->has_lost_records());
     ASSERT_TRUE(disk_->remove("t-0/00000000000000000000.log").has_value());
@@ -153,6 +154,41 @@ TEST_F(followers, stay_incomplete_without_their_first_segment_until_they_start_a
     EXPECT_EQ(log_->end_offset(), offset(12));
     ASSERT_TRUE(log_->restart_at(offset(0)).has_value());
     EXPECT_FALSE(open(*disk_)->is_incomplete());
+}
+
+TEST_F(followers, tell_lost_segments_from_deleted_ones_after_a_crash) {
+    const auto is_incomplete = [this](std::string_view lost, std::string_view as, bool compacts) {
+        disk_ = std::make_unique<test::fault_disk>();
+        log_ = open(*disk_);
+        copy(batches(0));
+        test::flush(*log_, *disk_);
+        log_.reset();
+        const auto path = "t-0/0000000000000000000" + std::string(lost);
+        EXPECT_TRUE(disk_->rename(path, path + std::string(as)).has_value());
+        open_options options{.recovery_point = offset(12), .is_replicated = true};
+        options.config.compacted = compacts;
+        (void)test::open_log(*disk_, options);
+        return test::open_log(*disk_, options)->is_incomplete();
+    };
+    EXPECT_TRUE(is_incomplete("0.log", ".gone", false));
+    EXPECT_FALSE(is_incomplete("0.log", ".deleted", false));
+    EXPECT_TRUE(is_incomplete("4.log", ".gone", true));
+}
+
+TEST_F(followers, end_in_a_sealed_segment_that_has_become_shorter) {
+    for (const std::size_t kept : {0U, 30U}) {
+        copy(batches(log_->end_offset().value()));
+        test::flush(*log_, *disk_);
+        log_.reset();
+        const std::string path = "t-0/00000000000000000004.log";
+        auto content = disk_->content_of(path);
+        content.resize(kept);
+        disk_->put(path, content);
+        log_ = test::open_log(*disk_, {.config = {.segment_bytes = 200},
+                                       .recovery_point = offset(12),
+                                       .is_replicated = true});
+        EXPECT_EQ(log_->end_offset(), offset(4)) << kept;
+    }
 }
 
 TEST_F(followers, know_that_they_lack_records_after_damage_above_the_recovery_point) {
@@ -170,8 +206,8 @@ TEST_F(followers, overwrite_a_damaged_batch_with_that_of_another_replica) {
     test::flush(*log_, *disk_);
     const std::string path = "t-0/00000000000000000004.log";
     const auto whole = disk_->content_of(path);
-    // The length, the magic byte, the checksum and a record of the second batch.
-    for (const std::size_t within : {11U, 16U, 18U, 70U}) {
+    // The base offset, the length, the magic byte, the checksum and a record of the second batch.
+    for (const std::size_t within : {5U, 7U, 11U, 16U, 18U, 70U}) {
         EXPECT_FALSE(log_->find_damage(offset(4)));
         disk_->rot(path, whole.size() / 2 + within);
         ASSERT_EQ(log_->find_damage(offset(4)), offset(6)) << within;

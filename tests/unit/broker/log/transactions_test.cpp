@@ -127,6 +127,24 @@ TEST_F(transactions, a_damaged_index_of_aborted_ones_is_made_again) {
     }
 }
 
+TEST_F(transactions, a_removed_index_of_aborted_ones_is_made_again) {
+    add(1, 0);
+    end_transaction(*log_, 1, false);
+    const auto before = aborted();
+    for (const bool is_clean : {true, false}) {
+        reopen(true);
+        const broker::log::open_options options{
+            .recovery_point = offset(2),
+            .clean = is_clean,
+            .size_at_stop = is_clean ? log_->checked_size() : broker::log::log_size()};
+        log_.reset();
+        ASSERT_TRUE(disk_.remove("t-0/00000000000000000000.txnindex").has_value());
+        if (!is_clean) ASSERT_TRUE(disk_.remove("t-0/00000000000000000000.index").has_value());
+        log_ = open_log(disk_, options);
+        EXPECT_EQ(aborted(), before) << is_clean;
+    }
+}
+
 TEST_F(transactions, a_stop_on_a_full_disk_keeps_the_aborted_transactions) {
     add(1, 0);
     end_transaction(*log_, 1, false);
