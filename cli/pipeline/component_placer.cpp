@@ -9,11 +9,14 @@ namespace {
 constexpr auto placement_interval = std::chrono::milliseconds(50);
 // Nodes that start together have made their offers after this time, so nothing is moved twice.
 constexpr auto offer_grace = std::chrono::milliseconds(300);
+// A node that restarts offers nothing for a moment.
+constexpr auto cleanup_grace = std::chrono::seconds(10);
 
 }  // namespace
 
-component_placer::component_placer(broker::node& node, std::vector<std::string> keys, actions act)
-    : node_(node), act_(std::move(act)), keys_(std::move(keys)) {
+component_placer::component_placer(broker::node& node, std::vector<std::string> keys, actions act,
+                                   cleanups pending)
+    : node_(node), act_(std::move(act)), keys_(std::move(keys)), pending_(std::move(pending)) {
     thread_.post([this] { run(); });
 }
 
@@ -24,9 +27,13 @@ component_placer::~component_placer() {
 }
 
 void component_placer::change(std::vector<std::string> keys,
-                              const std::function<void(std::set<std::string>&)>& edit) {
+                              const std::function<cleanups(std::set<std::string>&)>& edit) {
     const std::lock_guard lock(mutex_);
-    edit(running_);
+    pending_.merge(edit(running_));
+    for (const auto& key : keys) {
+        pending_.erase(key);
+        unoffered_since_.erase(key);
+    }
     is_offered_ = is_offered_ && keys == keys_;
     keys_ = std::move(keys);
 }
@@ -37,9 +44,23 @@ void component_placer::run() {
         const bool is_new_offer = !is_offered_ && node_.offer_jobs(keys_);
         is_offered_ = is_offered_ || is_new_offer;
         if (!is_new_offer) place();
+        clean_up();
         changed_.wait_for(lock, is_new_offer ? offer_grace : placement_interval,
                           [this] { return is_stopping_; });
     }
+}
+
+void component_placer::clean_up() {
+    const auto now = std::chrono::steady_clock::now();
+    std::erase_if(pending_, [&](const auto& each) {
+        const auto& [key, cleanup] = each;
+        if (node_.is_offered_by_others(key)) unoffered_since_.erase(key);
+        if (now - unoffered_since_.try_emplace(key, now).first->second < cleanup_grace)
+            return false;
+        unoffered_since_.erase(key);
+        cleanup();
+        return true;
+    });
 }
 
 void component_placer::place() {

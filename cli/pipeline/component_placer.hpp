@@ -2,8 +2,10 @@
 // thread starts and stops them as nodes come and go.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <set>
 #include <string>
@@ -23,17 +25,23 @@ class component_placer {
         std::function<void(const std::string&)> await_stop;
     };
 
-    component_placer(broker::node& node, std::vector<std::string> keys, actions act);
+    // By key: what to do when a component that has left this node's file is in no other either.
+    using cleanups = std::map<std::string, std::function<void()>>;
+
+    component_placer(broker::node& node, std::vector<std::string> keys, actions act,
+                     cleanups pending);
     // Leaves the running components to the caller.
     ~component_placer();
 
     // Runs `edit` with the keys of the components that run here, and offers `keys` from then on.
+    // `edit` returns the cleanups that have to wait.
     void change(std::vector<std::string> keys,
-                const std::function<void(std::set<std::string>&)>& edit);
+                const std::function<cleanups(std::set<std::string>&)>& edit);
 
   private:
     void run();
     void place();
+    void clean_up();
 
     broker::node& node_;
     actions act_;
@@ -41,6 +49,8 @@ class component_placer {
     std::condition_variable changed_;
     std::vector<std::string> keys_;
     std::set<std::string> running_;
+    cleanups pending_;
+    std::map<std::string, std::chrono::steady_clock::time_point> unoffered_since_;
     bool is_offered_ = false;
     bool is_stopping_ = false;
     broker::io::blocking_thread thread_{"placer"};

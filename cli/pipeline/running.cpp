@@ -184,8 +184,12 @@ std::optional<component> running_pipeline::component_named(const std::string& ke
     return found == all.end() ? std::nullopt : std::optional(*found);
 }
 
+bool running_pipeline::is_placed() const {
+    return node_ != nullptr && node_->is_clustered();
+}
+
 void running_pipeline::start_components() {
-    if (node_ == nullptr || !node_->is_clustered()) {
+    if (!is_placed()) {
         for (const auto& each : current_.what.components)
             start_component(each);
         return;
@@ -203,7 +207,8 @@ void running_pipeline::start_components() {
     placer_ = std::make_unique<component_placer>(
         *node_, keys(),
         component_placer::actions{
-            .start = start, .request_stop = request_stop, .await_stop = await_stop});
+            .start = start, .request_stop = request_stop, .await_stop = await_stop},
+        std::exchange(postponed_, {}));
 }
 
 void running_pipeline::start_component(const component& what) {
@@ -280,7 +285,13 @@ void running_pipeline::forget(const component& gone, const absent_component& fou
         return;
     }
     base::log_info("{} was removed from the pipeline file", name);
-    remove_component(gone);
+    is_placed() ? postpone_removal(gone) : remove_component(gone);
+}
+
+// Other nodes may still run the component, and need its slot or files.
+void running_pipeline::postpone_removal(const component& what) {
+    base::log_info("{} is cleaned up when no other node has it in its file", name_of(what));
+    postponed_[name_of(what)] = [this, what] { remove_component(what); };
 }
 
 void running_pipeline::take(connect::pipeline::reading read) {
@@ -323,8 +334,10 @@ void running_pipeline::reload() {
     const auto before = current_.what;
     take(std::move(read));
     if (placer_) {
-        placer_->change(keys(),
-                        [&](std::set<std::string>& here) { apply(changes, before, &here); });
+        placer_->change(keys(), [&](std::set<std::string>& here) {
+            apply(changes, before, &here);
+            return std::exchange(postponed_, {});
+        });
     } else {
         apply(changes, before, nullptr);
     }
@@ -340,7 +353,11 @@ void running_pipeline::apply(const connect::pipeline::difference& changes,
         const bool another = was != nullptr && now != nullptr && was->type != now->type;
         const auto key = connect::stores::component_key(each.of, each.name);
         const bool is_here = placed_here == nullptr || placed_here->contains(key);
-        if (each.kind == change_kind::removed || another) {
+        if (each.kind == change_kind::removed && placed_here != nullptr &&
+            node_->is_offered_by_others(key)) {
+            if (placed_here->erase(key) > 0) (void)worker_->forget(id_of(*was));
+            postpone_removal(*was);
+        } else if (each.kind == change_kind::removed || another) {
             remove_component(*was);
             if (placed_here != nullptr) placed_here->erase(key);
         }

@@ -51,6 +51,8 @@ class running_pipeline {
     void start_component(const connect::pipeline::component& what);
     void update_component(const connect::pipeline::component& what);
     void remove_component(const connect::pipeline::component& what);
+    void postpone_removal(const connect::pipeline::component& what);
+    bool is_placed() const;
     void forget_absent();
     void forget(const connect::pipeline::component& gone,
                 const connect::stores::absent_component& found);
@@ -76,6 +78,7 @@ class running_pipeline {
     current_pipeline current_;  // under mutex_
     std::unique_ptr<connect::worker::worker> worker_;
     std::unique_ptr<connect::http::server> server_;
+    component_placer::cleanups postponed_;      // until they are passed to the placer
     std::unique_ptr<component_placer> placer_;  // null: this node runs all components
 };
 

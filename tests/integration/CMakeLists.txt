@@ -32,6 +32,7 @@ weir_integration_tests(packaging quickstart install header_upgrade help)
 weir_integration_tests(cluster
   cluster cluster_faults cluster_power cluster_replicas cluster_pipeline cluster_upkeep
   cluster_position compat_cluster)
+weir_integration_tests("cluster;postgres" cluster_capture)
 weir_integration_tests("cluster;full_only" cluster_upgrade)
 weir_integration_tests(broker
   bad_load bad_size bad_batches bad_frames disk_fault disk_full restart compat crash crash_changes
