@@ -49,9 +49,10 @@ std::expected<std::unique_ptr<engine>, std::string> engine::open(platform on,
     auto recovered = read_checkpoints(disk);
     if (!recovered) return std::unexpected(recovered.error());
     // A node of a cluster can fetch the whole metadata log again.
-    const bool is_new =
+    const bool has_no_log =
         made->startup_.has_other_voters() && !disk.exists(raft::metadata_directory).value_or(true);
-    const auto synced = is_new ? offset(0) : recovered->recovery_points[raft::metadata_directory];
+    const auto synced =
+        has_no_log ? offset(0) : recovered->recovery_points[raft::metadata_directory];
     made->recovered_ = std::make_shared<replication::recovered_checkpoints>(std::move(*recovered));
     auto member = quorum_member::open(made->dialer(0), disk, made->startup_, made->self_, synced,
                                       made->random_);
