@@ -3,6 +3,7 @@ Method: one cluster of two brokers of ours and one of Kafka's, under a quorum of
 of Kafka's. Each leads and follows, one of each is killed, and the logs must end up equal."""
 import glob
 import os
+import signal
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -85,6 +86,20 @@ def under_our_quorum():
             exercise(cluster, kafka, restart_kafka=True)
 
 
+def waits_for_a_paused_jvm():
+    """The pause is longer than the silence that Weir's brokers are allowed."""
+    with Cluster(weir_broker_silence_timeout_ms=2500, broker_session_timeout_ms=60_000) as cluster:
+        with KafkaNode(node_id=9, process_roles="broker", controller_quorum_voters=cluster.voters,
+                       listeners=f"PLAINTEXT://127.0.0.1:{free_port()}") as kafka:
+            cluster.create("t", 1, replica_assignment=[[9, 1, 2]])
+            load = Load(cluster.address, "t", 1)
+            kafka.process.send_signal(signal.SIGSTOP)
+            load.run_for(5)
+            kafka.process.send_signal(signal.SIGCONT)
+            load.finish()
+            assert not any("fencing broker 9" in each.log() for each in cluster.members)
+
+
 def under_kafkas_quorum():
     port, controller_port = free_port(), free_port()
     voters = f"9@127.0.0.1:{controller_port}"
@@ -96,4 +111,5 @@ def under_kafkas_quorum():
 
 
 under_our_quorum()
+waits_for_a_paused_jvm()
 under_kafkas_quorum()

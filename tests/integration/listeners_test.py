@@ -57,6 +57,14 @@ def connections_are_counted_over_all_listeners():
         node.stop()
 
 
+def brokers_connect_when_clients_hold_every_connection():
+    node, first, second = two_listeners(max_connections="1", inter_broker_listener_name="SECOND")
+    with node:
+        held = served(first, "127.0.0.2")
+        assert held and not served(first, "127.0.0.3")
+        assert served(second, "127.0.0.3")
+
+
 def half_sent(port, sent):
     """A request of 16 MiB of which `sent` bytes are sent."""
     client = Connection(port, 20)
@@ -82,4 +90,5 @@ def memory_is_shared_by_all_listeners():
 
 
 connections_are_counted_over_all_listeners()
+brokers_connect_when_clients_hold_every_connection()
 memory_is_shared_by_all_listeners()
