@@ -9,6 +9,7 @@ namespace {
 
 constexpr int checks_per_session = 8;
 constexpr int checks_per_silence = 24;
+constexpr io::duration check_pause_min = std::chrono::milliseconds(1);
 
 }  // namespace
 
@@ -74,6 +75,9 @@ void controller::check_brokers() {
         fence(broker, epoch, "its connection was reset and it accepts no new one");
     const auto now = quorum_.home().now();
     if (now >= check_due_) check_sessions();
+    if (watch_.has_pinged_brokers())
+        check_due_ = std::min(check_due_, now + std::max(settings_.silence_max / checks_per_silence,
+                                                         check_pause_min));
     if (now >= review_due_) {
         review_due_ = now + settings_.review_interval;
         if (core_->image().brokers().size() > 1) {
@@ -89,9 +93,7 @@ void controller::check_sessions() {
     // After a pause of this process, heartbeats and answers may be waiting in its sockets.
     if (now - check_due_ > session / 4) core_now().extend_sessions();
     if (now - check_due_ > silence / 5) patient_until_ = now + silence / 5;
-    auto pause = session / checks_per_session;
-    if (watch_.has_pinged_brokers()) pause = std::min(pause, silence / checks_per_silence);
-    check_due_ = now + std::max<io::duration>(pause, std::chrono::milliseconds(1));
+    check_due_ = now + std::max(session / checks_per_session, check_pause_min);
     for (const auto& [broker, epoch] : core_now().expired_brokers())
         fence(broker, epoch, "it sent no heartbeat within broker.session.timeout.ms");
     if (now < patient_until_) return;

@@ -60,9 +60,7 @@ io::disk_result<void> partition_log::recovery::recover(const open_options& optio
         if (!looked) return std::unexpected(looked.error());
         trusted = *looked;
     }
-    if (!was_empty) {
-        if (auto noted = note_hidden_loss(options, trusted); !noted) return noted;
-    }
+    if (auto noted = note_hidden_loss(options, trusted); !noted) return noted;
     leader_epochs saved;
     if (!trusted) {
         (void)epochs_.load(disk_, directory_);

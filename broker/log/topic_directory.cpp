@@ -88,6 +88,7 @@ io::disk_result<std::unique_ptr<partition_log>> open_for_topic(io::disk& disk, b
     }
     // Checkpoints are by name: those of an older topic of this name are not for this one.
     if (found != id) options.recovery_point = options.start_offset = offset(0);
+    if (found != id) options.size_at_stop.aborted = 0;
     auto opened = partition_log::open(disk, memory, options);
     if (!opened || found == id) return opened;
     if ((*opened)->end_offset() > offset(0)) {

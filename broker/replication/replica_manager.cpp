@@ -86,6 +86,7 @@ void replica_manager::restore_from(std::shared_ptr<const log::journal_content> j
 }
 
 void replica_manager::use_journal(std::uint64_t bytes) {
+    has_opened_first_logs_ = true;
     to_restore_.reset();
     commits_.use_journal(options_.durable_commit ? bytes : 0);
 }
@@ -186,7 +187,8 @@ log::open_options replica_manager::options_at_start(const std::string& directory
         options.recovery_point = recovery->second;
         options.clean = checkpoints_->clean;
         const auto size = checkpoints_->sizes.find(directory);
-        if (size != checkpoints_->sizes.end()) options.size_at_stop = size->second;
+        if (size != checkpoints_->sizes.end() && !has_opened_first_logs_)
+            options.size_at_stop = size->second;
     }
     const auto start = checkpoints_->log_starts.find(directory);
     if (start != checkpoints_->log_starts.end()) options.start_offset = start->second;
@@ -243,7 +245,9 @@ void replica_manager::open_partition(const controller::metadata_image& image,
     }
     const auto& log = **opened;
     const auto stored_end = std::max(options.recovery_point, high_watermark);
-    const bool is_short = !log.is_offline() && log.end_offset() < stored_end;
+    // A log that is opened later may belong to a topic that was created again meanwhile.
+    const bool is_short =
+        !has_opened_first_logs_ && !log.is_offline() && log.end_offset() < stored_end;
     if (is_short && image.partition(topic.id, index)->replicas.size() > 1) {
         base::log_warn("{}: this replica has lost the offsets {} to {}", directory,
                        log.end_offset(), stored_end - 1);

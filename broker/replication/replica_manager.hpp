@@ -197,6 +197,7 @@ class replica_manager {
     bool closed_cleanly_ = false;
     std::shared_ptr<const log::journal_content> to_restore_;
     bool restored_all_ = true;
+    bool has_opened_first_logs_ = false;
     std::vector<partition_key> with_lost_records_;
     bool has_removed_ = false;
     bool is_retired_ = false;

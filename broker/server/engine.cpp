@@ -298,8 +298,12 @@ io::task<engine::outcome> engine::begin_journals(bool were_read, bool had_conten
     bool has_restored_all = were_read;
     auto check = [&](shard_parts& part) {
         has_restored_all = has_restored_all && part.replicas->has_restored_all();
-        for (const auto& each : part.replicas->with_lost_records())
-            loss_.partitions.emplace(each.topic, each.index);
+        for (const auto& [topic, index] : part.replicas->with_lost_records()) {
+            const auto replica = part.replicas->find(topic, index);
+            const bool is_offline = replica && replica->log().is_offline();
+            loss_.partitions[{topic, index}] =
+                is_offline ? controller::loss_kind::unreadable : controller::loss_kind::lost;
+        }
     };
     co_await on_each_shard(check);
     replication::log_reopener::journal_keepers keepers;

@@ -6,7 +6,7 @@ import signal
 import sys
 
 
-from cluster import Cluster, Member, write_file
+from cluster import Cluster, write_file
 from node import WEIR, wait_for
 from reading import read_to_end
 

@@ -34,6 +34,7 @@ io::task<void> clients::run_reassignments() {
     for (auto moved = all.front(); !is_finishing_;) {
         co_await io::sleep_until(host_.home, world_.now() + world_.between(0s, 6s));
         std::vector<int> replicas;
+        replicas.reserve(options_.brokers.size());
         for (const auto each : options_.brokers)
             replicas.push_back(each.value());
         for (std::size_t index = 1; index < replicas.size(); ++index)

@@ -412,6 +412,7 @@ constexpr std::array scripts = {
 
 std::vector<std::string_view> script_names() {
     std::vector<std::string_view> names;
+    names.reserve(std::size(scripts));
     for (const auto& each : scripts)
         names.push_back(each.name);
     return names;

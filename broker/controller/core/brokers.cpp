@@ -4,6 +4,8 @@
 //
 // A broker is unfenced only after it has applied its own registration, and that batch takes all
 // leaderships from its previous process. A restarted broker therefore never continues an epoch.
+#include <ranges>
+
 #include "broker/controller/core/controller_core.hpp"
 #include "broker/controller/core/partial_loss.hpp"
 
@@ -81,7 +83,7 @@ plan<protocol::broker_registration_response> controller_core::broker_registratio
         std::erase(wanted.isr, id);
         rules.lost_data = id;
     };
-    for (const auto& [topic, index] : lost) {
+    for (const auto& [topic, index] : lost | std::views::keys) {
         if (image_.partition(topic, index)) change(topic, index, drop, out.records);
     }
     remove_from_isrs(id, !has_all, out.records);

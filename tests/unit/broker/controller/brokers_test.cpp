@@ -141,7 +141,9 @@ TEST_F(clusters, take_the_eligibility_only_for_the_partitions_that_a_broker_has_
     core_.create_topics(creation);
     fence({3, 2, 1});
     auto request = test::registration_of({.id = 2, .epoch = 40});
-    write_loss({.previous_epoch = 2, .partitions = {{topic().id, partition_index(0)}}}, request);
+    write_loss(
+        {.previous_epoch = 2, .partitions = {{{topic().id, partition_index(0)}, loss_kind::lost}}},
+        request);
     EXPECT_EQ(request.previous_broker_epoch, -1);  // for Kafka's controller
     core_.set_position(0, offset(40));
     core_.broker_registration(request);
@@ -150,6 +152,20 @@ TEST_F(clusters, take_the_eligibility_only_for_the_partitions_that_a_broker_has_
     EXPECT_EQ(partition().leader, no_node);
     EXPECT_EQ(topic("u").partitions[0].leader, node_id(2));
     EXPECT_FALSE(topic("u").partitions[0].is_recovering);
+}
+
+TEST_F(clusters, prefer_a_replica_that_was_unreadable_to_a_last_leader_that_has_lost_records) {
+    fence({3, 2, 1});
+    for (const auto& [id, kind] : {std::pair(1, loss_kind::lost), {2, loss_kind::unreadable}}) {
+        EXPECT_EQ(partition().leader, no_node);
+        auto request = test::registration_of({.id = id, .epoch = 40 + id});
+        write_loss({.previous_epoch = id, .partitions = {{{topic().id, partition_index(0)}, kind}}},
+                   request);
+        core_.set_position(0, offset(40 + id));
+        core_.broker_registration(request);
+        beat(id, 50);
+    }
+    EXPECT_EQ(partition().leader, node_id(2));
 }
 
 TEST_F(clusters, keep_a_replica_eligible_across_a_registration_that_was_never_unfenced) {

@@ -154,6 +154,7 @@ TEST_F(followers, stay_incomplete_without_their_first_segment_until_they_start_a
     EXPECT_EQ(log_->end_offset(), offset(12));
     ASSERT_TRUE(log_->restart_at(offset(0)).has_value());
     EXPECT_FALSE(open(*disk_)->is_incomplete());
+    EXPECT_TRUE(test::open_log(*disk_, options)->is_incomplete());  // no segment is left
 }
 
 TEST_F(followers, tell_lost_segments_from_deleted_ones_after_a_crash) {
