@@ -97,6 +97,10 @@ void broker_lifecycle::wake() {
     loader_.changed().notify_all();
 }
 
+void broker_lifecycle::report_loss(const topic_id& topic, partition_index index) {
+    if (profile_.loss.partitions.emplace(topic, index).second) has_unsent_loss_ = true;
+}
+
 void broker_lifecycle::set_cordoned(bool is_cordoned) {
     if (std::exchange(is_cordoned_, is_cordoned) != is_cordoned) wake();
 }
@@ -151,6 +155,8 @@ io::task<void> broker_lifecycle::run() {
     while (!is_stopping_ && !has_left_ && rejection_.empty()) {
         if (epoch_ >= 0) {
             co_await send_heartbeat();
+            if (has_unsent_loss_ && own_entry() != nullptr)
+                has_unsent_loss_ = co_await send_registration() != error_code::none;
             co_await pause(is_leaving_ ? io::duration(short_pause) : times_.heartbeat_interval);
             continue;
         }

@@ -63,6 +63,8 @@ class broker_lifecycle {
 
     // Stores other endpoints or labels. Leader epochs are kept.
     io::task<error_code> amend(node_profile profile);
+    // Has the controller stop counting on a replica, if it understands partial_loss.
+    void report_loss(const topic_id& topic, partition_index index);
     void set_cordoned(bool is_cordoned);
     // Sends the next heartbeat now.
     void wake();
@@ -96,6 +98,7 @@ class broker_lifecycle {
     std::uint64_t wakes_sent_ = 0;
     std::uint64_t wakes_confirmed_ = 0;
     bool is_cordoned_ = false;
+    bool has_unsent_loss_ = false;
     bool is_unfit_ = false;
     bool has_stepped_down_ = false;
     bool is_deposed_ = false;

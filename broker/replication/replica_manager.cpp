@@ -228,8 +228,9 @@ void replica_manager::open_partition(const controller::metadata_image& image,
     const auto directory = directory_of(topic.name, index);
     // The checkpoints describe the replica that was here at the start.
     const bool is_first = !was_here_before({.topic = topic.id, .index = index});
-    const auto options = is_first ? options_at_start(directory, policy.log)
-                                  : log::open_options{.directory = directory, .config = policy.log};
+    auto options = is_first ? options_at_start(directory, policy.log)
+                            : log::open_options{.directory = directory, .config = policy.log};
+    options.is_replicated = image.partition(topic.id, index)->replicas.size() > 1;
     const auto stored = checkpoints_->high_watermarks.find(directory);
     const bool is_stored = is_first && stored != checkpoints_->high_watermarks.end();
     const auto high_watermark = is_stored ? stored->second : offset(0);
@@ -248,11 +249,15 @@ void replica_manager::open_partition(const controller::metadata_image& image,
     // A log that is opened later may belong to a topic that was created again meanwhile.
     const bool is_short =
         !has_opened_first_logs_ && !log.is_offline() && log.end_offset() < stored_end;
-    if (is_short && image.partition(topic.id, index)->replicas.size() > 1) {
+    if (is_short && options.is_replicated) {
         base::log_warn("{}: this replica has lost the offsets {} to {}", directory,
                        log.end_offset(), stored_end - 1);
     }
-    const bool may_lack_records = log.is_offline() || log.has_lost_records() || is_short;
+    // A log that can be reopened is judged then, and may be whole.
+    if (log.may_come_back() && !has_opened_first_logs_)
+        unchecked_.insert({.topic = topic.id, .index = index});
+    const bool may_lack_records =
+        log.is_offline() ? !log.may_come_back() : log.has_lost_records() || is_short;
     if (may_lack_records && may_be_elected(image, *image.partition(topic.id, index), options_.self))
         with_lost_records_.push_back({.topic = topic.id, .index = index});
     make_partition(topic, policy, {.index = index, .high_watermark = high_watermark},
@@ -277,6 +282,19 @@ io::disk_result<void> replica_manager::remove_journal() {
     return log::remove_journal(disk_, options_.shard_index);
 }
 
+// Whether a log that could not be opened at the start has lost records, and could still be elected.
+bool replica_manager::awaits_dismissal(const partition& old, const log::partition_log& opened) {
+    const auto key = old.key();
+    if (!unchecked_.contains(key) || old.is_sole_replica()) return false;
+    const bool is_known = std::ranges::find(with_lost_records_, key) != with_lost_records_.end();
+    const bool is_short = opened.end_offset() < old.log().synced_offset();
+    if (!is_known && !is_short && !opened.has_lost_records()) return false;
+    if (!is_known) with_lost_records_.push_back(key);
+    const auto& state = *image().partition(key.topic, key.index);
+    return controller::has_node(state.isr, options_.self) ||
+           controller::has_node(state.elr, options_.self);
+}
+
 io::disk_result<void> replica_manager::reopen(const partition_ref& old,
                                               const log::journal_content& journaled) {
     const auto* topic = image().topic(old->id());
@@ -285,6 +303,13 @@ io::disk_result<void> replica_manager::reopen(const partition_ref& old,
     auto opened = open_log(old->log().reopening(), *topic, index, &journaled);
     if (!opened) return std::unexpected(std::move(opened.error()));
     auto& log = **opened;
+    if (awaits_dismissal(*old, log)) {
+        return std::unexpected(io::disk_error{
+            .code = EBADMSG,
+            .message =
+                fmt::format("{}: records are missing, and the controller still counts on them",
+                            log.directory())});
+    }
     if (log.end_offset() < old->high_watermark()) {
         return std::unexpected(io::disk_error{
             .code = EBADMSG,
@@ -302,6 +327,7 @@ io::disk_result<void> replica_manager::reopen(const partition_ref& old,
                                       .barred_epoch = old->leader_epoch()},
                                      std::move(*opened));
     made->become(acting_as(), *image().partition(topic->id, index));
+    unchecked_.erase(old->key());
     commits_.forget(old);
     to_flush_.erase(old);
     old->close();

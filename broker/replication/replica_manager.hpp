@@ -175,6 +175,7 @@ class replica_manager {
                                  partition_options options,
                                  std::unique_ptr<log::partition_log> log);
     replica_policy policy_for(const topic_policy& policy, partition_index index) const;
+    bool awaits_dismissal(const partition& old, const log::partition_log& opened);
     void open_partition(const controller::metadata_image& image,
                         const controller::topic_image& topic, partition_index index);
     log::open_options options_at_start(const std::string& directory, const log::log_config& config);
@@ -197,6 +198,7 @@ class replica_manager {
     bool closed_cleanly_ = false;
     std::shared_ptr<const log::journal_content> to_restore_;
     bool restored_all_ = true;
+    std::set<partition_key> unchecked_;  // offline since the start: they may have lost records
     bool has_opened_first_logs_ = false;
     std::vector<partition_key> with_lost_records_;
     bool has_removed_ = false;

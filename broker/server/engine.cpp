@@ -298,12 +298,8 @@ io::task<engine::outcome> engine::begin_journals(bool were_read, bool had_conten
     bool has_restored_all = were_read;
     auto check = [&](shard_parts& part) {
         has_restored_all = has_restored_all && part.replicas->has_restored_all();
-        for (const auto& [topic, index] : part.replicas->with_lost_records()) {
-            const auto replica = part.replicas->find(topic, index);
-            const bool is_offline = replica && replica->log().is_offline();
-            loss_.partitions[{topic, index}] =
-                is_offline ? controller::loss_kind::unreadable : controller::loss_kind::lost;
-        }
+        for (const auto& each : part.replicas->with_lost_records())
+            loss_.partitions.emplace(each.topic, each.index);
     };
     co_await on_each_shard(check);
     replication::log_reopener::journal_keepers keepers;
@@ -447,10 +443,14 @@ io::task<std::string> engine::why_unfit() {
     if (member_->log().is_offline()) found = "its metadata log is offline";
     if (sync_ms > startup_.cluster.replica_lag_time_max_ms)
         found = "its metadata log does not sync";
-    auto look = [&found](shard_parts& part) {
+    std::vector<replication::partition_key> lost;
+    auto look = [&found, &lost](shard_parts& part) {
         if (found.empty()) found = part.why_unfit();
+        std::ranges::copy(part.replicas->with_lost_records(), std::back_inserter(lost));
     };
     co_await on_each_shard(look);
+    for (const auto& each : lost)
+        lifecycle_->report_loss(each.topic, each.index);
     co_return found;
 }
 

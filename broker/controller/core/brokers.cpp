@@ -4,8 +4,6 @@
 //
 // A broker is unfenced only after it has applied its own registration, and that batch takes all
 // leaderships from its previous process. A restarted broker therefore never continues an epoch.
-#include <ranges>
-
 #include "broker/controller/core/controller_core.hpp"
 #include "broker/controller/core/partial_loss.hpp"
 
@@ -65,7 +63,7 @@ plan<protocol::broker_registration_response> controller_core::broker_registratio
     const auto* known = image_.broker(id);
     const bool is_same = known && known->registration.incarnation_id == request.incarnation_id;
     // Later registrations that were never unfenced do not count: they acknowledged no records.
-    const auto [previous, lost] = read_loss(request);
+    auto [previous, lost] = read_loss(request);
     const bool has_all = known && known->served_epoch <= previous && previous <= known->epoch;
     protocol::register_broker_record record;
     record.broker_id = id;
@@ -76,16 +74,21 @@ plan<protocol::broker_registration_response> controller_core::broker_registratio
     record.log_dirs = request.log_dirs;
     copy_addresses(request, record);
     out.response.broker_epoch = record.broker_epoch;
+    // A running broker adds a loss that it finds later. It may have recovered from earlier ones.
+    if (is_same) {
+        for (const auto& each : read_loss(known->registration).partitions)
+            lost.erase(each);
+    }
     if (!is_same || record != known->registration) add(std::move(record), out.records);
-    if (is_same) return out;
-    sessions_[id] = {.heard_at_ms = now_ms_};
     const auto drop = [id](partition_image& wanted, change_rules& rules) {
         std::erase(wanted.isr, id);
         rules.lost_data = id;
     };
-    for (const auto& [topic, index] : lost | std::views::keys) {
+    for (const auto& [topic, index] : lost) {
         if (image_.partition(topic, index)) change(topic, index, drop, out.records);
     }
+    if (is_same) return out;
+    sessions_[id] = {.heard_at_ms = now_ms_};
     remove_from_isrs(id, !has_all, out.records);
     return out;
 }

@@ -4,8 +4,6 @@
 #include <charconv>
 #include <limits>
 
-#include "broker/controller/core/partial_loss.hpp"
-
 namespace weir::broker::controller {
 namespace {
 
@@ -97,8 +95,6 @@ bool controller_core::change(const topic_id& topic, partition_index index,
     auto wanted = current;
     auto rules = rules_of(image_.topic(topic)->name);
     edit(wanted, rules);
-    if (auto& last = wanted.last_known_elr; last.size() == 1)
-        last.front() = last_resort(image_, topic, index, last.front());
     auto record = change_partition(image_, current, std::move(wanted), rules);
     if (!record) return false;
     record->topic_id = topic;

@@ -4,30 +4,21 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
+#include <set>
 #include <utility>
 
-#include "broker/controller/core/metadata_image.hpp"
 #include "broker/protocol/messages/broker_registration_request.hpp"
+#include "broker/protocol/records/register_broker_record.hpp"
 
 namespace weir::broker::controller {
 
-enum class loss_kind : std::uint8_t {
-    lost,
-    unreadable,  // the log could not be opened, and may be whole
-};
-
 struct partial_loss {
     std::int64_t previous_epoch = -1;  // of the process whose other records are all there
-    std::map<std::pair<topic_id, partition_index>, loss_kind> partitions = {};
+    std::set<std::pair<topic_id, partition_index>> partitions = {};
 };
 
 void write_loss(const partial_loss& loss, protocol::broker_registration_request& request);
 partial_loss read_loss(const protocol::broker_registration_request& request);
-
-// The replica to elect when none is known to be complete: `last_leader`, unless it has reported a
-// loss and another replica has only been unreadable.
-node_id last_resort(const metadata_image& image, const topic_id& topic, partition_index index,
-                    node_id last_leader);
+partial_loss read_loss(const protocol::register_broker_record& record);
 
 }  // namespace weir::broker::controller

@@ -141,9 +141,7 @@ TEST_F(clusters, take_the_eligibility_only_for_the_partitions_that_a_broker_has_
     core_.create_topics(creation);
     fence({3, 2, 1});
     auto request = test::registration_of({.id = 2, .epoch = 40});
-    write_loss(
-        {.previous_epoch = 2, .partitions = {{{topic().id, partition_index(0)}, loss_kind::lost}}},
-        request);
+    write_loss({.previous_epoch = 2, .partitions = {{topic().id, partition_index(0)}}}, request);
     EXPECT_EQ(request.previous_broker_epoch, -1);  // for Kafka's controller
     core_.set_position(0, offset(40));
     core_.broker_registration(request);
@@ -154,18 +152,13 @@ TEST_F(clusters, take_the_eligibility_only_for_the_partitions_that_a_broker_has_
     EXPECT_FALSE(topic("u").partitions[0].is_recovering);
 }
 
-TEST_F(clusters, prefer_a_replica_that_was_unreadable_to_a_last_leader_that_has_lost_records) {
-    fence({3, 2, 1});
-    for (const auto& [id, kind] : {std::pair(1, loss_kind::lost), {2, loss_kind::unreadable}}) {
-        EXPECT_EQ(partition().leader, no_node);
-        auto request = test::registration_of({.id = id, .epoch = 40 + id});
-        write_loss({.previous_epoch = id, .partitions = {{{topic().id, partition_index(0)}, kind}}},
-                   request);
-        core_.set_position(0, offset(40 + id));
-        core_.broker_registration(request);
-        beat(id, 50);
-    }
-    EXPECT_EQ(partition().leader, node_id(2));
+TEST_F(clusters, take_a_loss_that_a_running_broker_finds_later_only_once) {
+    auto request = test::registration_of({.id = 2, .epoch = 2});
+    write_loss({.partitions = {{topic().id, partition_index(0)}}}, request);
+    core_.broker_registration(request);
+    EXPECT_EQ(partition().isr, ids({1, 3}));
+    EXPECT_EQ(set_isr(ids({1, 2, 3})), error_code::none);
+    EXPECT_TRUE(core_.broker_registration(request).records.empty());
 }
 
 TEST_F(clusters, keep_a_replica_eligible_across_a_registration_that_was_never_unfenced) {
