@@ -139,11 +139,10 @@ TEST_F(followers, stay_incomplete_without_their_first_segment_until_they_start_a
     copy(batches(0));
     test::flush(*log_, *disk_);
     ASSERT_TRUE(log_->close().has_value());
-    const open_options options{
-        .recovery_point = offset(12),
-        .clean = true,
-        .size_at_stop = {.bytes = static_cast<std::int64_t>(log_->size_bytes())},
-        .is_replicated = true};
+    open_options options{.recovery_point = offset(12),
+                         .clean = true,
+                         .size_at_stop = {.bytes = static_cast<std::int64_t>(log_->size_bytes())},
+                         .is_replicated = true};
     log_.reset();
     EXPECT_FALSE(test::open_log(*disk_, options)->has_lost_records());
     ASSERT_TRUE(disk_->remove("t-0/00000000000000000000.log").has_value());
@@ -154,7 +153,9 @@ TEST_F(followers, stay_incomplete_without_their_first_segment_until_they_start_a
     EXPECT_EQ(log_->end_offset(), offset(12));
     ASSERT_TRUE(log_->restart_at(offset(0)).has_value());
     EXPECT_FALSE(open(*disk_)->is_incomplete());
-    EXPECT_TRUE(test::open_log(*disk_, options)->is_incomplete());  // no segment is left
+    // No record is left, and this follower had not learned that they were committed.
+    options.recovery_point = offset(0);
+    EXPECT_TRUE(test::open_log(*disk_, options)->is_incomplete());
 }
 
 TEST_F(followers, tell_lost_segments_from_deleted_ones_after_a_crash) {
