@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "base/log_hiding.hpp"
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::base {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <string_view>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "cli/help.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"

@@ -7,20 +7,25 @@ function(weir_library name)
   target_link_libraries(${name} PUBLIC ${ARG_LINK})
 endfunction()
 
+# weir_plugin_library(NAME sources... LINK libraries...): a library that plugins may link too.
+function(weir_plugin_library name)
+  weir_library(${name} ${ARGN})
+  set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+endfunction()
+
 # weir_connector(NAME sources... LINK libraries...): a folder of connectors/ as the static library
 # weir_connector_NAME, for tests, and as the plugin bin/connectors/NAME.so. The file plugin.cpp,
 # which has the entry symbol, is in the plugin only.
 function(weir_connector name)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "LINK")
-  add_library(weir_connector_${name} STATIC ${ARG_UNPARSED_ARGUMENTS})
-  set_target_properties(weir_connector_${name} PROPERTIES POSITION_INDEPENDENT_CODE ON)
-  target_include_directories(weir_connector_${name} PUBLIC ${PROJECT_SOURCE_DIR})
-  target_link_libraries(weir_connector_${name} PUBLIC ${ARG_LINK})
+  weir_plugin_library(weir_connector_${name} ${ARGN})
+  target_link_libraries(weir_connector_${name} PUBLIC weir_data weir_json weir_time)
   add_library(weir_plugin_${name} MODULE plugin.cpp)
   set_target_properties(weir_plugin_${name} PROPERTIES
     PREFIX "" OUTPUT_NAME ${name} CXX_VISIBILITY_PRESET hidden
     LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/connectors)
   target_link_libraries(weir_plugin_${name} PRIVATE weir_connector_${name})
+  # Each plugin keeps its copy of the static libraries private.
+  target_link_options(weir_plugin_${name} PRIVATE -Wl,--exclude-libs,ALL)
   set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS weir_plugin_${name})
 endfunction()
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "config/units.hpp"
 
 namespace weir::config {

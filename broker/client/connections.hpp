@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 #include "broker/client/core/cluster_core.hpp"
 #include "broker/client/core/reused_memory.hpp"
 

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <set>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/record_decoder.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 
 namespace weir::cli::pipeline_tools {
 

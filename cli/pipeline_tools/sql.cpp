@@ -9,7 +9,7 @@
 #include <iterator>
 #include <sstream>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/query_rows.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/log.hpp"
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

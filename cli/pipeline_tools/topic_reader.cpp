@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 #include "connect/kafka/offsets.hpp"
 
 namespace weir::cli::pipeline_tools {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 #include "broker/protocol/messages/describe_cluster_request.hpp"
 #include "broker/protocol/messages/describe_cluster_response.hpp"
 #include "broker/protocol/messages/find_coordinator_request.hpp"

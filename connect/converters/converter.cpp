@@ -6,7 +6,7 @@
 #include <array>
 #include <cstring>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/converters/java_text.hpp"
 #include "connect/converters/json_converter.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "connect/data/civil_date.hpp"
+#include "base/time/calendar.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 
@@ -18,11 +18,11 @@ void append_date(std::string& out, std::int64_t ms) {
     static constexpr std::array weekdays = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
     static constexpr std::array months = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                           "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-    const auto days = data::floor_divide(ms, data::day_ms);
-    const auto second = data::floor_modulo(ms, data::day_ms) / 1000;
-    const auto date = data::date_of_days(days);
+    const auto days = base::floor_divide(ms, base::day_ms);
+    const auto second = base::floor_modulo(ms, base::day_ms) / 1000;
+    const auto date = base::date_of_days(days, base::calendar::java);
     out += fmt::format("{} {} {:02} {:02}:{:02}:{:02} UTC {}",
-                       weekdays[static_cast<std::size_t>(data::weekday_of_days(days))],
+                       weekdays[static_cast<std::size_t>(base::weekday_of_days(days))],
                        months[static_cast<std::size_t>(date.month - 1)], date.day, second / 3600,
                        second / 60 % 60, second % 60, date.year);
 }
@@ -93,7 +93,7 @@ void append_java_text(std::string& out, const value& of) {
         case WEIR_STRUCT:
             return append_struct(out, of);
         case WEIR_DATE:
-            return append_date(out, data::ms_of_days(of.of.integer));
+            return append_date(out, base::ms_of_days(of.of.integer));
         case WEIR_TIME:
         case WEIR_TIMESTAMP:
             return append_date(out, of.of.integer);

@@ -7,7 +7,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/converters/converter.hpp"
 #include "connect/converters/json_reader.hpp"
 #include "connect/converters/json_writer.hpp"

@@ -6,11 +6,11 @@
 #include <optional>
 #include <string_view>
 
-#include "base/shared/json_text.hpp"
+#include "base/json/escape.hpp"
 
 namespace weir::connect::converters {
 
-using base::plain_size;
+using base::json::plain_size;
 
 // The escape of a byte that needs one: \" \\ \n ... or \u001F. Writes at most 6 characters.
 std::size_t write_escape(unsigned char of, char* out);

@@ -3,7 +3,6 @@
 #include <charconv>
 
 #include "connect/converters/json_reader.hpp"
-#include "connect/data/base64.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 

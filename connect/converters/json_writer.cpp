@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/text/base64.hpp"
 #include "connect/converters/json_text.hpp"
-#include "connect/data/base64.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 #include "connect/data/schema.hpp"
@@ -67,10 +67,10 @@ void json_writer::write_string(std::string_view text) {
 }
 
 void json_writer::write_bytes(std::string_view bytes) {
-    const auto size = data::base64_size(bytes.size());
+    const auto size = base::base64_size(bytes.size());
     auto* const out = room(size + 2);
     out[0] = '"';
-    data::write_base64(bytes, out + 1);
+    base::write_base64(bytes, out + 1);
     out[size + 1] = '"';
     size_ += size + 2;
 }

@@ -1,5 +1,5 @@
-// arena: the memory of one batch of records. Taking is a pointer's move; everything goes at once,
-// and the blocks are used again. Pure; one thread at a time.
+// arena: a bump allocator for one batch of records. clear() frees everything and keeps the blocks
+// for the next batch. Pure; one thread at a time.
 #pragma once
 
 #include <cstddef>
@@ -20,9 +20,19 @@ class arena {
     arena(arena&&) = default;
     arena& operator=(arena&&) = default;
 
-    // Not initialised.
-    void* take(std::size_t size, std::size_t alignment);
-
+    // The memory is not initialised.
+    void* take(std::size_t size, std::size_t alignment) {
+        if (current_ < blocks_.size()) {
+            const auto at = (used_ + alignment - 1) & ~(alignment - 1);
+            const auto& in = blocks_[current_];
+            if (at <= in.size && size <= in.size - at) {
+                used_ = at + size;
+                return in.memory.get() + at;
+            }
+        }
+        return take_from_next_block(size);
+    }
+    char* take_text(std::size_t size) { return static_cast<char*>(take(size, 1)); }
     template <class T>
     std::span<T> take_array(std::size_t count) {
         static_assert(std::is_trivially_copyable_v<T> && std::is_trivially_destructible_v<T>);
@@ -30,26 +40,32 @@ class arena {
     }
     std::string_view copy(std::string_view text) {
         if (text.empty()) return {"", 0};
-        auto* to = static_cast<char*>(take(text.size(), 1));
+        auto* to = take_text(text.size());
         std::memcpy(to, text.data(), text.size());
         return {to, text.size()};
     }
+    // Frees the part of the latest allocation from `end` on.
+    void shrink(const char* end) {
+        used_ = static_cast<std::size_t>(end - blocks_[current_].memory.get());
+    }
 
-    // Everything that was taken is gone. Keeps at most `kept_bytes` of memory for what comes.
     void clear(std::size_t kept_bytes = std::size_t{4} << 20);
+    // Allocated since clear().
+    std::size_t used_bytes() const { return used_before_ + used_; }
     // Of all blocks.
     std::size_t size_bytes() const { return size_bytes_; }
 
   private:
     struct block {
-        std::unique_ptr<std::byte[]> memory;
+        std::unique_ptr<char[]> memory;
         std::size_t size = 0;
     };
-    void add_block(std::size_t size);
+    void* take_from_next_block(std::size_t size);
 
     std::vector<block> blocks_;
-    std::size_t current_ = 0;  // the block that is taken from
-    std::size_t used_ = 0;     // of it
+    std::size_t current_ = 0;
+    std::size_t used_ = 0;         // of the current block
+    std::size_t used_before_ = 0;  // of the blocks before it
     std::size_t size_bytes_ = 0;
 };
 

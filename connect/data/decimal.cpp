@@ -6,14 +6,11 @@
 #include <limits>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "connect/data/number_text.hpp"
 
 namespace weir::connect::data {
 namespace {
-
-bool is_digit(char of) {
-    return of >= '0' && of <= '9';
-}
 
 // A number taken apart: its digits without the point, leading zeros included.
 struct number_parts {
@@ -33,7 +30,7 @@ std::optional<number_parts> parts_of_number(std::string_view text) {
     for (; at < text.size() && text[at] != 'e' && text[at] != 'E'; ++at) {
         if (text[at] == '.' && !point) {
             point = true;
-        } else if (is_digit(text[at]) && out.digits.size() < decimal_digits_max) {
+        } else if (base::is_digit(text[at]) && out.digits.size() < decimal_digits_max) {
             out.digits += text[at];
             if (point) ++out.scale;
         } else {
@@ -50,10 +47,10 @@ std::optional<number_parts> parts_of_number(std::string_view text) {
 
 // Two's complement of the magnitude in `words` (least significant first), in as few bytes as hold
 // the sign.
-std::string_view to_twos_complement(const std::vector<std::uint32_t>& words, bool negative,
+std::string_view to_twos_complement(std::span<const std::uint32_t> words, bool negative,
                                     arena& memory) {
     const auto size = words.size() * 4 + 1;
-    auto* const bytes = static_cast<char*>(memory.take(size, 1));
+    auto* const bytes = memory.take_text(size);
     std::uint32_t carry = negative ? 1 : 0;
     for (std::size_t index = 0; index < size; ++index) {
         const auto word = index / 4 < words.size() ? words[index / 4] : 0;
@@ -72,27 +69,6 @@ std::string_view to_twos_complement(const std::vector<std::uint32_t>& words, boo
     while (first + 1 < size && is_sign(first))
         ++first;
     return {bytes + first, size - first};
-}
-
-std::vector<std::uint32_t> words_of_digits(std::string_view digits) {
-    std::vector<std::uint32_t> words;
-    while (!digits.empty()) {
-        const auto part = digits.substr(0, std::min<std::size_t>(9, digits.size()));
-        digits.remove_prefix(part.size());
-        std::uint64_t carry = 0;
-        std::uint64_t factor = 1;
-        for (const char each : part) {
-            carry = carry * 10 + static_cast<std::uint64_t>(each - '0');
-            factor *= 10;
-        }
-        for (auto& word : words) {
-            carry += word * factor;
-            word = static_cast<std::uint32_t>(carry);
-            carry >>= 32U;
-        }
-        if (carry != 0) words.push_back(static_cast<std::uint32_t>(carry));
-    }
-    return words;
 }
 
 // The digits of the magnitude; `negative` is set.
@@ -138,6 +114,13 @@ std::string digits_of(std::string_view unscaled, bool& negative) {
     return {reversed.rbegin(), reversed.rend()};
 }
 
+std::string with_point(std::string digits, std::int16_t scale) {
+    if (scale <= 0) return digits == "0" ? digits : digits.append(std::size_t(-scale), '0');
+    const auto fraction = static_cast<std::size_t>(scale);
+    if (digits.size() <= fraction) digits.insert(0, fraction + 1 - digits.size(), '0');
+    return digits.insert(digits.size() - fraction, 1, '.');
+}
+
 // The lowest 64 bits of digits * 10^exponent, whole digits only.
 std::int64_t low_bits(std::string_view digits, bool negative, std::int64_t exponent) {
     if (exponent < 0) {
@@ -155,15 +138,50 @@ std::int64_t low_bits(std::string_view digits, bool negative, std::int64_t expon
 
 }  // namespace
 
+std::string_view unscaled_bytes(const decimal_digits& number, arena& memory) {
+    const auto count = number.whole.size() + number.fraction.size() + number.zeros;
+    const auto words = memory.take_array<std::uint32_t>(count / 9 + 2);
+    std::size_t used = 0;
+    std::uint64_t part = 0;
+    std::uint64_t factor = 1;
+    const auto add_part = [&] {
+        std::uint64_t carry = part;
+        for (auto& word : words.first(used)) {
+            carry += word * factor;
+            word = static_cast<std::uint32_t>(carry);
+            carry >>= 32U;
+        }
+        if (carry != 0) words[used++] = static_cast<std::uint32_t>(carry);
+        part = 0;
+        factor = 1;
+    };
+    const auto add_digit = [&](char digit) {
+        part = part * 10 + static_cast<std::uint64_t>(digit - '0');
+        factor *= 10;
+        if (factor == 1'000'000'000) add_part();
+    };
+    std::ranges::for_each(number.whole, add_digit);
+    std::ranges::for_each(number.fraction, add_digit);
+    for (std::size_t index = 0; index < number.zeros; ++index)
+        add_digit('0');
+    add_part();
+    return to_twos_complement(words.first(used), number.negative, memory);
+}
+
 std::optional<value> parse_decimal(std::string_view text, arena& memory) {
     const auto parts = parts_of_number(text);
     if (!parts) return std::nullopt;
     if (parts->scale < std::numeric_limits<std::int16_t>::min() ||
         parts->scale > std::numeric_limits<std::int16_t>::max())
         return std::nullopt;
-    const auto words = words_of_digits(parts->digits);
-    return make_decimal(to_twos_complement(words, parts->negative && !words.empty(), memory),
-                        static_cast<std::int16_t>(parts->scale));
+    const decimal_digits number{.negative = parts->negative, .whole = parts->digits};
+    return make_decimal(unscaled_bytes(number, memory), static_cast<std::int16_t>(parts->scale));
+}
+
+std::string plain_decimal_text(const value& of) {
+    bool negative = false;
+    auto digits = with_point(digits_of(text(of), negative), of.scale);
+    return negative ? "-" + digits : digits;
 }
 
 std::optional<std::string> decimal_text(const value& of) {
@@ -173,13 +191,7 @@ std::optional<std::string> decimal_text(const value& of) {
     std::string out = negative ? "-" : "";
     const std::int64_t scale = of.scale;
     const auto adjusted = -scale + static_cast<std::int64_t>(digits.size()) - 1;
-    if (scale == 0) return out + digits;
-    if (scale > 0 && adjusted >= -6) {
-        const auto behind = static_cast<std::size_t>(scale);
-        if (behind >= digits.size()) digits.insert(0, behind + 1 - digits.size(), '0');
-        const auto whole = digits.size() - behind;
-        return out.append(digits, 0, whole).append(".").append(digits, whole);
-    }
+    if (scale == 0 || (scale > 0 && adjusted >= -6)) return out + with_point(digits, of.scale);
     out += digits[0];
     if (digits.size() > 1) out.append(".").append(digits, 1);
     if (adjusted != 0) {

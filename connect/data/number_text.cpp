@@ -5,6 +5,8 @@
 #include <cstring>
 #include <limits>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connect::data {
 namespace {
 
@@ -26,17 +28,9 @@ std::optional<Real> parsed(std::string_view text, std::chars_format format) {
     return out;
 }
 
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ')
-        text.remove_prefix(1);
-    while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ')
-        text.remove_suffix(1);
-    return text;
-}
-
 template <class Real>
 std::optional<Real> parse_java_real(std::string_view text) {
-    text = trimmed(text);
+    text = base::java_trim(text);
     bool negative = false;
     if (!text.empty() && (text.front() == '-' || text.front() == '+')) {
         negative = text.front() == '-';

@@ -4,6 +4,8 @@
 
 #include "connect/data/schema.hpp"
 
+#include "base/text/base64.hpp"
+
 namespace weir::connect::data {
 
 std::optional<std::size_t> field_index(const schema& of, std::string_view name) {
@@ -90,6 +92,13 @@ std::string_view kind_name(weir_kind kind) {
         "BYTES", "ARRAY",   "MAP",  "STRUCT", "BYTES", "INT32", "INT32",   "INT64",   "JSON"};
     const auto index = static_cast<std::size_t>(kind);
     return index < names.size() ? names[index] : "UNKNOWN";
+}
+
+std::optional<std::string_view> read_base64(std::string_view text, arena& memory) {
+    char* const bytes = memory.take_text(text.size() / 4 * 3);
+    const auto size = base::read_base64(text, bytes);
+    if (!size) return std::nullopt;
+    return std::string_view(bytes, *size);
 }
 
 }  // namespace weir::connect::data

@@ -104,4 +104,7 @@ value deep_copy(const value& of, arena& into);
 // "STRUCT", "INT32": as Kafka Connect's messages name types.
 std::string_view kind_name(weir_kind kind);
 
+// Decodes into `memory`; nothing if the text is not base64.
+std::optional<std::string_view> read_base64(std::string_view text, arena& memory);
+
 }  // namespace weir::connect::data

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <exception>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 
 namespace weir::connect::http {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <exception>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/http/target.hpp"
 
 namespace weir::connect::http {

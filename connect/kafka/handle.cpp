@@ -5,7 +5,7 @@
 #include <array>
 #include <string_view>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 
 namespace weir::connect::kafka {
 namespace {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <set>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/shared_options.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "config/broker_config.hpp"
 #include "config/broker_file.hpp"
 #include "connect/plugin/option_row.hpp"

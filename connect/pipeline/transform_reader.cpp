@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/shared_options.hpp"
 #include "connect/pipeline/topic_pattern.hpp"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/data/arena.hpp"
 #include "connect/data/value.hpp"
 

@@ -1,6 +1,6 @@
 #include "connect/worker/record_decoder.hpp"
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/data/column_types.hpp"
 
 namespace weir::connect::worker {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/errors/dead_letter.hpp"
 
 namespace weir::connect::worker {

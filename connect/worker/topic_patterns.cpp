@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 #include "connect/stores/position_store.hpp"
 
 namespace weir::connect::worker {

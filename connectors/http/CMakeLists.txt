@@ -8,5 +8,3 @@ weir_connector(http url.cpp record_template.cpp retry_policy.cpp fact_finder.cpp
   client.cpp access_options.cpp sink_options.cpp judge.cpp http_sink.cpp
   LINK Boost::headers OpenSSL::SSL ZLIB::ZLIB nlohmann_json::nlohmann_json Threads::Threads)
 # plugin.cpp is in the plugin only.
-# What other plugins or the program have of the same libraries stays apart from ours.
-target_link_options(weir_plugin_http PRIVATE -Wl,--exclude-libs,ALL)

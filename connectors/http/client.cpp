@@ -25,7 +25,7 @@
 #include <set>
 #include <utility>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 
 namespace weir::connectors::http {
 

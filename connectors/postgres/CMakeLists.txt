@@ -36,8 +36,6 @@ weir_connector(postgres
   ${postgres_slot_files} ${postgres_types_files} ${postgres_events_files} ${postgres_rules_files}
   ${postgres_publication_files} ${postgres_snapshot_files} ${postgres_files}
   LINK ${RE2_LIBRARY} OpenSSL::Crypto PkgConfig::libpq Threads::Threads)
-# What other plugins or the program have of the same libraries stays apart from ours.
-target_link_options(weir_plugin_postgres PRIVATE -Wl,--exclude-libs,ALL)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(option_table.cpp slot/statements.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -7,7 +7,7 @@
 #include <array>
 #include <string>
 
-#include "base/shared/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/converters/json_reader.hpp"
 #include "connectors/file/source/container_join.hpp"
 #include "connectors/file/source/json_line.hpp"

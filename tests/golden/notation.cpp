@@ -3,7 +3,7 @@
 #include <array>
 #include <map>
 
-#include "connect/data/civil_date.hpp"
+#include "base/time/calendar.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 #include "tests/golden/text_codes.hpp"
@@ -116,7 +116,7 @@ data::value notation::read_value(const data::schema* with, const json& of) {
         case WEIR_DATE: {
             kind = with == nullptr ? WEIR_TIMESTAMP : data::value_kind(*with);
             const auto ms = std::stoll(inner.get<std::string>());
-            return data::make_integer(kind, kind == WEIR_DATE ? ms / data::day_ms : ms, with);
+            return data::make_integer(kind, kind == WEIR_DATE ? ms / base::day_ms : ms, with);
         }
         default:
             return data::make_integer(kind, inner.get<std::int64_t>(), with);
@@ -206,7 +206,7 @@ json notation::write_value(const data::value& of) {
         case WEIR_INT64:
             return text(data::number_text::of_integer(of.of.integer));
         case WEIR_DATE:
-            return text(data::number_text::of_integer(of.of.integer * data::day_ms));
+            return text(data::number_text::of_integer(of.of.integer * base::day_ms));
         case WEIR_TIME:
         case WEIR_TIMESTAMP:
             return text(data::number_text::of_integer(of.of.integer));

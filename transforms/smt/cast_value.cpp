@@ -3,8 +3,8 @@
 #include <cmath>
 #include <limits>
 
-#include "connect/data/base64.hpp"
-#include "connect/data/civil_date.hpp"
+#include "base/text/base64.hpp"
+#include "base/time/calendar.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 #include "transforms/smt/date_format.hpp"
@@ -100,7 +100,7 @@ cast to_boolean(const data::value& of) {
 }
 
 std::int64_t ms_of(const data::value& of) {
-    return of.kind == WEIR_DATE ? data::ms_of_days(of.of.integer) : of.of.integer;
+    return of.kind == WEIR_DATE ? base::ms_of_days(of.of.integer) : of.of.integer;
 }
 
 // Values.dateFormatFor: a time before the second day of 1970, a date at midnight, else both.
@@ -108,7 +108,7 @@ std::string date_text(std::int64_t ms) {
     static const auto time = date_format::of_pattern("HH:mm:ss.SSS'Z'");
     static const auto date = date_format::of_pattern("yyyy-MM-dd");
     static const auto both = date_format::of_pattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'");
-    const auto& format = ms < data::day_ms ? time : ms % data::day_ms == 0 ? date : both;
+    const auto& format = ms < base::day_ms ? time : ms % base::day_ms == 0 ? date : both;
     std::string out;
     format->append(ms, out);
     return out;
@@ -127,9 +127,9 @@ cast to_text(const data::value& of, data::arena& memory) {
         case WEIR_JSON:
             return data::make_string(data::text(of));
         case WEIR_BYTES: {
-            const auto size = data::base64_size(of.count);
+            const auto size = base::base64_size(of.count);
             auto* const out = static_cast<char*>(memory.take(size, 1));
-            data::write_base64(data::text(of), out);
+            base::write_base64(data::text(of), out);
             return data::make_string({out, size});
         }
         case WEIR_DECIMAL: {

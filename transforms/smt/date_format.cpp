@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "connect/data/civil_date.hpp"
+#include "base/time/calendar.hpp"
 #include "connect/data/number_text.hpp"
 #include "transforms/smt/date_parser.hpp"
 
@@ -24,14 +24,14 @@ void append_number(std::string& out, std::int64_t number, int width) {
 // The parts of a moment that letters stand for.
 struct moment {
     explicit moment(std::int64_t ms)
-        : days(data::floor_divide(ms, data::day_ms)),
-          of_day(static_cast<int>(data::floor_modulo(ms, data::day_ms))),
-          date(data::date_of_days(days)),
-          weekday(data::weekday_of_days(days)) {}
+        : days(base::floor_divide(ms, base::day_ms)),
+          of_day(static_cast<int>(base::floor_modulo(ms, base::day_ms))),
+          date(base::date_of_days(days, base::calendar::java)),
+          weekday(base::weekday_of_days(days)) {}
 
     std::int64_t days;
     int of_day;
-    data::civil_date date;
+    base::civil_date date;
     int weekday;
 };
 
@@ -61,7 +61,9 @@ void append_letter(std::string& out, char letter, int count, const moment& of) {
         case 'd':
             return append_number(out, of.date.day, count);
         case 'D':
-            return append_number(out, of.days - data::days_of_date(of.date.year, 1, 1) + 1, count);
+            return append_number(
+                out, of.days - base::days_of_date(of.date.year, 1, 1, base::calendar::java) + 1,
+                count);
         case 'F':
             return append_number(out, (of.date.day - 1) / 7 + 1, count);
         case 'E':

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "connect/data/civil_date.hpp"
+#include "base/time/calendar.hpp"
 
 namespace weir::transforms::smt {
 namespace {
@@ -205,12 +205,14 @@ bool date_parser::take(char letter, int count, bool counted) {
 std::int64_t date_parser::moment_ms() const {
     const auto year = before_christ_ ? 1 - year_ : year_;
     const bool by_year = day_of_year_ && !month_ && !day_;
-    const auto days = by_year ? data::days_of_date(year, 1, 1) + *day_of_year_ - 1
-                              : data::days_of_date(year, month_.value_or(1), day_.value_or(1));
+    const auto days =
+        by_year
+            ? base::days_of_date(year, 1, 1, base::calendar::java) + *day_of_year_ - 1
+            : base::days_of_date(year, month_.value_or(1), day_.value_or(1), base::calendar::java);
     const auto hour = hour_ ? *hour_ : half_hour_.value_or(0) + (afternoon_ ? 12 : 0);
     const auto of_day =
         ((hour * 60 + minute_ - offset_minutes_) * 60 + second_) * 1000 + millisecond_;
-    return static_cast<std::int64_t>(static_cast<std::uint64_t>(data::ms_of_days(days)) +
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(base::ms_of_days(days)) +
                                      static_cast<std::uint64_t>(of_day));
 }
 

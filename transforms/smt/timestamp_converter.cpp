@@ -2,7 +2,7 @@
 #include <array>
 #include <limits>
 
-#include "connect/data/civil_date.hpp"
+#include "base/time/calendar.hpp"
 #include "transforms/smt/date_format.hpp"
 #include "transforms/smt/fields.hpp"
 #include "transforms/smt/steps.hpp"
@@ -215,9 +215,9 @@ class timestamp_converter final : public sided_step {
             case WEIR_INT64:
                 return data::make_integer(WEIR_INT64, times(*ms / precision_.ms, precision_.units));
             case WEIR_DATE:
-                return data::make_integer(WEIR_DATE, data::floor_divide(*ms, data::day_ms));
+                return data::make_integer(WEIR_DATE, base::floor_divide(*ms, base::day_ms));
             case WEIR_TIME:
-                return data::make_integer(WEIR_TIME, data::floor_modulo(*ms, data::day_ms));
+                return data::make_integer(WEIR_TIME, base::floor_modulo(*ms, base::day_ms));
             default:
                 return data::make_integer(WEIR_TIMESTAMP, *ms);
         }
@@ -242,7 +242,7 @@ class timestamp_converter final : public sided_step {
             if (of.kind != WEIR_INT64) return expected("Unix timestamp to be a Long");
             return times(of.of.integer / precision_.units, precision_.ms);
         }
-        if (of.kind == WEIR_DATE) return data::ms_of_days(of.of.integer);
+        if (of.kind == WEIR_DATE) return base::ms_of_days(of.of.integer);
         if (of.kind == WEIR_TIME || of.kind == WEIR_TIMESTAMP) return of.of.integer;
         return expected(from == WEIR_DATE   ? "Date to be a java.util.Date"
                         : from == WEIR_TIME ? "Time to be a java.util.Date"

@@ -10,4 +10,4 @@ weir_library(weir_sql
   functions/real.cpp functions/text.cpp functions/time.cpp functions/time_parts.cpp
   functions/time_text.cpp functions/log_line.cpp functions/number_text.cpp
   call_binding.cpp column_decoder.cpp decoded_record.cpp row_source.cpp
-  LINK weir_base weir_data weir_converters ${PG_QUERY_LIBRARY} re2 OpenSSL::Crypto)
+  LINK weir_base weir_column_types weir_converters ${PG_QUERY_LIBRARY} re2 OpenSSL::Crypto)

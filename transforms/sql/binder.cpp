@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/resolution.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 #include "transforms/sql/aggregate.hpp"
 #include "transforms/sql/binder.hpp"
 #include "transforms/sql/function_table.hpp"

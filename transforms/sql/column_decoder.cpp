@@ -6,7 +6,6 @@
 #include <charconv>
 #include <cstdlib>
 
-#include "connect/data/base64.hpp"
 #include "connect/data/decimal.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/decoded_record.hpp"

@@ -1,6 +1,6 @@
 #include "transforms/sql/decoded_record.hpp"
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/converters/json_values.hpp"
 
 namespace weir::transforms::sql {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/shared/time_zone.hpp"
+#include "base/time/time_zone.hpp"
 #include "transforms/sql/datum.hpp"
 
 namespace weir::transforms::sql {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 #include "transforms/sql/parser.hpp"
 #include "transforms/streams/statement_plan.hpp"
 

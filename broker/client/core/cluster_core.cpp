@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 #include "broker/protocol/messages/api_versions_request.hpp"
 
 namespace weir::broker::client {

@@ -7,7 +7,7 @@
 #include <coroutine>
 #include <vector>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 #include "broker/io/asio/context.hpp"
 #include "broker/io/asio/network.hpp"
 

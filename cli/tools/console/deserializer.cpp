@@ -8,7 +8,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/endian.hpp"
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "broker/protocol/json_writer.hpp"
 
 namespace weir::cli::tools::console {

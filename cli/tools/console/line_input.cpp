@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::cli::tools::console {
 namespace {

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <limits>
 
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::cli::tools::java {
 namespace {

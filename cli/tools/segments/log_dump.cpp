@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "base/crc32c.hpp"
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "cli/tools/java/text.hpp"
 #include "cli/tools/segments/batch_records.hpp"
 #include "cli/tools/segments/dumps.hpp"

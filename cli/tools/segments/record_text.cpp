@@ -4,7 +4,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/endian.hpp"
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "broker/protocol/json_writer.hpp"
 #include "cli/tools/coordinator_records.hpp"
 #include "cli/tools/segments/metadata_text.hpp"

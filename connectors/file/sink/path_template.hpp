@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/shared/time_zone.hpp"
+#include "base/time/time_zone.hpp"
 
 namespace weir::connectors::file::sink {
 

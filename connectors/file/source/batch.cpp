@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/shared/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connectors/file/source/flat_json.hpp"
 
 namespace weir::connectors::file {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/shared/json_text.hpp"
+#include "base/json/escape.hpp"
 #include "connectors/file/source/log_time.hpp"
 
 namespace weir::connectors::file {
@@ -43,7 +43,7 @@ std::optional<std::uint8_t> take_stream(std::string_view& from) {
 std::size_t end_of_text(std::string_view text, bool& has_break) {
     has_break = false;
     for (std::size_t at = 0;;) {
-        at += base::plain_size(text.data() + at, text.size() - at);
+        at += base::json::plain_size(text.data() + at, text.size() - at);
         if (at >= text.size() || (text[at] != '"' && text[at] != '\\')) return text.npos;
         if (text[at] == '"') return at;
         has_break = text.substr(at).starts_with(R"(\n")");

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/shared/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::connectors::file {
 namespace {

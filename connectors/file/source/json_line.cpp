@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "base/shared/json_text.hpp"
+#include "base/json/escape.hpp"
 #include "connectors/file/source/log_time.hpp"
 
 namespace weir::connectors::file {
@@ -39,7 +39,7 @@ class scanner {
     bool string() {
         if (!take('"')) return false;
         for (;;) {
-            at_ += base::plain_size(at_, static_cast<std::size_t>(end_ - at_));
+            at_ += base::json::plain_size(at_, static_cast<std::size_t>(end_ - at_));
             if (at_ == end_ || (*at_ != '"' && *at_ != '\\')) return false;
             if (*at_++ == '"') return true;
             if (!escape()) return false;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/shared/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "connectors/file/source/content_hash.hpp"
 #include "connectors/file/source/flat_json.hpp"
 #include "connectors/file/source/join.hpp"

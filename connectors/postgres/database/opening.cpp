@@ -9,7 +9,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "base/shared/attempts.hpp"
+#include "base/time/attempts.hpp"
 #include "connectors/postgres/database/failure.hpp"
 
 namespace weir::connectors::postgres {

@@ -6,8 +6,8 @@
 #include "base/endian.hpp"
 #include "base/log.hpp"
 #include "base/prng.hpp"
-#include "base/shared/attempts.hpp"
-#include "base/utf8.hpp"
+#include "base/text/utf8.hpp"
+#include "base/time/attempts.hpp"
 #include "base/uuid.hpp"
 
 namespace weir::base {

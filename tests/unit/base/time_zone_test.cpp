@@ -1,6 +1,6 @@
 // Goal: local time is as the C library has it, in the past and the future, whatever a zone file
 // has. Method: rules by hand; the machine's zones against localtime_r(); cut and changed files.
-#include "base/shared/time_zone.hpp"
+#include "base/time/time_zone.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/glob.hpp"
+#include "base/text/glob.hpp"
 #include "cli/pipeline_tools/text_filter.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 

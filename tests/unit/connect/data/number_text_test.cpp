@@ -7,8 +7,6 @@
 #include <cmath>
 #include <limits>
 
-#include "connect/data/base64.hpp"
-#include "connect/data/civil_date.hpp"
 #include "connect/data/decimal.hpp"
 
 namespace weir::connect::data {
@@ -67,30 +65,6 @@ TEST(decimal, decimals_are_those_of_java) {
     EXPECT_EQ(text(*parse_decimal("-128", memory)), "\x80");
     EXPECT_EQ(decimal_to_long(*parse_decimal("-12.99", memory)), -12);
     EXPECT_EQ(decimal_to_long(*parse_decimal("1e30", memory)), 5076944270305263616);
-}
-
-TEST(base64, bytes_come_back_and_wrong_text_is_refused) {
-    arena memory;
-    for (const std::string_view bytes : {"", "f", "fo", "foo", "foob", "\xff\xfe\x01"}) {
-        std::string text(base64_size(bytes.size()), ' ');
-        write_base64(bytes, text.data());
-        EXPECT_EQ(read_base64(text, memory), bytes);
-    }
-    for (const auto* wrong : {"a", "ab=", "=abc", "a===", "ab!=", "ab=c"})
-        EXPECT_FALSE(read_base64(wrong, memory)) << wrong;
-}
-
-TEST(civil_date, days_and_dates_belong_together) {
-    std::int64_t before = -1'000'000;
-    for (std::int64_t days = before; days < 1'000'000; days += 13) {
-        const auto date = date_of_days(days);
-        EXPECT_EQ(days_of_date(date.year, date.month, date.day), days);
-    }
-    EXPECT_EQ(days_of_date(2024, 2, 30), days_of_date(2024, 3, 1));
-    EXPECT_EQ(days_of_date(2023, 13, 1), days_of_date(2024, 1, 1));
-    EXPECT_EQ(date_of_days(gregorian_begin_days - 1).day, 4);
-    EXPECT_EQ(date_of_days(gregorian_begin_days).day, 15);
-    EXPECT_EQ(weekday_of_days(0), 4);
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/shared/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::connectors::file {
 namespace {

@@ -1,13 +1,11 @@
-#include "base/nearest_name.hpp"
+#include "base/text/nearest_name.hpp"
 
 #include <algorithm>
 #include <vector>
 
 namespace weir::base {
-namespace {
 
-// Levenshtein's distance.
-std::size_t distance(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
     std::vector<std::size_t> row(b.size() + 1);
     for (std::size_t j = 0; j <= b.size(); ++j)
         row[j] = j;
@@ -24,8 +22,6 @@ std::size_t distance(std::string_view a, std::string_view b) {
     return row[b.size()];
 }
 
-}  // namespace
-
 std::string_view nearest_of(std::span<const std::string_view> names, std::string_view name) {
     // Short names are near to everything.
     const auto near = std::clamp<std::size_t>(name.size() / 2, 1, 3);
@@ -35,7 +31,7 @@ std::string_view nearest_of(std::span<const std::string_view> names, std::string
         // A length that differs by more is farther away than that: no need to compare.
         const auto [shorter, longer] = std::minmax({each.size(), name.size()});
         if (longer - shorter > near) continue;
-        const auto away = distance(each, name);
+        const auto away = edit_distance(each, name);
         if (away >= least) continue;
         least = away;
         nearest = each;

@@ -1,13 +1,42 @@
-// utf8: bytes as text. Pure.
+// utf8: validates, repairs and encodes UTF-8. Pure.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace weir::base {
+
+inline constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+
+constexpr bool is_surrogate(std::uint32_t code) {
+    return code >= 0xd800 && code < 0xe000;
+}
+
+// The character of two UTF-16 code units; nothing if they are not a surrogate pair.
+constexpr std::optional<std::uint32_t> join_surrogates(std::uint32_t high, std::uint32_t low) {
+    if (high >> 10U != 0xd800 >> 10U || low >> 10U != 0xdc00 >> 10U) return std::nullopt;
+    return 0x10000 + ((high - 0xd800) << 10U) + (low - 0xdc00);
+}
+
+// Writes one to four bytes and returns their end.
+constexpr char* write_utf8(std::uint32_t code, char* out) {
+    const std::uint32_t following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    const std::uint32_t marker = following == 0 ? 0 : 0xff80U >> following;
+    *out++ = static_cast<char>(marker | code >> (6 * following));
+    for (auto left = following; left > 0; --left)
+        *out++ = static_cast<char>(0x80U | (code >> (6 * (left - 1)) & 0x3fU));
+    return out;
+}
+
+inline void append_utf8(std::string& out, std::uint32_t code) {
+    std::array<char, 4> bytes{};
+    out.append(bytes.data(), write_utf8(code, bytes.data()));
+}
 
 struct utf8_sequence {
     std::size_t size = 0;

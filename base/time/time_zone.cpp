@@ -1,26 +1,19 @@
-// time_zone: how far local time is from UTC, by the system's zone files (TZif, RFC 8536) and the
-// rules at their end, which are those of POSIX's TZ. Pure but for find().
-#pragma once
+#include "base/time/time_zone.hpp"
 
 #include <algorithm>
-#include <array>
-#include <chrono>
-#include <cstdint>
 #include <cstdlib>
-#include <expected>
 #include <fstream>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
+
+#include "base/text/ascii.hpp"
+#include "base/time/calendar.hpp"
 
 namespace weir::base {
-namespace detail {
+namespace {
 
-inline constexpr std::int64_t day_s = 86'400;
-inline constexpr std::size_t file_bytes_max = std::size_t{1} << 20;
+constexpr std::int64_t day_s = 86'400;
+constexpr std::size_t file_bytes_max = std::size_t{1} << 20;
 
-inline std::int64_t number_at(std::string_view bytes, std::size_t at, std::size_t size) {
+std::int64_t number_at(std::string_view bytes, std::size_t at, std::size_t size) {
     std::uint64_t out = bytes[at] < 0 ? ~std::uint64_t{0} : 0;
     for (std::size_t index = 0; index < size; ++index)
         out = out << 8 | static_cast<unsigned char>(bytes[at + index]);
@@ -42,13 +35,9 @@ struct file_block {
                counts[1] + counts[0];
     }
 };
-inline constexpr std::size_t header_bytes = 44;
+constexpr std::size_t header_bytes = 44;
 
-inline bool is_letter(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z');
-}
-
-inline std::string content_of(const std::string& path) {
+std::string content_of(const std::string& path) {
     std::ifstream file(path, std::ios::binary);
     std::string out(file_bytes_max, '\0');
     file.read(out.data(), static_cast<std::streamsize>(out.size()));
@@ -56,55 +45,7 @@ inline std::string content_of(const std::string& path) {
     return out;
 }
 
-}  // namespace detail
-
-class time_zone {
-  public:
-    // "UTC", "local" (the environment's TZ, or the machine's zone), "Europe/Berlin". The error is a
-    // sentence.
-    static std::expected<time_zone, std::string> find(const std::string& name);
-    // Of the bytes of a zone file; nothing for what is none.
-    static std::optional<time_zone> read(std::string_view bytes);
-    // "CET-1CEST,M3.5.0,M10.5.0/3"
-    static std::optional<time_zone> of_rule(std::string_view text);
-
-    // Within [from_s, until_s), which is around the time that was asked for, local time is UTC and
-    // offset_s. Seconds since 1970.
-    struct period {
-        std::int64_t from_s = INT64_MIN;
-        std::int64_t until_s = INT64_MAX;
-        std::int32_t offset_s = 0;
-    };
-    period at(std::int64_t time_s) const;
-    // When a clock there shows `local_s`, counted as if it were UTC. A time that it shows twice is
-    // the later one; one that it never shows is counted with the offset before.
-    std::int64_t time_of(std::int64_t local_s) const;
-
-  private:
-    // A day of the year and a time of that day.
-    struct yearly {
-        enum class kind : std::uint8_t { julian, day, weekday };  // J59, 59, M3.5.0
-        kind by = kind::weekday;
-        int month = 0;
-        int week = 0;
-        int day = 0;
-        std::int32_t time_s = 7200;
-    };
-    struct change {
-        std::int64_t at_s = 0;
-        std::int32_t offset_s = 0;  // from then on
-    };
-    struct rule_reader;
-    static std::int64_t day_of(const yearly& when, int year);
-    period by_rule(std::int64_t time_s, period within) const;
-
-    std::int32_t first_offset_s_ = 0;
-    std::vector<change> changes_;
-    // After the last change.
-    std::int32_t standard_s_ = 0;
-    std::int32_t summer_s_ = 0;
-    std::optional<std::array<yearly, 2>> summer_;  // its begin and end
-};
+}  // namespace
 
 // Reads POSIX's TZ from the front.
 struct time_zone::rule_reader {
@@ -118,7 +59,7 @@ struct time_zone::rule_reader {
     bool name() {
         const bool quoted = take('<');
         std::size_t size = 0;
-        while (size < rest.size() && (quoted ? rest[size] != '>' : detail::is_letter(rest[size])))
+        while (size < rest.size() && (quoted ? rest[size] != '>' : is_letter(rest[size])))
             ++size;
         rest.remove_prefix(size);
         return quoted ? take('>') : size > 0;
@@ -126,7 +67,7 @@ struct time_zone::rule_reader {
     std::optional<int> number() {
         int out = 0;
         std::size_t size = 0;
-        for (; size < rest.size() && size < 4 && rest[size] >= '0' && rest[size] <= '9'; ++size)
+        for (; size < rest.size() && size < 4 && is_digit(rest[size]); ++size)
             out = out * 10 + (rest[size] - '0');
         rest.remove_prefix(size);
         return size == 0 ? std::nullopt : std::optional(out);
@@ -173,7 +114,7 @@ struct time_zone::rule_reader {
     }
 };
 
-inline std::optional<time_zone> time_zone::of_rule(std::string_view text) {
+std::optional<time_zone> time_zone::of_rule(std::string_view text) {
     rule_reader from{text};
     if (!from.name()) return std::nullopt;
     const auto west = from.time();  // POSIX counts to the west
@@ -196,27 +137,27 @@ inline std::optional<time_zone> time_zone::of_rule(std::string_view text) {
     return out;
 }
 
-inline std::optional<time_zone> time_zone::read(std::string_view bytes) {
+std::optional<time_zone> time_zone::read(std::string_view bytes) {
     const auto is_header = [&] {
-        return bytes.size() >= detail::header_bytes && bytes.starts_with("TZif");
+        return bytes.size() >= header_bytes && bytes.starts_with("TZif");
     };
     if (!is_header()) return std::nullopt;
     std::size_t time_bytes = 4;
     if (bytes[4] >= '2') {
         // The first block is for those who know no other.
-        const auto size = detail::header_bytes + detail::file_block(bytes).size(4);
+        const auto size = header_bytes + file_block(bytes).size(4);
         if (size > bytes.size()) return std::nullopt;
         bytes.remove_prefix(size);
         if (!is_header()) return std::nullopt;
         time_bytes = 8;
     }
-    const detail::file_block head(bytes);
-    bytes.remove_prefix(detail::header_bytes);
+    const file_block head(bytes);
+    bytes.remove_prefix(header_bytes);
     if (head.size(time_bytes) > bytes.size() || head.types() == 0) return std::nullopt;
     const auto indexes = head.times() * time_bytes;
     const auto types = indexes + head.times();
     const auto offset_of = [&](std::size_t type) {
-        return static_cast<std::int32_t>(detail::number_at(bytes, types + 6 * type, 4));
+        return static_cast<std::int32_t>(number_at(bytes, types + 6 * type, 4));
     };
     time_zone out;
     if (time_bytes == 8) {
@@ -228,7 +169,7 @@ inline std::optional<time_zone> time_zone::read(std::string_view bytes) {
     out.first_offset_s_ = offset_of(0);
     for (std::size_t index = 0; index < head.times(); ++index) {
         const auto type = static_cast<unsigned char>(bytes[indexes + index]);
-        const auto at = detail::number_at(bytes, index * time_bytes, time_bytes);
+        const auto at = number_at(bytes, index * time_bytes, time_bytes);
         if (type >= head.types() || (index > 0 && at <= out.changes_.back().at_s))
             return std::nullopt;
         out.changes_.push_back({at, offset_of(type)});
@@ -236,35 +177,29 @@ inline std::optional<time_zone> time_zone::read(std::string_view bytes) {
     return out;
 }
 
-inline std::int64_t time_zone::day_of(const yearly& when, int year) {
-    using namespace std::chrono;
-    const auto first = sys_days(std::chrono::year(year) / January / 1).time_since_epoch().count();
+std::int64_t time_zone::day_of(const yearly& when, int year) {
+    const auto first = days_of_date(year, 1, 1);
     if (when.by == yearly::kind::day) return first + when.day;
     // J60 is the first of March in every year.
-    const bool leaps = std::chrono::year(year).is_leap() && when.day >= 60;
+    const bool leaps = days_in_month(year, 2) == 29 && when.day >= 60;
     if (when.by == yearly::kind::julian) return first + when.day - 1 + (leaps ? 1 : 0);
-    const auto month =
-        std::chrono::year(year) / std::chrono::month(static_cast<unsigned>(when.month));
-    const weekday day(static_cast<unsigned>(when.day));
-    const auto found = when.week == 5 ? sys_days(month / day[last])
-                                      : sys_days(month / day[static_cast<unsigned>(when.week)]);
-    return found.time_since_epoch().count();
+    // Week 5 is the last seven days of the month.
+    const int week_begin = when.week == 5 ? days_in_month(year, when.month) - 6 : 7 * when.week - 6;
+    const auto begin = days_of_date(year, when.month, week_begin);
+    return begin + floor_modulo(when.day - weekday_of_days(begin), 7);
 }
 
-inline time_zone::period time_zone::by_rule(std::int64_t time_s, period within) const {
+time_zone::period time_zone::by_rule(std::int64_t time_s, period within) const {
     within.offset_s = changes_.empty() || summer_ ? standard_s_ : within.offset_s;
     if (!summer_) return within;
-    using namespace std::chrono;
-    constexpr std::int64_t limit_s = 8000LL * 366 * detail::day_s;
-    const auto day = floor<days>(sys_seconds(seconds(std::clamp(time_s, -limit_s, limit_s))));
-    const auto year = static_cast<int>(year_month_day(day).year());
+    constexpr std::int64_t limit_s = 8000LL * 366 * day_s;
+    const auto day = floor_divide(std::clamp(time_s, -limit_s, limit_s), day_s);
+    const auto year = static_cast<int>(date_of_days(day).year);
     std::vector<change> changes;
     for (int each = year - 1; each <= year + 1; ++each) {
         const auto& [begin, end] = *summer_;
-        changes.push_back(
-            {day_of(begin, each) * detail::day_s + begin.time_s - standard_s_, summer_s_});
-        changes.push_back(
-            {day_of(end, each) * detail::day_s + end.time_s - summer_s_, standard_s_});
+        changes.push_back({day_of(begin, each) * day_s + begin.time_s - standard_s_, summer_s_});
+        changes.push_back({day_of(end, each) * day_s + end.time_s - summer_s_, standard_s_});
     }
     std::ranges::sort(changes, {}, &change::at_s);
     for (const auto& each : changes) {
@@ -278,7 +213,7 @@ inline time_zone::period time_zone::by_rule(std::int64_t time_s, period within) 
     return within;
 }
 
-inline time_zone::period time_zone::at(std::int64_t time_s) const {
+time_zone::period time_zone::at(std::int64_t time_s) const {
     const auto next = std::ranges::upper_bound(changes_, time_s, {}, &change::at_s);
     period out{.offset_s = first_offset_s_};
     if (next != changes_.end()) out.until_s = next->at_s;
@@ -289,7 +224,7 @@ inline time_zone::period time_zone::at(std::int64_t time_s) const {
     return next == changes_.end() ? by_rule(time_s, out) : out;
 }
 
-inline std::expected<time_zone, std::string> time_zone::find(const std::string& name) {
+std::expected<time_zone, std::string> time_zone::find(const std::string& name) {
     if (name.empty() || name == "UTC" || name == "Z") return time_zone();
     const char* directory = std::getenv("TZDIR");
     const std::string zones = directory == nullptr ? "/usr/share/zoneinfo" : directory;
@@ -303,7 +238,7 @@ inline std::expected<time_zone, std::string> time_zone::find(const std::string& 
     const bool leads_out = name != "local" && (name.contains("..") || name.starts_with('/'));
     const auto path = wanted.starts_with('/') ? wanted : zones + '/' + wanted;
     if (!leads_out) {
-        if (auto made = read(detail::content_of(path))) return std::move(*made);
+        if (auto made = read(content_of(path))) return std::move(*made);
         if (auto made = of_rule(wanted)) return std::move(*made);
         if (wanted == "/etc/localtime") return time_zone();  // as the system has it
     }
@@ -311,10 +246,10 @@ inline std::expected<time_zone, std::string> time_zone::find(const std::string& 
                            "; write UTC, local or a name such as Europe/Berlin");
 }
 
-inline std::int64_t time_zone::time_of(std::int64_t local_s) const {
+std::int64_t time_zone::time_of(std::int64_t local_s) const {
     const auto with_offset = [&](std::int64_t near) { return local_s - at(near).offset_s; };
-    const auto before = with_offset(local_s - detail::day_s);
-    const auto after = with_offset(local_s + detail::day_s);
+    const auto before = with_offset(local_s - day_s);
+    const auto after = with_offset(local_s + day_s);
     const auto fits = [&](std::int64_t time_s) { return with_offset(time_s) == time_s; };
     if (fits(before) != fits(after)) return fits(before) ? before : after;
     return std::max(before, after);

@@ -1,0 +1,2 @@
+weir_plugin_library(weir_text ascii.cpp base64.cpp glob.cpp nearest_name.cpp placeholders.cpp)
+weir_plugin_library(weir_regex regex.cpp LINK re2)
