@@ -12,8 +12,8 @@ add_executable(weir main.cpp tool.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/run_signals.cpp
   pipeline/component_placer.cpp pipeline/running.cpp pipeline/pages.cpp
-  pipeline/own_client.cpp pipeline/own_producer.cpp pipeline/own_reader.cpp
-  pipeline/own_settings.cpp pipeline/group_leaver.cpp pipeline/topic_ids.cpp)
+  ../connect/kafka/builtin/choice.cpp ../connect/kafka/builtin/producer.cpp ../connect/kafka/builtin/reader.cpp
+  ../connect/kafka/builtin/settings.cpp ../connect/kafka/builtin/group_leaver.cpp ../connect/kafka/builtin/topic_ids.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(weir PRIVATE weir_broker_verb weir_client
   weir_tools weir_pipeline_tools weir_pipeline

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "broker/client/core/client_types.hpp"
-#include "cli/pipeline/own_settings.hpp"
+#include "connect/kafka/builtin/settings.hpp"
 #include "connect/kafka/client.hpp"
 
 namespace weir::cli {

@@ -1,4 +1,4 @@
-#include "cli/pipeline/own_client.hpp"
+#include "connect/kafka/builtin/choice.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "cli/pipeline/topic_ids.hpp"
+#include "connect/kafka/builtin/topic_ids.hpp"
 
 #include <algorithm>
 

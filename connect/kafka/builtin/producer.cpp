@@ -1,8 +1,8 @@
-#include "cli/pipeline/own_producer.hpp"
+#include "connect/kafka/builtin/producer.hpp"
 
 #include "broker/client/producer.hpp"
 #include "broker/client/socket.hpp"
-#include "cli/pipeline/own_client.hpp"
+#include "connect/kafka/builtin/choice.hpp"
 
 namespace weir::cli {
 namespace {

@@ -1,7 +1,7 @@
-#include "cli/pipeline/own_reader.hpp"
+#include "connect/kafka/builtin/reader.hpp"
 
 #include "broker/client/reader.hpp"
-#include "cli/pipeline/own_client.hpp"
+#include "connect/kafka/builtin/choice.hpp"
 
 namespace weir::cli {
 namespace {

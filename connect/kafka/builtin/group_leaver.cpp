@@ -1,4 +1,4 @@
-#include "cli/pipeline/group_leaver.hpp"
+#include "connect/kafka/builtin/group_leaver.hpp"
 
 #include <algorithm>
 #include <thread>

@@ -1,4 +1,4 @@
-#include "cli/pipeline/own_settings.hpp"
+#include "connect/kafka/builtin/settings.hpp"
 
 #include <fmt/format.h>
 
