@@ -9,27 +9,31 @@ find_library(RE2_LIBRARY re2 REQUIRED)
 set(postgres_database_files database/catalogue.cpp database/catalogue_publications.cpp
   database/catalogue_tables.cpp database/connection.cpp database/dsn.cpp database/failure.cpp
   database/open_transactions.cpp database/opening.cpp database/replication.cpp)
-set(postgres_publication_files publication/findings.cpp publication/handover.cpp
-  publication/known_tables.cpp publication/publication_plan.cpp publication/table_survey.cpp)
-set(postgres_pgoutput_files pgoutput/decoder.cpp pgoutput/relation_cache.cpp)
-set(postgres_stream_files stream/assembler.cpp stream/spill_disk.cpp stream/transaction_log.cpp)
-set(postgres_slot_files slot/json.cpp slot/position.cpp slot/statements.cpp slot/verdict.cpp)
+set(postgres_publication_files source/publication/findings.cpp source/publication/handover.cpp
+  source/publication/known_tables.cpp source/publication/publication_plan.cpp
+  source/publication/table_survey.cpp)
+set(postgres_pgoutput_files source/pgoutput/decoder.cpp source/pgoutput/relation_cache.cpp)
+set(postgres_stream_files source/stream/assembler.cpp source/stream/spill_disk.cpp
+  source/stream/transaction_log.cpp)
+set(postgres_slot_files source/slot/json.cpp source/slot/position.cpp source/slot/statements.cpp
+  source/slot/verdict.cpp)
 set(postgres_types_files types/codec.cpp types/decode.cpp types/initial.cpp types/placeholder.cpp
   types/schema_book.cpp types/shape_values.cpp types/text_bytes.cpp types/text_decimal.cpp
   types/text_nested.cpp types/text_time.cpp)
-set(postgres_events_files events/event_writer.cpp events/table_schema.cpp events/fixed_schemas.cpp
-  events/record_key.cpp events/record_names.cpp events/row_reader.cpp events/source_block.cpp
-  events/table_notices.cpp)
-set(postgres_rules_files rules/name_pattern.cpp rules/column_rules.cpp rules/hashing.cpp)
-set(postgres_snapshot_files
-  snapshot/backfill.cpp snapshot/backfill_state.cpp
-  snapshot/block_queue.cpp snapshot/chunk_query.cpp snapshot/chunk_reader.cpp
-  snapshot/copy_text.cpp snapshot/key_order.cpp snapshot/mode.cpp snapshot/plan.cpp
-  snapshot/progress.cpp snapshot/reader.cpp snapshot/row_order.cpp snapshot/snapshot.cpp
-  snapshot/table_probe.cpp snapshot/window.cpp)
-set(postgres_files options.cpp option_table.cpp check.cpp metrics.cpp
-  heartbeat.cpp open_stream.cpp server_watch.cpp slot_mark.cpp
-  source.cpp source_hooks.cpp stream_events.cpp table_reading.cpp)
+set(postgres_events_files source/events/event_writer.cpp source/events/table_schema.cpp
+  source/events/fixed_schemas.cpp source/events/record_key.cpp source/events/record_names.cpp
+  source/events/row_reader.cpp source/events/source_block.cpp source/events/table_notices.cpp)
+set(postgres_rules_files source/rules/name_pattern.cpp source/rules/column_rules.cpp
+  source/rules/hashing.cpp)
+set(postgres_snapshot_files source/snapshot/backfill.cpp source/snapshot/backfill_state.cpp
+  source/snapshot/block_queue.cpp source/snapshot/chunk_query.cpp source/snapshot/chunk_reader.cpp
+  source/snapshot/copy_text.cpp source/snapshot/key_order.cpp source/snapshot/mode.cpp
+  source/snapshot/plan.cpp source/snapshot/progress.cpp source/snapshot/reader.cpp
+  source/snapshot/row_order.cpp source/snapshot/snapshot.cpp source/snapshot/table_probe.cpp
+  source/snapshot/window.cpp)
+set(postgres_files source/options.cpp source/option_table.cpp source/check.cpp source/metrics.cpp
+  source/heartbeat.cpp source/open_stream.cpp source/server_watch.cpp source/slot_mark.cpp
+  source/source.cpp source/source_hooks.cpp source/stream_events.cpp source/table_reading.cpp)
 
 weir_connector(postgres
   ${postgres_database_files} ${postgres_pgoutput_files} ${postgres_stream_files}
@@ -37,5 +41,5 @@ weir_connector(postgres
   ${postgres_publication_files} ${postgres_snapshot_files} ${postgres_files}
   LINK ${RE2_LIBRARY} OpenSSL::Crypto PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
-set_source_files_properties(option_table.cpp slot/statements.cpp
+set_source_files_properties(source/option_table.cpp source/slot/statements.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

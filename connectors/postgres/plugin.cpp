@@ -1,8 +1,8 @@
 // plugin: the entry symbol of the Postgres connector.
 #include "connect/sdk/plugin.hpp"
 
-#include "connectors/postgres/options.hpp"
-#include "connectors/postgres/source.hpp"
+#include "connectors/postgres/source/options.hpp"
+#include "connectors/postgres/source/source.hpp"
 
 WEIR_PLUGIN("postgres",
             weir::sdk::source_of<weir::connectors::postgres::postgres_source>(

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "connectors/postgres/snapshot/copy_text.hpp"
-#include "connectors/postgres/snapshot/snapshot.hpp"
+#include "connectors/postgres/source/snapshot/copy_text.hpp"
+#include "connectors/postgres/source/snapshot/snapshot.hpp"
 
 namespace {
 

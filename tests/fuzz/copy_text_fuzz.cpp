@@ -1,9 +1,9 @@
 // What a server says as text: a row of COPY's format, an array, a snapshot; and a back-fill's
 // state: each is read or refused, within its bytes. Input: the number of columns, then the text.
 #include "connectors/postgres/database/cells.hpp"
-#include "connectors/postgres/snapshot/backfill.hpp"
-#include "connectors/postgres/snapshot/copy_text.hpp"
-#include "connectors/postgres/snapshot/window.hpp"
+#include "connectors/postgres/source/snapshot/backfill.hpp"
+#include "connectors/postgres/source/snapshot/copy_text.hpp"
+#include "connectors/postgres/source/snapshot/window.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {

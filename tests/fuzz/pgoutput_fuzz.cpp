@@ -5,11 +5,11 @@
 #include <map>
 #include <string>
 
-#include "connectors/postgres/pgoutput/relation_cache.hpp"
-#include "connectors/postgres/slot/position.hpp"
-#include "connectors/postgres/slot/verdict.hpp"
-#include "connectors/postgres/stream/assembler.hpp"
-#include "connectors/postgres/stream/copy_message.hpp"
+#include "connectors/postgres/database/copy_message.hpp"
+#include "connectors/postgres/source/pgoutput/relation_cache.hpp"
+#include "connectors/postgres/source/slot/position.hpp"
+#include "connectors/postgres/source/slot/verdict.hpp"
+#include "connectors/postgres/source/stream/assembler.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "connect/converters/json_writer.hpp"
-#include "connectors/postgres/events/event_writer.hpp"
+#include "connectors/postgres/source/events/event_writer.hpp"
 #include "connectors/postgres/types/codec.hpp"
 #include "connectors/postgres/types/text_time.hpp"
 #include "tests/fuzz/target.hpp"

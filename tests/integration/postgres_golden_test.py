@@ -44,7 +44,7 @@ class Intended:
     drop: object = None
 
 
-# As told in connectors/postgres/README.md, "Differences from Debezium".
+# As told in connectors/postgres/source/README.md, "Differences from Debezium".
 INTENDED = [
     Intended("crud_basic|crud_no_tombstones|pk_change|ri_default|schema_add_column",
              r"\.value(_schema\.fields\[0\]\.fields\[\d+\]\.(optional|default)|\.before\.\w+)$",

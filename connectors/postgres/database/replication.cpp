@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "connectors/postgres/stream/copy_message.hpp"
+#include "connectors/postgres/database/copy_message.hpp"
 
 namespace weir::connectors::postgres {
 namespace {

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "connect/converters/converter.hpp"
-#include "connectors/postgres/events/event_writer.hpp"
+#include "connectors/postgres/source/events/event_writer.hpp"
 
 namespace weir::connectors::postgres {
 namespace {

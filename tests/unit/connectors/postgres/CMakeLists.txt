@@ -1,23 +1,28 @@
-weir_test(postgres_database_test failure_test.cpp dsn_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_copy_text_test copy_text_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_snapshot_parts_test snapshot_parts_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_snapshot_test snapshot_test.cpp private_server.cpp LINK weir_connector_postgres)
-weir_test(postgres_window_test window_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_publication_test known_tables_test.cpp publication_test.cpp
+weir_test(postgres_database_test database/failure_test.cpp database/dsn_test.cpp
   LINK weir_connector_postgres)
-weir_test(postgres_backfill_test backfill_test.cpp private_server.cpp LINK weir_connector_postgres)
-weir_test(postgres_pgoutput_test pgoutput_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_assembler_test assembler_test.cpp transaction_log_test.cpp
+weir_test(postgres_copy_text_test source/snapshot/copy_text_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_snapshot_parts_test source/snapshot/snapshot_parts_test.cpp
   LINK weir_connector_postgres)
-weir_test(postgres_position_test slot_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_check_test check_test.cpp private_server.cpp LINK weir_connector_postgres)
-weir_test(postgres_metrics_test metrics_test.cpp private_server.cpp LINK weir_connector_postgres)
-weir_test(postgres_events_test event_rig.cpp golden_test.cpp event_writer_test.cpp
-  types_test.cpp options_test.cpp record_form_test.cpp
-  LINK weir_connector_postgres weir_converters weir_plugin)
-weir_test(postgres_source_options_test source_options_test.cpp source_rig.cpp private_server.cpp
-  LINK weir_connector_postgres weir_plugin)
-weir_test(postgres_source_test source_test.cpp sessions_test.cpp source_rig.cpp private_server.cpp
-  LINK weir_connector_postgres weir_plugin)
-weir_test(postgres_source_publication_test source_publication_test.cpp source_rig.cpp
+weir_test(postgres_snapshot_test source/snapshot/snapshot_test.cpp private_server.cpp
+  LINK weir_connector_postgres)
+weir_test(postgres_window_test source/snapshot/window_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_publication_test source/publication/known_tables_test.cpp
+  source/publication/publication_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_backfill_test source/snapshot/backfill_test.cpp private_server.cpp
+  LINK weir_connector_postgres)
+weir_test(postgres_pgoutput_test source/pgoutput/pgoutput_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_assembler_test source/stream/assembler_test.cpp
+  source/stream/transaction_log_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_position_test source/slot/slot_test.cpp LINK weir_connector_postgres)
+weir_test(postgres_check_test source/check_test.cpp private_server.cpp LINK weir_connector_postgres)
+weir_test(postgres_metrics_test source/metrics_test.cpp private_server.cpp
+  LINK weir_connector_postgres)
+weir_test(postgres_events_test source/events/event_rig.cpp source/events/golden_test.cpp
+  source/events/event_writer_test.cpp types/types_test.cpp source/events/options_test.cpp
+  source/events/record_form_test.cpp LINK weir_connector_postgres weir_converters weir_plugin)
+weir_test(postgres_source_options_test source/source_options_test.cpp source/source_rig.cpp
+  private_server.cpp LINK weir_connector_postgres weir_plugin)
+weir_test(postgres_source_test source/source_test.cpp database/sessions_test.cpp
+  source/source_rig.cpp private_server.cpp LINK weir_connector_postgres weir_plugin)
+weir_test(postgres_source_publication_test source/source_publication_test.cpp source/source_rig.cpp
   private_server.cpp LINK weir_connector_postgres weir_plugin)

@@ -1,0 +1,146 @@
+#include "connectors/postgres/source/events/record_names.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::size_t topic_size_max = 249;  // Kafka's
+
+bool is_letter_or_digit(char of) {
+    return (of >= 'a' && of <= 'z') || (of >= 'A' && of <= 'Z') || (of >= '0' && of <= '9');
+}
+
+// A character of UTF-8 off the front; a byte where it is none.
+std::uint32_t take_point(std::string_view& text) {
+    const auto byte = [&text](std::size_t at) {
+        return static_cast<std::uint32_t>(static_cast<unsigned char>(text[at]));
+    };
+    const auto first = byte(0);
+    std::size_t size = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
+    if (size > text.size()) size = 1;
+    auto out = size == 1 ? first : first & (0x7fU >> size);
+    for (std::size_t at = 1; at < size; ++at)
+        out = out << 6U | (byte(at) & 0x3fU);
+    text.remove_prefix(size);
+    return out;
+}
+
+// Calls `use` with each unit of the character in UTF-16.
+template <class Use>
+void each_unit(std::uint32_t point, const Use& use) {
+    if (point < 0x10000) return use(point);
+    use(0xd800 + ((point - 0x10000) >> 10U));
+    use(0xdc00 + ((point - 0x10000) & 0x3ffU));
+}
+
+void add_unit(std::uint32_t unit, std::string& out) {
+    static constexpr std::string_view digits = "0123456789abcdef";
+    out += "_u";
+    for (int shift = 12; shift >= 0; shift -= 4)
+        out += digits[unit >> static_cast<unsigned>(shift) & 15U];
+}
+
+// Debezium's unicode strategy has three digits where the number has three.
+void add_topic_unit(std::uint32_t unit, std::string& out) {
+    const auto begin = out.size();
+    add_unit(unit, out);
+    if (unit >= 0x100 && unit < 0x1000) out.erase(begin + 2, 1);
+}
+
+// _ for each byte.
+std::string topic_name_of_first_release(std::string_view name) {
+    std::string out(name);
+    for (auto& each : out) {
+        if (!is_letter_or_digit(each) && each != '.' && each != '_' && each != '-') each = '_';
+    }
+    return out;
+}
+
+// "{prefix}.{schema}.{table}" with the values put in.
+std::string filled(std::string_view pattern, const event_options& options, const relation& of) {
+    const std::array<std::pair<std::string_view, std::string_view>, 4> values = {
+        {{"{prefix}", options.prefix},
+         {"{database}", options.database},
+         {"{schema}", of.schema},
+         {"{table}", of.table}}};
+    std::string out;
+    while (!pattern.empty()) {
+        const auto found = std::ranges::find_if(
+            values, [pattern](const auto& each) { return pattern.starts_with(each.first); });
+        if (found != values.end()) {
+            out += found->second;
+            pattern.remove_prefix(found->first.size());
+        } else {
+            out += pattern.front();
+            pattern.remove_prefix(1);
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string topic_name(std::string_view name, const event_options& by) {
+    const bool unicode = by.letters == topic_letters::unicode;
+    if (by.form == record_form::first_release && !unicode) return topic_name_of_first_release(name);
+    std::string out;
+    while (!name.empty()) {
+        const char each = name.front();
+        if (is_letter_or_digit(each) || each == '.' || each == '-' || (each == '_' && !unicode)) {
+            out += each;
+            name.remove_prefix(1);
+            continue;
+        }
+        each_unit(take_point(name), [&](std::uint32_t unit) {
+            if (unicode) return add_topic_unit(unit, out);
+            out += '_';
+        });
+    }
+    if (out == "." || out == "..") std::ranges::fill(out, '_');
+    return out.substr(0, topic_size_max);
+}
+
+std::string full_name(const relation& of, const event_options& by) {
+    return topic_name(by.prefix + by.delimiter + of.schema + by.delimiter + of.table, by);
+}
+
+std::string topic_of(const relation& of, const event_options& by) {
+    const bool usual = by.topic == "{prefix}.{schema}.{table}";
+    return usual ? full_name(of, by) : topic_name(filled(by.topic, by, of), by);
+}
+
+std::string message_topic(const event_options& by) {
+    const bool is_earlier = by.form == record_form::first_release;
+    return by.prefix + (is_earlier ? by.delimiter : ".") + "message";
+}
+
+// Avro: letters, digits, _ and dots; a name does not begin with a digit. What may not be there
+// becomes _, or, in the other mode, _u and four digits of each of its UTF-16 units.
+std::string adjusted_name(std::string_view name, name_adjustment mode) {
+    if (mode == name_adjustment::none) return std::string(name);
+    const bool unicode = mode == name_adjustment::avro_unicode;
+    std::string out;
+    while (!name.empty()) {
+        const char each = name.front();
+        const bool is_digit = each >= '0' && each <= '9';
+        const bool begins_with_digit = out.empty() && is_digit;
+        const bool plain = is_letter_or_digit(each) || each == '.' || (each == '_' && !unicode);
+        if (begins_with_digit && !unicode) out += '_';
+        if (plain && !(begins_with_digit && unicode)) {
+            out += each;
+            name.remove_prefix(1);
+            continue;
+        }
+        const auto point = take_point(name);
+        if (!unicode) {
+            out += '_';
+        } else {
+            each_unit(point, [&out](std::uint32_t unit) { add_unit(unit, out); });
+        }
+    }
+    return out;
+}
+
+}  // namespace weir::connectors::postgres

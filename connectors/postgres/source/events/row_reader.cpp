@@ -1,0 +1,140 @@
+#include "connectors/postgres/source/events/row_reader.hpp"
+
+#include <utility>
+
+#include "connectors/postgres/source/rules/hashing.hpp"
+#include "connectors/postgres/types/text_nested.hpp"
+
+namespace weir::connectors::postgres {
+
+const failure left_out = "is unchanged and was omitted";
+const failure null_in_required = "is null, but the column is now NOT NULL";
+
+namespace {
+
+constexpr failure is_binary = "was sent in binary format, which is not supported";
+
+constexpr cell null_cell;
+
+const cell& cell_at(std::span<const cell> cells, std::size_t index) {
+    return index < cells.size() ? cells[index] : null_cell;
+}
+
+const cell& known_cell(const row_source& from, std::size_t index) {
+    const auto& own = cell_at(from.cells, index);
+    if (own.is != cell::kind::unchanged) return own;
+    const auto& other = cell_at(from.instead, index);
+    // A null before would not be an unchanged TOAST value.
+    return other.is == cell::kind::text ? other : own;
+}
+
+// As many characters, not bytes.
+std::string_view first_characters(std::string_view text, std::uint32_t characters) {
+    std::size_t at = 0;
+    for (; at < text.size(); ++at) {
+        const bool begins = (static_cast<unsigned char>(text[at]) & 0xc0U) != 0x80U;
+        if (begins && characters-- == 0) break;
+    }
+    return text.substr(0, at);
+}
+
+}  // namespace
+
+std::string_view row_reader::mask(std::uint32_t characters) const {
+    char* const out = memory_.take(characters);
+    std::memset(out, '*', characters);
+    return {out, characters};
+}
+
+std::string_view row_reader::changed_text(const place& at, std::string_view text) const {
+    switch (at.change->is) {
+        case column_change::kind::mask:
+            return mask(at.change->characters);
+        case column_change::kind::truncate:
+            return at.with.is == form::text ? first_characters(text, at.change->characters) : text;
+        case column_change::kind::hash: {
+            const auto hash = hash_text(*at.change, text);
+            if (!hash) return mask(8);
+            const auto size = at.length == 0 ? hash->size() : std::size_t{at.length};
+            return memory_.copy(std::string_view(*hash).substr(0, size));
+        }
+        default:
+            return text;
+    }
+}
+
+failure row_reader::read_cell(const place& at, const cell& from, decode_state& how,
+                              weir_value& out) const {
+    const bool masked = at.change != nullptr && at.change->is == column_change::kind::mask;
+    if (masked) return decode(at.with, changed_text(at, {}), memory_, out, how);
+    switch (from.is) {
+        case cell::kind::text:
+            return decode(at.with, at.change == nullptr ? from.data : changed_text(at, from.data),
+                          memory_, out, how);
+        case cell::kind::null:
+            out = sdk::null_value(at.with.schema);
+            return nullptr;
+        case cell::kind::unchanged:
+            if (options_.toast == toast_policy::omit) return left_out;
+            return decode_placeholder(at.with, options_.values.placeholder, memory_, out);
+        default:
+            return is_binary;
+    }
+}
+
+// What another shape of the row has is not lost.
+bool row_reader::may_lose(failure why) const {
+    return options_.lost != lost_value::refuse && why != nullptr && why != left_out &&
+           why != no_placeholder && why != other_dimensions && why != other_label;
+}
+
+read_problem row_reader::read(const row_schemas& rows, const row_source& from, leniency lenient,
+                              std::span<weir_value> out) {
+    for (std::size_t field = 0; field < rows.columns.size(); ++field) {
+        const auto& plan = rows.columns[field];
+        decode_state how{.any_dimensions = lenient.dimensions, .any_label = lenient.labels};
+        auto why = read_cell({plan.with, plan.change, plan.length}, known_cell(from, plan.index),
+                             how, out[field]);
+        if (may_lose(why)) {
+            lost_.push_back({plan.index, std::exchange(why, nullptr)});
+            out[field] = sdk::null_value(plan.with.schema);
+        }
+        if (why != nullptr) return {why, plan.index, how.dimensions};
+        const bool is_known = !from.is_key_only || plan.in_identity;
+        if (out[field].kind == WEIR_NULL && plan.required && is_known)
+            return {null_in_required, plan.index, 0};
+    }
+    return {};
+}
+
+read_problem row_reader::read_key(const table_schema& of, const row_source& from,
+                                  std::span<weir_value> out) const {
+    for (std::size_t index = 0; index < of.key().size(); ++index) {
+        const auto& plan = of.key()[index];
+        decode_state how{.any_dimensions = true, .any_label = true};
+        const auto why = read_cell({plan.with, plan.change, plan.length},
+                                   known_cell(from, plan.index), how, out[index]);
+        if (may_lose(why) || why == no_placeholder) {
+            out[index] = sdk::null_value(plan.with.schema);
+        } else if (why != nullptr) {
+            return {why, plan.index, 0};
+        }
+    }
+    return {};
+}
+
+std::string_view row_reader::raw_text(const table_schema& of, std::span<const cell> cells) const {
+    const auto& columns = of.rows().columns;
+    const auto pairs = memory_.take_array<hstore_pair>(columns.size());
+    for (std::size_t field = 0; field < columns.size(); ++field) {
+        const auto& plan = columns[field];
+        const auto& from = cell_at(cells, plan.index);
+        const place at{plan.with, plan.change, plan.length};
+        pairs[field] = {of.of().columns[plan.index].name, std::nullopt};
+        if (from.is == cell::kind::text)
+            pairs[field].value = plan.change == nullptr ? from.data : changed_text(at, from.data);
+    }
+    return json_of(pairs, memory_);
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,46 @@
+// table_notices: what an operator should know of the events of tables: each thing once, what goes
+// on ever less often. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "connectors/postgres/source/events/row_reader.hpp"
+
+namespace weir::connectors::postgres {
+
+// Whose each topic is.
+class topic_owners {
+  public:
+    // What is wrong with it, if the topic of this table is another table's.
+    std::optional<std::string> add(const relation& of, const event_options& by);
+
+  private:
+    std::map<std::string, std::string, std::less<>> tables_;  // by topic
+};
+
+class table_notices {
+  public:
+    explicit table_notices(const event_options& options) : options_(options) {}
+
+    // Events of this table begin.
+    void begins(const table_schema& table);
+    // A value that has no form in an event; `instead` says what became of it.
+    void lost(const table_schema& of, const lost_cell& what, std::string_view instead);
+    // Since the last call.
+    std::vector<std::string> take() { return std::exchange(texts_, {}); }
+
+  private:
+    void look_at_key(const table_schema& table);
+
+    const event_options& options_;
+    topic_owners topics_;
+    std::map<std::pair<std::string, std::size_t>, std::uint64_t> lost_;
+    std::vector<std::string> texts_;
+};
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,200 @@
+#include "connectors/postgres/source/events/table_schema.hpp"
+
+#include "connectors/postgres/source/events/record_key.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+void add_type(oid id, const type_map& types, int depth, std::string& out) {
+    const auto found = types.find(id);
+    if (found == types.end() || depth > 8) return;
+    const auto& of = found->second;
+    out += '(' + of.name + of.kind + of.category + std::to_string(of.modifier);
+    for (const auto& each : of.labels)
+        out += ',' + each;
+    add_type(of.base, types, depth + 1, out);
+    add_type(of.element, types, depth + 1, out);
+    out += ')';
+}
+
+std::uint32_t declared_length(const column& of) {
+    constexpr oid bpchar = 1042;
+    constexpr oid varchar = 1043;
+    const bool has = (of.type == bpchar || of.type == varchar) && of.modifier > 4;
+    return has ? static_cast<std::uint32_t>(of.modifier - 4) : 0;
+}
+
+}  // namespace
+
+std::string fingerprint(const relation& of, const type_map& types) {
+    std::string out = of.schema + '\n' + of.table + '\n' + static_cast<char>(of.identity);
+    for (const auto each : of.key)
+        out += std::to_string(each) + ',';
+    for (const auto& each : of.columns) {
+        out += '\n' + each.name + '\0' + std::to_string(each.type) + ' ' +
+               std::to_string(each.modifier) + (each.in_key ? 'k' : ' ') +
+               (each.in_identity ? 'i' : ' ') + (each.not_null ? 'n' : ' ');
+        if (each.initial) out += *each.initial;
+        add_type(each.type, types, 0, out);
+    }
+    return out;
+}
+
+table_schema::table_schema(const relation& of, tools with) : of_(of), with_(with) {
+    const auto& options = with_.options;
+    name_ = full_name(of_, options);
+    topic_ = with_.book.keep(topic_of(of_, options));
+    collection_ = with_.book.keep(of_.schema + '.' + of_.table);
+    schema_name_ = with_.book.keep(of_.schema);
+    table_name_ = with_.book.keep(of_.table);
+    make_key();
+    use(row_shape(of_.columns.size(), 1));
+    usual_ = current_;
+}
+
+void table_schema::use(row_shape shape) {
+    shape_ = std::move(shape);
+    auto& found = by_shape_[shape_];
+    if (!found) found = make_rows();
+    current_ = found.get();
+}
+
+std::string table_schema::field_name(std::string_view column) const {
+    return adjusted_name(column, with_.options.field_names);
+}
+
+// The columns of a primary key, or of an index that is an identity, are NOT NULL; with the whole
+// row as its identity a column of it says nothing.
+bool table_schema::is_required(const column& of) const {
+    return of.not_null || (of.in_key && of_.identity != replica_identity::full);
+}
+
+std::optional<column_plan> table_schema::plan_of(std::size_t index, int dimensions) const {
+    const auto& column = of_.columns[index];
+    const auto* change = with_.options.columns.change_of(of_.schema, of_.table, column.name);
+    // What is masked or hashed is a text, whatever it was.
+    const bool hidden = change != nullptr && (change->is == column_change::kind::mask ||
+                                              change->is == column_change::kind::hash);
+    auto made =
+        hidden ? text_codec(with_.book)
+               : make_codec(
+                     {.type = column.type, .modifier = column.modifier, .dimensions = dimensions},
+                     with_.types, with_.options.values, with_.book);
+    if (!made) return std::nullopt;
+    return column_plan{.index = index,
+                       .with = std::move(*made),
+                       .change = change,
+                       .length = declared_length(column),
+                       .required = is_required(column),
+                       .in_identity = column.in_identity};
+}
+
+// `known`: null is no value that is missing, so that the column's own NOT NULL and default hold.
+const weir_schema* table_schema::field_schema(const column_plan& of, bool known) const {
+    const auto* const change = of.change;
+    schema_change made{.optional = !known || !of.required};
+    const bool changed = change != nullptr && change->is != column_change::kind::none;
+    if (known && !changed) made.initial = initial_of(of.with, of_.columns[of.index], with_.book);
+    if (changed && change->is == column_change::kind::truncate)
+        made.parameters.emplace_back("truncateLength", std::to_string(change->characters));
+    if (changed && change->is != column_change::kind::truncate)
+        made.parameters.emplace_back("masked", "true");
+    return with_.book.variant(*of.with.schema, made);
+}
+
+void table_schema::make_key() {
+    std::vector<std::pair<std::string_view, const weir_schema*>> fields;
+    std::vector<std::pair<std::string_view, const weir_schema*>> open_fields;
+    for (const auto index : record_key(of_, with_.options)) {
+        auto made = plan_of(index, 1);
+        if (!made) continue;
+        const auto& plan = key_.emplace_back(std::move(*made));
+        const auto name = with_.book.keep(field_name(of_.columns[index].name));
+        fields.emplace_back(name, field_schema(plan, true));
+        open_fields.emplace_back(name, field_schema(plan, false));
+    }
+    if (key_.empty()) return;
+    const auto name = adjusted_name(name_ + ".Key", with_.options.schema_names);
+    schema_parts parts = {.type = WEIR_STRUCT, .name = name, .fields = std::move(fields)};
+    key_schema_ = with_.book.add(parts);
+    parts.fields = std::move(open_fields);
+    open_key_schema_ = with_.book.add(parts);
+}
+
+std::unique_ptr<row_schemas> table_schema::make_rows() const {
+    auto out = std::make_unique<row_schemas>();
+    for (std::size_t index = 0; index < of_.columns.size(); ++index) {
+        const auto& column = of_.columns[index];
+        const auto& rules = with_.options.columns;
+        const auto shape = shape_[index];
+        if (shape == 0 || !rules.captures(of_.schema, of_.table, column.name)) continue;
+        auto made = plan_of(index, shape & ~has_null);
+        if (!made) continue;
+        made->required = made->required && (shape & has_null) == 0;
+        out->columns.push_back(std::move(*made));
+    }
+    if (with_.options.format == event_format::flat) {
+        out->flat = make_flat(*out);
+        return out;
+    }
+    out->after = make_row(*out, true);
+    out->before = out->after;
+    out->key_only = of_.identity == replica_identity::full ? out->after : make_row(*out, false);
+    out->envelope = make_envelope(out->before, out->after);
+    out->key_only_envelope =
+        out->key_only == out->before ? out->envelope : make_envelope(out->key_only, out->after);
+    return out;
+}
+
+const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) const {
+    std::vector<std::pair<std::string_view, const weir_schema*>> fields;
+    fields.reserve(rows.columns.size());
+    for (const auto& each : rows.columns)
+        fields.emplace_back(with_.book.keep(field_name(of_.columns[each.index].name)),
+                            field_schema(each, known || each.in_identity));
+    return with_.book.add({.type = WEIR_STRUCT,
+                           .optional = true,
+                           .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
+                           .fields = std::move(fields)});
+}
+
+const weir_schema* table_schema::make_envelope(const weir_schema* before,
+                                               const weir_schema* after) const {
+    const auto& fixed = with_.fixed;
+    return with_.book.add({.type = WEIR_STRUCT,
+                           .name = adjusted_name(name_ + ".Envelope", with_.options.schema_names),
+                           .version = 2,
+                           .fields = {{"before", before},
+                                      {"after", after},
+                                      {"source", fixed.source},
+                                      {"transaction", fixed.transaction},
+                                      {"op", fixed.text},
+                                      {"ts_ms", fixed.int64_optional},
+                                      {"ts_us", fixed.int64_optional},
+                                      {"ts_ns", fixed.int64_optional}}});
+}
+
+// Of a deleted row the key alone may be known: the other columns may be null. No default stands
+// for a null that was written.
+const weir_schema* table_schema::make_flat(const row_schemas& rows) const {
+    std::vector<std::pair<std::string_view, const weir_schema*>> fields;
+    for (const auto& each : rows.columns) {
+        const auto& column = of_.columns[each.index];
+        const bool always = column.in_key && column.in_identity && each.required;
+        const schema_change change{.optional = !always};
+        fields.emplace_back(with_.book.keep(field_name(column.name)),
+                            with_.book.variant(*each.with.schema, change));
+    }
+    const auto& fixed = with_.fixed;
+    fields.emplace_back("__deleted", fixed.text_optional);
+    fields.emplace_back("__op", fixed.text_optional);
+    fields.emplace_back("__table", fixed.text_optional);
+    fields.emplace_back("__lsn", fixed.int64_optional);
+    fields.emplace_back("__source_ts_ms", fixed.int64_optional);
+    return with_.book.add({.type = WEIR_STRUCT,
+                           .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
+                           .fields = std::move(fields)});
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,85 @@
+// options: the settings of a source of type postgres: our names and those of Debezium's connector,
+// as one structure. Pure.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "connect/sdk/plugin.hpp"
+#include "connectors/postgres/source/events/event_options.hpp"
+#include "connectors/postgres/source/rules/name_pattern.hpp"
+
+namespace weir::connectors::postgres {
+
+enum class snapshot_mode : std::uint8_t { initial, always, never, initial_only, when_needed };
+enum class publication_mode : std::uint8_t { automatic, all_tables, existing };
+enum class lag_action : std::uint8_t { alert, drop_slot };
+enum class gap_action : std::uint8_t { refuse, resnapshot, accept };
+
+struct slot_settings {
+    std::string name;
+    std::int64_t max_lag_bytes = 0;  // 0: no limit
+    lag_action on_max_lag = lag_action::alert;
+    bool failover = false;
+    bool drop_on_stop = false;            // slot.drop.on.stop
+    bool drop_on_delete = false;          // when the component leaves the file
+    std::optional<std::int64_t> retries;  // slot.max.retries; none: as long as another has it
+    std::chrono::milliseconds retry_delay{0};
+    gap_action on_gap = gap_action::refuse;
+    // slot.stream.params: "name=value" for START_REPLICATION.
+    std::vector<std::pair<std::string, std::string>> parameters;
+};
+
+struct publication_settings {
+    publication_mode mode = publication_mode::automatic;
+    std::string name;
+    bool is_named_by_slot = true;  // the user gave no name
+    bool via_partition_root = false;
+};
+
+struct snapshot_settings {
+    snapshot_mode mode = snapshot_mode::initial;
+    int threads = 1;
+    std::int64_t chunk_rows = 0;
+    table_filter only;  // snapshot.include.collection.list
+    // "schema.table" and the condition of its WHERE.
+    std::vector<std::pair<std::string, std::string>> filters;
+    // "schema.table" and a whole SELECT: snapshot.select.statement.overrides.
+    std::vector<std::pair<std::string, std::string>> statements;
+    std::chrono::milliseconds delay{0};
+    std::chrono::milliseconds lock_timeout = std::chrono::seconds(10);
+};
+
+struct source_settings {
+    std::string component;
+    std::string data_dir;
+    std::string dsn;  // libpq's; a secret
+    std::vector<std::string> initial_statements;
+    table_filter tables;
+    event_options events;             // database is left empty
+    std::optional<record_form> form;  // records.version; none: as the position has it
+    slot_settings slot;
+    publication_settings publication;
+    snapshot_settings snapshot;
+    std::chrono::milliseconds heartbeat{10'000};  // 0: none
+    std::string heartbeat_statement;  // heartbeat.action.query; empty: a logical message
+    bool heartbeat_records = false;   // heartbeat.interval.ms: a record in the heartbeat topic
+    std::int64_t transaction_memory_bytes = 64 << 20;
+    std::chrono::milliseconds status_interval{10'000};
+    std::int64_t batch_records_max = 0;  // 0: by bytes alone
+};
+
+std::span<const sdk::option> option_table();
+
+// Calls `problem` for each thing that is wrong with them (option, reason).
+using settings_problem = std::function<void(std::string_view, const std::string&)>;
+source_settings read_settings(const sdk::settings& from, const settings_problem& problem);
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,110 @@
+#include "connectors/postgres/source/publication/handover.hpp"
+
+#include <algorithm>
+
+#include "connectors/postgres/database/cells.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+const published_table* find(const published_list& in, oid id) {
+    const auto found = std::ranges::lower_bound(in.tables, id, {}, &published_table::id);
+    return found != in.tables.end() && found->id == id ? &*found : nullptr;
+}
+
+// Of a position from before publications were stored, the former one has the slot's name by
+// default.
+database_result<std::optional<streamed_publication>> find_former(connection& on,
+                                                                 const publication_facts& now,
+                                                                 const position& stored) {
+    const bool is_stored = stored.publication_id != 0;
+    const std::string parameters[] = {is_stored ? std::to_string(stored.publication_id)
+                                                : stored.slot};
+    const auto got = on.query(std::string("SELECT oid, pubname FROM pg_publication WHERE ") +
+                                  (is_stored ? "oid = $1::oid" : "pubname = $1"),
+                              parameters);
+    if (!got) return std::unexpected(got.error());
+    if (got->size() == 0 || number_at<oid>(*got, 0, 0) == now.id) return std::nullopt;
+    return streamed_publication{.id = number_at<oid>(*got, 0, 0),
+                                .name = std::string(got->text(0, 1)),
+                                .is_former = true,
+                                .until = {},
+                                .gap = {}};
+}
+
+// Whether the slot's place may lie before it was made (or altered: nothing tells them apart).
+database_result<bool> may_be_newer(connection& on, const publication_facts& now,
+                                   const std::string& slot) {
+    const std::string parameters[] = {std::to_string(now.id), slot};
+    const auto got = on.query(
+        "SELECT age(p.xmin) < age(s.catalog_xmin) FROM pg_publication p, pg_replication_slots s "
+        "WHERE p.oid = $1::oid AND s.slot_name = $2",
+        parameters);
+    if (!got) return std::unexpected(got.error());
+    return got->size() > 0 && truth_at(*got, 0, 0);
+}
+
+}  // namespace
+
+database_result<streamed_publication> choose_publication(connection& on,
+                                                         const publication_facts& now,
+                                                         const position& stored, bool is_missing) {
+    streamed_publication out = {
+        .id = now.id, .name = now.name, .is_former = false, .until = {}, .gap = {}};
+    const bool is_known = stored.publication_id != 0;
+    if (!is_missing && stored.publication_id == now.id) return out;
+    if (!is_missing && !is_known) {
+        const auto is_newer = may_be_newer(on, now, stored.slot);
+        if (!is_newer) return std::unexpected(is_newer.error());
+        if (!*is_newer) return out;
+    }
+    auto former = find_former(on, now, stored);
+    if (!former) return std::unexpected(former.error());
+    if (!*former) {
+        if (!is_missing && !is_known) return out;
+        out.gap = "publication \"" + now.name + "\" was created after the stored position " +
+                  to_text(stored.at) +
+                  ", and the previous publication no longer exists: changes made in " +
+                  "between are missing";
+        return out;
+    }
+    out = std::move(**former);
+    const auto place = place_behind(on, now);
+    if (!place) return std::unexpected(place.error());
+    out.until = *place;
+    return out;
+}
+
+database_result<std::optional<lsn>> place_behind(connection& on, const publication_facts& now) {
+    const std::string parameters[] = {std::to_string(now.id)};
+    // The place is read after the transactions.
+    const auto is_over = on.query(
+        "SELECT age(xmin) > age(pg_snapshot_xmin(pg_current_snapshot())::xid) "
+        "FROM pg_publication WHERE oid = $1::oid",
+        parameters);
+    if (!is_over) return std::unexpected(is_over.error());
+    if (is_over->size() == 0 || !truth_at(*is_over, 0, 0)) return std::nullopt;
+    const auto place = on.query(
+        "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() "
+        "ELSE pg_current_wal_lsn() END");
+    if (!place) return std::unexpected(place.error());
+    return lsn_at(*place, 0, 0);
+}
+
+database_result<void> hand_over(connection& on, const std::string& former, const std::string& now,
+                                known_tables& tables) {
+    const auto before = read_published(on, former);
+    if (!before) return std::unexpected(before.error());
+    const auto after = read_published(on, now);
+    if (!after) return std::unexpected(after.error());
+    for (auto& each : tables.tables) {
+        const auto* was = find(*before, each.id);
+        const auto* is = find(*after, each.id);
+        if (was == nullptr || is == nullptr || was->published_since != each.since) continue;
+        if (each.since != 0) each.since = is->published_since;
+    }
+    std::ranges::sort(tables.tables);
+    return {};
+}
+
+}  // namespace weir::connectors::postgres

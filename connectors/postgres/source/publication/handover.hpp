@@ -1,0 +1,37 @@
+// handover: from which publication a stream goes on when the configured one is not that of the
+// position. A publication knows no change from before it was made: Postgres 17 ends such a stream,
+// 18 leaves the changes out. So the former one is streamed up to a place behind which the new one
+// has everything; where there is none, it is a gap.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/model/known_table.hpp"
+#include "connectors/postgres/source/slot/position.hpp"
+
+namespace weir::connectors::postgres {
+
+struct streamed_publication {
+    std::uint32_t id = 0;
+    std::string name;
+    bool is_former = false;
+    // Of a former one: up to here. None: a transaction is open that began before the new one was
+    // made; ask again.
+    std::optional<lsn> until;
+    std::string gap;  // why changes are missing; empty: none are
+};
+// `is_missing`: the server said that it does not know `now` at the position.
+database_result<streamed_publication> choose_publication(connection& on,
+                                                         const publication_facts& now,
+                                                         const position& stored, bool is_missing);
+
+// Where all transactions that began before `now` was made are over; none: one is not.
+database_result<std::optional<lsn>> place_behind(connection& on, const publication_facts& now);
+
+// What was published by the former publication up to now, and is by `now`, was so all the time.
+database_result<void> hand_over(connection& on, const std::string& former, const std::string& now,
+                                known_tables& tables);
+
+}  // namespace weir::connectors::postgres

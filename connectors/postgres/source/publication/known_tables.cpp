@@ -1,0 +1,166 @@
+#include "connectors/postgres/source/publication/known_tables.hpp"
+
+#include <algorithm>
+#include <unordered_map>
+#include <utility>
+
+namespace weir::connectors::postgres {
+namespace {
+
+// A table that holds rows, and the one whose name its records have.
+struct holder {
+    const table_facts* table = nullptr;
+    const table_facts* named = nullptr;
+
+    known_table known() const {
+        return {.name = named->name(), .id = table->of.id, .since = table->published_since};
+    }
+};
+
+std::vector<holder> holders_in(const std::vector<table_facts>& all, bool via_root) {
+    std::unordered_map<oid, const table_facts*> by_id;
+    for (const auto& each : all)
+        by_id.emplace(each.of.id, &each);
+    std::vector<holder> out;
+    for (const auto& each : all) {
+        if (each.kind != 'r') continue;
+        const auto* named = each.captured ? &each : nullptr;
+        if (via_root && each.root != 0) {
+            const auto root = by_id.find(each.root);
+            named = root == by_id.end() ? nullptr : root->second;
+        }
+        if (named != nullptr) out.push_back({&each, named});
+    }
+    return out;
+}
+
+// Transactions are numbered in a circle.
+bool is_before(std::uint32_t one, std::uint32_t other) {
+    return static_cast<std::int32_t>(one - other) < 0;
+}
+
+class comparison {
+  public:
+    comparison(known_tables now, capture_history history) : history_(std::move(history)) {
+        out_.known = std::move(now);
+        out_.known.tables.clear();
+        out_.to_read = std::move(history_.left);
+        for (std::size_t index = 0; index < out_.to_read.tables.size(); ++index) {
+            const auto& each = out_.to_read.tables[index];
+            reading_.emplace(each.schema + "." + each.name, index);
+        }
+    }
+
+    void add(const holder& each) {
+        const auto now = each.known();
+        const auto* before = find_known(now);
+        restart_if_replaced(*each.table, before);
+        const bool is_wanted =
+            history_.wants_rows &&
+            (!history_.only || history_.only(each.named->of.schema, each.named->of.table));
+        if (!is_wanted || !is_owed(*each.table, before)) return keep(now);
+        if (!each.table->can_select && !each.named->can_select)
+            return out_.forbidden.push_back(now.name);
+        if (history_.can_read) {
+            read(each);
+            return keep(now);
+        }
+        out_.unread.push_back(now.name);
+        if (before != nullptr) keep(*before);
+    }
+
+    owed_tables take() {
+        auto& now = out_.known;
+        std::ranges::sort(now.tables);
+        // Then the time of the earlier list holds as well, and nothing has to be stored.
+        const auto& before = history_.known;
+        const bool is_same = before && before->listed_at != 0 && before->tables == now.tables &&
+                             before->filter == now.filter;
+        if (is_same) now.listed_at = before->listed_at;
+        return std::move(out_);
+    }
+
+  private:
+    void keep(known_table each) { out_.known.tables.push_back(std::move(each)); }
+
+    // The same relation; else one that had its name, or of which only the name is known.
+    const known_table* find_known(const known_table& now) const {
+        if (!history_.known) return nullptr;
+        const auto same_name =
+            std::ranges::equal_range(history_.known->tables, now.name, {}, &known_table::name);
+        const auto same = std::ranges::find(same_name, now.id, &known_table::id);
+        if (same != same_name.end()) return &*same;
+        return same_name.empty() ? nullptr : &same_name.front();
+    }
+
+    bool is_owed(const table_facts& table, const known_table* before) const {
+        if (!history_.known || reading_.contains(table.name())) return false;
+        if (before != nullptr && before->id == 0) return false;
+        const bool is_same = before != nullptr && before->id == table.of.id;
+        const auto since = table.published_since;
+        if (is_same && (since == before->since || since == 0)) return false;
+        return !is_streamed_whole(table);
+    }
+
+    // Published from its first moment on, and the stream had not passed that moment.
+    bool is_streamed_whole(const table_facts& table) const {
+        const auto& before = *history_.known;
+        return table.is_published_whole && before.listed_at != 0 &&
+               before.filter == out_.known.filter && !is_before(table.made_by, before.listed_at);
+    }
+
+    // What was read of a table is not of another one that has its name now.
+    void restart_if_replaced(const table_facts& table, const known_table* before) {
+        if (before == nullptr || before->id == 0 || before->id == table.of.id) return;
+        const auto reading = reading_.find(table.name());
+        if (reading != reading_.end()) out_.to_read.tables[reading->second].after.clear();
+    }
+
+    void read(const holder& each) {
+        const auto& named = each.named->of;
+        const bool is_part = each.named != each.table;
+        const bool by_statement =
+            history_.by_statement && history_.by_statement(named.schema, named.table);
+        const bool is_whole = !history_.known->has(each.named->name());
+        // A partition alone, unless its root is new as a whole, or cannot be read in parts.
+        const bool as_root = is_part && (is_whole || by_statement || !each.table->can_select);
+        const auto& of = as_root ? named : each.table->of;
+        const auto index = out_.to_read.tables.size();
+        if (reading_.emplace(of.schema + "." + of.table, index).second)
+            out_.to_read.tables.push_back({.schema = of.schema, .name = of.table, .after = {}});
+    }
+
+    capture_history history_;
+    owed_tables out_;
+    std::unordered_map<std::string, std::size_t> reading_;  // place in out_.to_read
+};
+
+}  // namespace
+
+known_tables list_tables(const std::vector<table_facts>& all, bool via_root) {
+    known_tables out;
+    for (const auto& each : holders_in(all, via_root))
+        out.tables.push_back(each.known());
+    std::ranges::sort(out.tables);
+    return out;
+}
+
+partition_roots roots_of(const std::vector<table_facts>& all) {
+    partition_roots out;
+    for (const auto& [table, named] : holders_in(all, true)) {
+        if (table != named)
+            out.emplace(table->name(),
+                        record_name{named->of.id, named->of.schema, named->of.table});
+    }
+    return out;
+}
+
+owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,
+                      capture_history history) {
+    comparison out(std::move(now), std::move(history));
+    for (const auto& each : holders_in(all, via_root))
+        out.add(each);
+    return out.take();
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,42 @@
+// known_tables: the tables whose rows a source has given or is giving, and which rows are owed of
+// those that are there now (README.md, "Which rows are owed"). Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/model/known_table.hpp"
+#include "connectors/postgres/source/snapshot/backfill.hpp"
+
+namespace weir::connectors::postgres {
+
+// The tables of `all` that hold rows and are captured, by the names of their records.
+known_tables list_tables(const std::vector<table_facts>& all, bool via_root);
+
+// Of partitions whose records have another name, with via_root.
+partition_roots roots_of(const std::vector<table_facts>& all);
+
+struct capture_history {
+    std::optional<known_tables> known;  // none: this is the first stream
+    backfill_state left;                // what a run before was reading
+    bool wants_rows = false;            // that were there before; else changes alone
+    bool can_read = true;               // beside a stream: from Postgres 14 on
+    table_choice only;                  // whose rows are wanted; empty: all
+    table_choice by_statement;          // read by a SELECT of the user's; empty: none
+};
+
+struct owed_tables {
+    backfill_state to_read;
+    known_tables known;  // for the position
+    // They stay unknown, and are read once the server can.
+    std::vector<std::string> unread;
+    // These are read once the role may read them.
+    std::vector<std::string> forbidden;
+};
+// `now` says when and by which filter `all` was listed; its tables are not used.
+owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,
+                      capture_history history);
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,148 @@
+#include "connectors/postgres/source/publication/publication_plan.hpp"
+
+#include <algorithm>
+#include <unordered_set>
+
+namespace weir::connectors::postgres {
+namespace {
+
+std::string quoted_name(const table_facts& of) {
+    return connection::identifier(of.of.schema) + "." + connection::identifier(of.of.table);
+}
+
+// What is published for the captured tables: each itself, or the topmost partitioned one that is
+// captured, since partitions that come later belong to it.
+std::vector<const table_facts*> wanted_members(const std::vector<table_facts>& all) {
+    std::unordered_set<oid> roots;
+    for (const auto& each : all) {
+        if (each.captured && each.kind == 'p') roots.insert(each.of.id);
+    }
+    std::vector<const table_facts*> out;
+    for (const auto& each : all) {
+        const bool is_within =
+            each.root != 0 && each.root != each.of.id && roots.contains(each.root);
+        if (each.captured && each.logged && !is_within) out.push_back(&each);
+    }
+    std::ranges::sort(out, {}, [](const auto* each) { return quoted_name(*each); });
+    return out;
+}
+
+std::string list_of(const std::vector<const table_facts*>& tables) {
+    std::string out;
+    for (const auto* each : tables)
+        out += (out.empty() ? "" : ", ") + quoted_name(*each);
+    return out;
+}
+
+std::vector<std::string> create(const publication_settings& settings,
+                                const std::vector<const table_facts*>& members) {
+    const auto name = connection::identifier(settings.name);
+    auto out = "CREATE PUBLICATION " + name;
+    if (settings.mode == publication_mode::all_tables) {
+        out += " FOR ALL TABLES";
+    } else if (!members.empty()) {
+        out += " FOR TABLE " + list_of(members);
+    }
+    if (settings.via_partition_root) out += " WITH (publish_via_partition_root = true)";
+    return {out,
+            "COMMENT ON PUBLICATION " + name + " IS " + connection::literal(publication_comment)};
+}
+
+std::string set_root(const publication_settings& settings) {
+    return "ALTER PUBLICATION " + connection::identifier(settings.name) +
+           " SET (publish_via_partition_root = " +
+           (settings.via_partition_root ? "true" : "false") + ")";
+}
+
+std::string add_to(const publication_settings& settings,
+                   const std::vector<const table_facts*>& members) {
+    return "ALTER PUBLICATION " + connection::identifier(settings.name) + " ADD TABLE " +
+           list_of(members);
+}
+
+// Members that we added and that are not captured any more, also not as a partition.
+std::string unwanted(const publication_situation& now, std::vector<oid>& added) {
+    std::unordered_set<oid> captured;
+    for (const auto& each : now.captured)
+        captured.insert(each.of.id);
+    const std::unordered_set<oid> members(now.found->members.begin(), now.found->members.end());
+    std::string out;
+    for (const auto id : now.added) {
+        if (!members.contains(id)) continue;
+        if (captured.contains(id)) {
+            added.push_back(id);
+            continue;
+        }
+        const auto each = std::ranges::find(now.listed.tables, id, &published_table::id);
+        if (each == now.listed.tables.end()) continue;
+        out += (out.empty() ? "" : ", ") + connection::identifier(each->schema) + "." +
+               connection::identifier(each->name);
+    }
+    return out;
+}
+
+std::vector<const table_facts*> unpublished(const std::vector<table_facts>& captured) {
+    auto out = wanted_members(captured);
+    std::erase_if(out, [](const auto* each) { return each->published_since != 0; });
+    return out;
+}
+
+}  // namespace
+
+publication_plan plan_publication(const publication_settings& settings,
+                                  const publication_situation& now) {
+    publication_plan out;
+    const bool may_alter = settings.mode == publication_mode::automatic &&
+                           (!now.found || (now.found->owned && !now.found->all_tables));
+    std::vector<const table_facts*> to_add;
+    for (const auto* each : unpublished(now.captured)) {
+        if (may_alter && each->owned) to_add.push_back(each);
+    }
+    if (!now.found) {
+        if (settings.mode != publication_mode::existing) out.statements = create(settings, to_add);
+    } else {
+        const bool is_other_root = now.found->via_root != settings.via_partition_root;
+        if (is_other_root && now.found->owned && is_ours(settings, *now.found))
+            out.statements.push_back(set_root(settings));
+        if (!to_add.empty()) out.statements.push_back(add_to(settings, to_add));
+        const auto gone = may_alter ? unwanted(now, out.added) : std::string();
+        if (!gone.empty())
+            out.statements.push_back("ALTER PUBLICATION " + connection::identifier(settings.name) +
+                                     " DROP TABLE " + gone);
+        if (!may_alter) out.added = now.added;
+    }
+    for (const auto* each : to_add)
+        out.added.push_back(each->of.id);
+    return out;
+}
+
+std::string statement_for_owner(const publication_settings& settings,
+                                const std::vector<table_facts>& captured,
+                                const std::optional<publication_facts>& found) {
+    const auto missing = unpublished(captured);
+    if (!found) return create(settings, missing).front();
+    return missing.empty() || found->all_tables ? std::string() : add_to(settings, missing);
+}
+
+void mark_published(const published_list& listed, std::vector<table_facts>& tables) {
+    for (auto& each : tables) {
+        const auto found =
+            std::ranges::lower_bound(listed.tables, each.of.id, {}, &published_table::id);
+        const bool is_listed = found != listed.tables.end() && found->id == each.of.id;
+        each.published_since = is_listed ? found->published_since : 0;
+        each.made_by = is_listed ? found->made_by : 0;
+        each.is_published_whole = is_listed && found->is_published_whole;
+    }
+}
+
+bool publishes_via_root(const publication_settings& settings,
+                        const std::optional<publication_facts>& found) {
+    return found && !is_ours(settings, *found) ? found->via_root : settings.via_partition_root;
+}
+
+bool is_ours(const publication_settings& settings, const publication_facts& found) {
+    return settings.mode != publication_mode::existing &&
+           (found.is_weirs || settings.is_named_by_slot);
+}
+
+}  // namespace weir::connectors::postgres

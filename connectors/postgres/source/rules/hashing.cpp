@@ -1,0 +1,59 @@
+#include "connectors/postgres/source/rules/hashing.hpp"
+
+#include <openssl/evp.h>
+
+#include <array>
+#include <memory>
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Java's names are OpenSSL's, but for a few.
+const EVP_MD* digest_of(std::string_view name) {
+    const std::string own = name == "SHA" ? "SHA-1" : std::string(name);
+    return EVP_get_digestbyname(own.c_str());
+}
+
+// What ObjectOutputStream writes before the bytes of a String: the stream's header, the tag of a
+// (long) string, its size.
+std::string serialized_head(std::size_t size) {
+    constexpr std::size_t short_max = 0xffff;
+    std::string out = {'\xac', '\xed', '\x00', '\x05', size > short_max ? '\x7c' : '\x74'};
+    for (int byte = size > short_max ? 7 : 1; byte >= 0; --byte)
+        out += static_cast<char>(size >> (8 * byte) & 0xffU);
+    return out;
+}
+
+}  // namespace
+
+std::optional<std::string> check_algorithm(std::string_view name) {
+    if (digest_of(name) != nullptr) return std::nullopt;
+    return "unknown hash algorithm '" + std::string(name) +
+           "'; use, for example, MD5, SHA-1, SHA-256 or SHA-512";
+}
+
+std::optional<std::string> hash_text(const column_change& of, std::string_view text) {
+    const auto* const digest = digest_of(of.algorithm);
+    if (digest == nullptr) return std::nullopt;
+    const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context(EVP_MD_CTX_new(),
+                                                                     EVP_MD_CTX_free);
+    std::array<unsigned char, EVP_MAX_MD_SIZE> bytes = {};
+    unsigned int size = 0;
+    const auto head = of.second_version ? std::string() : serialized_head(text.size());
+    const bool done = context != nullptr &&
+                      EVP_DigestInit_ex(context.get(), digest, nullptr) == 1 &&
+                      EVP_DigestUpdate(context.get(), of.salt.data(), of.salt.size()) == 1 &&
+                      EVP_DigestUpdate(context.get(), head.data(), head.size()) == 1 &&
+                      EVP_DigestUpdate(context.get(), text.data(), text.size()) == 1 &&
+                      EVP_DigestFinal_ex(context.get(), bytes.data(), &size) == 1;
+    if (!done) return std::nullopt;
+    static constexpr std::string_view digits = "0123456789abcdef";
+    std::string out;
+    for (unsigned int index = 0; index < size; ++index) {
+        out += digits[bytes[index] >> 4U];
+        out += digits[bytes[index] & 15U];
+    }
+    return out;
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,17 @@
+// hashing: a text as its salted digest, as Debezium's column.mask.hash has it. The gateway to
+// OpenSSL's digests. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "connectors/postgres/source/rules/column_rules.hpp"
+
+namespace weir::connectors::postgres {
+
+// Hexadecimal digits of the digest of salt and text; nothing when the algorithm does not exist
+// (check_algorithm said so). `of` is a rule of kind hash.
+std::optional<std::string> hash_text(const column_change& of, std::string_view text);
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,78 @@
+// position: where a source has got to, and of which server's log; see FORMAT.md. Pure. What is
+// parsed comes from outside (people may edit it): it is checked.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "connectors/postgres/model/known_table.hpp"
+#include "connectors/postgres/model/lsn.hpp"
+#include "connectors/postgres/source/snapshot/mode.hpp"
+#include "connectors/postgres/source/snapshot/place.hpp"
+
+namespace weir::connectors::postgres {
+
+// Versions of the offsets that are written (FORMAT.md). An absent one is 1; a higher one is
+// refused.
+inline constexpr std::int64_t offset_version = 2;
+// How a source makes keys and topic names: 1 as the first release, 2 as Debezium. It stays what it
+// was when the source began, until the user says otherwise.
+inline constexpr std::uint32_t first_records = 1;
+inline constexpr std::uint32_t newest_records = 2;
+
+struct position {
+    lsn at;
+    std::uint32_t transaction = 0;  // 0: none ended here
+    std::int64_t committed_us = 0;
+    std::uint64_t system_id = 0;  // 0: not known
+    std::uint32_t timeline = 0;   // 0: not known
+    std::string slot;
+    lsn slot_begin;  // none: the slot was there before
+    snapshot_state snapshot = snapshot_state::none;
+    snapshot_place snapshot_at;  // while it is running
+    std::string backfill;        // empty: none
+    std::uint32_t records = newest_records;
+    // What the stream was of; 0: not known.
+    std::uint32_t publication_id = 0;
+    std::string publication;
+
+    bool operator==(const position&) const = default;
+};
+
+// Says that this source creates the slot for a snapshot, while `stored` is its position (none: 0).
+struct slot_claim {
+    std::string slot;
+    std::uint64_t system_id = 0;
+    lsn stored;
+
+    bool operator==(const slot_claim&) const = default;
+};
+
+// The partitions' JSON.
+inline constexpr std::string_view log_partition = R"({"source":"postgres"})";
+inline constexpr std::string_view tables_partition = R"({"source":"postgres","part":"tables"})";
+// Earlier releases ignore it. It sorts after log_partition, so the host writes it later.
+inline constexpr std::string_view claim_partition = R"({"source":"postgres-slot"})";
+
+std::string offset_of(const position& from);
+std::string offset_of(const known_tables& tables);
+std::string offset_of(const slot_claim& claim);
+
+// What the host gave back.
+struct stored_position {
+    std::optional<position> log;
+    std::optional<known_tables> tables;
+    std::optional<slot_claim> claim;
+
+    bool operator==(const stored_position&) const = default;
+};
+// Takes one partition with its offset; false for what is not of a Postgres source. An error says
+// what of an offset is wrong: to go on without it would be a silent gap.
+std::expected<bool, std::string> take_position(std::string_view partition, std::string_view offset,
+                                               stored_position& into);
+
+}  // namespace weir::connectors::postgres

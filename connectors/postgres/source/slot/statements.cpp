@@ -1,0 +1,74 @@
+#include "connectors/postgres/source/slot/statements.hpp"
+
+#include <algorithm>
+
+namespace weir::connectors::postgres {
+namespace {
+
+std::string in_quotes(std::string_view name) {
+    return connection::identifier(name);
+}
+
+}  // namespace
+
+std::string create_slot(const slot_settings& slot, std::int32_t server_version, bool exported) {
+    auto out = "CREATE_REPLICATION_SLOT " + in_quotes(slot.name) + " LOGICAL pgoutput ";
+    if (server_version < 150000) return out + (exported ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT");
+    out += exported ? "(SNAPSHOT 'export'" : "(SNAPSHOT 'nothing'";
+    if (slot.failover && server_version >= 170000) out += ", FAILOVER";
+    return out + ")";
+}
+
+std::string create_slot_for_reading(std::string_view name, std::int32_t server_version) {
+    return "CREATE_REPLICATION_SLOT " + in_quotes(name) + " TEMPORARY LOGICAL pgoutput " +
+           (server_version < 150000 ? "EXPORT_SNAPSHOT" : "(SNAPSHOT 'export')");
+}
+
+std::string drop_slot(std::string_view name) {
+    return "SELECT pg_drop_replication_slot(" + connection::literal(name) + ")";
+}
+
+std::string end_silent_sender(std::int64_t pid, std::chrono::milliseconds silence) {
+    return "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid = " +
+           std::to_string(pid) +
+           " AND usename = session_user AND application_name = current_setting('application_name')"
+           " AND greatest(reply_time, backend_start) < clock_timestamp() - interval '" +
+           std::to_string(silence.count()) + " ms'";
+}
+
+std::string start_replication(const source_settings& settings, std::int32_t server_version,
+                              std::string_view publication, lsn from) {
+    std::vector<std::pair<std::string, std::string>> parameters = {
+        {"proto_version", server_version >= 160000   ? "4"
+                          : server_version >= 150000 ? "3"
+                          : server_version >= 140000 ? "2"
+                                                     : "1"},
+        {"publication_names", in_quotes(publication)}};
+    if (server_version >= 140000) {
+        parameters.emplace_back("streaming", "on");
+        parameters.emplace_back("messages", "true");
+    }
+    for (const auto& [name, value] : settings.slot.parameters) {
+        const auto known =
+            std::ranges::find(parameters, name, [](auto& each) { return each.first; });
+        if (known == parameters.end()) {
+            parameters.emplace_back(name, value);
+        } else {
+            known->second = value;
+        }
+    }
+    std::string out = "START_REPLICATION SLOT " + in_quotes(settings.slot.name) + " LOGICAL " +
+                      to_text(from) + " (";
+    for (std::size_t index = 0; index < parameters.size(); ++index) {
+        const auto& [name, value] = parameters[index];
+        out += (index > 0 ? ", " : "") + in_quotes(name) + " " + connection::literal(value);
+    }
+    return out + ")";
+}
+
+std::string heartbeat_statement() {
+    return "SELECT pg_catalog.pg_logical_emit_message(true, " +
+           connection::literal(heartbeat_prefix) + ", '')";
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,203 @@
+#include "connectors/postgres/source/slot/verdict.hpp"
+
+#include <charconv>
+#include <utility>
+
+namespace weir::connectors::postgres {
+namespace {
+
+// What is wrong with the slot whatever the position is; empty: nothing.
+std::string misfit_of(const slot_facts& slot, const std::string& database) {
+    const auto name = "replication slot \"" + slot.name + "\"";
+    const std::string otherwise = "; set slot.name to another name, or drop that slot";
+    if (!slot.logical) return name + " is a physical slot" + otherwise;
+    if (slot.plugin != "pgoutput")
+        return name + " uses the plugin " + slot.plugin + ", not pgoutput" + otherwise;
+    if (!database.empty() && slot.database != database)
+        return name + " belongs to database \"" + slot.database + "\"" + otherwise;
+    return {};
+}
+
+std::string between(lsn from, lsn to) {
+    return "changes between " + to_text(from) + " and " + to_text(to) + " are missing";
+}
+
+// Why the server's log is not the one that the position is of; empty: it is.
+std::string history_gap(const position& stored, const server_situation& now) {
+    const auto at = to_text(stored.at);
+    if (stored.system_id != 0 && now.system_id != 0 && stored.system_id != now.system_id)
+        return "this is a different server, possibly after pg_upgrade: its system identifier is " +
+               std::to_string(now.system_id) + ", but that of the stored position " + at + " is " +
+               std::to_string(stored.system_id) + "; the server's WAL is at " + to_text(now.now) +
+               (now.slot ? "; the slot exists, and no changes are missing if pg_upgrade migrated "
+                           "it (from version 17 on, it migrates slots that were read to the end)"
+                         : "; the slot does not exist (pg_upgrade migrates slots only from version "
+                           "17 on)");
+    if (stored.timeline != 0 && now.timeline != 0 && now.timeline < stored.timeline)
+        return "the server is on timeline " + std::to_string(now.timeline) +
+               ", which is older than timeline " + std::to_string(stored.timeline) +
+               " of the stored position " + at + "; the server's WAL is at " + to_text(now.now);
+    if (now.timeline_end && stored.at > *now.timeline_end)
+        return "the server was promoted at " + to_text(*now.timeline_end) +
+               ", before the stored position " + at + ": the changes captured between " +
+               to_text(*now.timeline_end) + " and " + at + " do not exist on this server";
+    if (!now.in_recovery && now.now.is_set() && stored.at > now.now)
+        return "the server's WAL ends at " + to_text(now.now) + ", before the stored position " +
+               at + ": it was restored from a backup";
+    return {};
+}
+
+std::string slot_gap(const source_settings& settings, const position& stored,
+                     const server_situation& now) {
+    const auto name = "replication slot \"" + settings.slot.name + "\"";
+    if (!now.slot) {
+        const bool was_promoted = stored.timeline != 0 && now.timeline > stored.timeline;
+        return name + " no longer exists" +
+               (was_promoted ? ", probably after a failover to a standby without a copy of it "
+                               "(slot.failover keeps a copy on Postgres 17 and newer)"
+                             : "") +
+               ": " + between(stored.at, now.now);
+    }
+    const auto& slot = *now.slot;
+    if (slot.wal_status == "lost" || !slot.confirmed_flush.is_set()) {
+        auto reason = slot.invalidation_reason && !slot.invalidation_reason->empty()
+                          ? *slot.invalidation_reason
+                          : std::string("the server removed its WAL");
+        return name + " is lost (" + reason + "): " + between(stored.at, now.now);
+    }
+    if (slot.confirmed_flush > stored.at)
+        return name +
+               " was recreated or advanced by another client, or Weir's data was restored from a "
+               "backup; it begins at " +
+               to_text(slot.confirmed_flush) + ", after the stored position " + to_text(stored.at) +
+               ": " + between(stored.at, slot.confirmed_flush);
+    return {};
+}
+
+slot_verdict settle_gap(const source_settings& settings, const server_situation& now,
+                        std::string gap) {
+    using kind = slot_verdict::kind;
+    const bool snapshots = settings.snapshot.mode != snapshot_mode::never;
+    if (settings.slot.on_gap == gap_action::resnapshot ||
+        settings.snapshot.mode == snapshot_mode::when_needed ||
+        (settings.slot.on_gap != gap_action::accept &&
+         settings.snapshot.mode == snapshot_mode::always))
+        return {.is = snapshots ? kind::replace : kind::restart, .text = std::move(gap)};
+    if (settings.slot.on_gap == gap_action::accept) {
+        const bool usable = now.slot && now.slot->wal_status != "lost";
+        return {.is = kind::restart,
+                .from = usable ? now.slot->confirmed_flush : lsn(),
+                .text = std::move(gap)};
+    }
+    return {.is = kind::refuse,
+            .text = std::move(gap) +
+                    ". Set on_gap = \"resnapshot\" to read all tables again, or on_gap = "
+                    "\"accept\" to continue without the missing changes"};
+}
+
+// The slot has the changes, but the publication does not: the stream goes on behind them.
+slot_verdict settle_publication_gap(const source_settings& settings, const server_situation& now) {
+    auto out = settle_gap(settings, now, now.publication_gap);
+    if (out.is == slot_verdict::kind::restart) out.from = now.now;
+    return out;
+}
+
+}  // namespace
+
+slot_verdict judge_slot(const source_settings& settings, const std::optional<position>& stored,
+                        const server_situation& now) {
+    using kind = slot_verdict::kind;
+    if (now.slot) {
+        if (auto misfit = misfit_of(*now.slot, now.database); !misfit.empty())
+            return {.is = kind::refuse, .text = std::move(misfit)};
+        if (now.slot->active)
+            return {.is = kind::wait,
+                    .text = "replication slot \"" + settings.slot.name +
+                            "\" is in use by process " + std::to_string(now.slot->active_pid) +
+                            " on the server"};
+    }
+    if (!stored) {
+        if (!now.slot) return {.is = kind::create};
+        if (now.slot->wal_status == "lost" || !now.slot->confirmed_flush.is_set())
+            return {.is = kind::replace, .text = "the existing slot is lost and must be replaced"};
+        if (!now.publication_gap.empty()) return settle_publication_gap(settings, now);
+        return {.is = kind::go_on, .from = now.slot->confirmed_flush};
+    }
+    auto gap = history_gap(*stored, now);
+    if (gap.empty()) gap = slot_gap(settings, *stored, now);
+    if (!gap.empty()) {
+        auto settled = settle_gap(settings, now, std::move(gap));
+        if (settled.is != kind::refuse || !now.in_recovery || now.slot) return settled;
+        return {.is = kind::promote,
+                .text =
+                    "the server is a standby; waiting for it to be promoted. If no promotion is "
+                    "planned, the problem is: " +
+                    settled.text};
+    }
+    if (!now.publication_gap.empty()) return settle_publication_gap(settings, now);
+    return {.is = kind::go_on, .from = stored->at};
+}
+
+std::optional<std::string> standby_problem(const source_settings& settings,
+                                           const server_facts& server, const slot_facts* slot) {
+    if (!server.in_recovery) return std::nullopt;
+    const auto name = "replication slot \"" + settings.slot.name + "\"";
+    std::string why;
+    if (server.version < 160000) {
+        why = "Postgres " + server.version_text +
+              " does not support logical decoding on a standby (16 and newer do)";
+    } else if (slot != nullptr && slot->synced) {
+        why = name + " is a synchronized copy of the primary's slot";
+    } else if (slot == nullptr && settings.slot.failover) {
+        why = name + " has not been synchronized to it yet";
+    } else {
+        return std::nullopt;
+    }
+    return "the server is a standby, and " + why +
+           "; retrying until it is promoted. If dsn lists several hosts, add "
+           "target_session_attrs=read-write to select the primary";
+}
+
+std::vector<server_note> notes_on(const server_facts& server, const slot_facts* slot) {
+    std::vector<server_note> out;
+    if (server.synchronous_standbys.find('*') != std::string::npos) {
+        out.push_back({"", "synchronous_standby_names is \"" + server.synchronous_standbys +
+                               "\", and * also matches this source: commits on the server may wait "
+                               "until the source has stored them, and block while it is paused. "
+                               "List the standbys by name instead of *"});
+    }
+    if (server.pooled) {
+        out.push_back({"dsn",
+                       "points to a connection pooler such as PgBouncer; replication and snapshots "
+                       "need direct connections, so use the server's own host and port"});
+    }
+    if (slot != nullptr && slot->two_phase) {
+        out.push_back(
+            {"slot.name",
+             "slot " + slot->name +
+                 " was created with two_phase: the source will fail at a PREPARE TRANSACTION that "
+                 "changes captured tables. Use a slot without two_phase, or on Postgres 18 run on "
+                 "a replication connection: ALTER_REPLICATION_SLOT " +
+                 connection::identifier(slot->name) + " (TWO_PHASE false)"});
+    }
+    return out;
+}
+
+std::optional<lsn> timeline_end_in(std::string_view history, std::uint32_t of) {
+    while (!history.empty()) {
+        const auto size = std::min(history.find('\n'), history.size());
+        auto line = history.substr(0, size);
+        history.remove_prefix(std::min(size + 1, history.size()));
+        std::uint32_t timeline = 0;
+        const auto read = std::from_chars(line.data(), line.data() + line.size(), timeline);
+        if (read.ec != std::errc() || timeline != of) continue;
+        line.remove_prefix(static_cast<std::size_t>(read.ptr - line.data()));
+        const auto begin = line.find_first_not_of(" \t");
+        if (begin == line.npos) continue;
+        line = line.substr(begin);
+        return lsn_from(line.substr(0, line.find_first_of(" \t\r")));
+    }
+    return std::nullopt;
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,239 @@
+#include "connectors/postgres/source/snapshot/backfill.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "connectors/postgres/source/snapshot/chunk_query.hpp"
+#include "connectors/postgres/source/snapshot/chunk_reader.hpp"
+#include "connectors/postgres/source/snapshot/copy_text.hpp"
+#include "connectors/postgres/source/snapshot/window.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+std::vector<std::size_t> places_of(const std::vector<std::string>& names, const relation& in) {
+    std::vector<std::size_t> out;
+    for (const auto& name : names) {
+        const auto found = std::ranges::find(in.columns, name, &column::name);
+        if (found == in.columns.end()) return {};
+        out.push_back(static_cast<std::size_t>(found - in.columns.begin()));
+    }
+    return out;
+}
+
+std::vector<std::size_t> all_places(const relation& in) {
+    std::vector<std::size_t> out(in.columns.size());
+    for (std::size_t index = 0; index < out.size(); ++index)
+        out[index] = index;
+    return out;
+}
+
+std::optional<double> number_of(const std::vector<std::string>& key) {
+    if (key.empty()) return std::nullopt;
+    const auto* const end = key[0].data() + key[0].size();
+    double out = 0;
+    const auto read = std::from_chars(key[0].data(), end, out);
+    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
+    return out;
+}
+
+}  // namespace
+
+struct backfill::inner {
+    sdk::host host;
+    backfill_state state;
+    partition_roots roots;
+    record_name reading;  // whose changes are of interest
+    std::optional<chunk_reader> reader;
+    change_window window;
+    bool has_key = false;  // known: changes are kept
+    std::vector<std::string> key;
+    // Of the relation that a change came with last.
+    const relation* known = nullptr;
+    std::uint64_t known_version = 0;
+    std::vector<std::size_t> key_places;
+
+    std::optional<table_chunk> placed;
+    std::vector<cell> cells;
+    std::vector<row_change> rows;
+    std::uint64_t rows_of_table = 0;
+    std::uint64_t rows_given = 0;
+    std::uint64_t chunks = 0;
+    std::optional<double> chunk_from;
+    std::optional<double> chunk_to;
+
+    inner(const sdk::host& to, partition_roots named, backfill_state from)
+        : host(to), state(std::move(from)), roots(std::move(named)) {}
+
+    void begin_table() {
+        window.clear();
+        has_key = false;
+        rows_of_table = 0;
+        if (state.empty()) return;
+        const auto& next = state.tables.front();
+        const auto root = roots.find(next.schema + "." + next.name);
+        reading = root != roots.end() ? root->second : record_name{0, next.schema, next.name};
+        reader->begin(next);
+    }
+
+    void take_key() {
+        auto taken = reader->take_key();
+        if (!taken) return;
+        key = std::move(*taken);
+        has_key = true;
+        known = nullptr;
+        window.clear();
+    }
+
+    void keep(const row_change& of, std::uint32_t transaction_id);
+    void place(table_chunk chunk);
+    void parse(const table_chunk& chunk);
+    bool is_newer(const row_change& row, const std::vector<std::size_t>& places) const;
+};
+
+void backfill::inner::keep(const row_change& of, std::uint32_t transaction_id) {
+    if (of.op == operation::truncate) return window.truncate(transaction_id);
+    if (known != of.of || known_version != of.of->version) {
+        known = of.of;
+        known_version = of.of->version;
+        key_places = key.empty() ? all_places(*of.of) : places_of(key, *of.of);
+    }
+    if (of.has_before != before_image::none) {
+        if (auto bytes = key_bytes(of.before, key_places))
+            window.change(std::move(*bytes), transaction_id);
+    }
+    // Without a key, what was inserted is not in a chunk that did not see it.
+    if (key.empty() || of.after.empty()) return;
+    if (auto bytes = key_bytes(of.after, key_places))
+        window.change(std::move(*bytes), transaction_id);
+}
+
+bool backfill::inner::is_newer(const row_change& row,
+                               const std::vector<std::size_t>& places) const {
+    if (window.empty()) return false;
+    const auto bytes = key_bytes(row.after, places);
+    return bytes && window.is_newer(*bytes, placed->seen);
+}
+
+void backfill::inner::parse(const table_chunk& chunk) {
+    const auto& of = chunk.of->of;
+    const auto columns = of.columns.size();
+    const auto places = key.empty() ? all_places(of) : places_of(key, of);
+    cells.assign(chunk.rows.rows() * columns, {});
+    char* at = placed->rows.data();
+    const char* end = at + placed->rows.size();
+    for (std::size_t row = 0; row < chunk.rows.rows(); ++row) {
+        const std::span values(cells.data() + row * columns, columns);
+        const auto size = parse_copy_row(at, end, values);
+        if (size == 0) break;
+        at += size;
+        const row_change change = {.op = operation::read,
+                                   .of = &of,
+                                   .has_before = before_image::none,
+                                   .before = {},
+                                   .after = values};
+        if (!is_newer(change, places)) rows.push_back(change);
+    }
+}
+
+void backfill::inner::place(table_chunk chunk) {
+    placed = std::move(chunk);
+    if (placed->of) parse(*placed);
+    rows_of_table += rows.size();
+    rows_given += rows.size();
+    ++chunks;
+    auto& table = state.tables.front();
+    if (placed->postpones_table) {
+        std::ranges::rotate(state.tables, state.tables.begin() + 1);
+        return begin_table();
+    }
+    chunk_from = number_of(table.after);
+    chunk_to = number_of(placed->last_key);
+    if (!placed->ends_table) {
+        window.forget(placed->seen);
+        table.after = placed->last_key;
+        return;
+    }
+    host.info("back-filled " + table.schema + "." + table.name + ": " +
+              std::to_string(rows_of_table) + " rows since the task started");
+    state.tables.erase(state.tables.begin());
+    begin_table();
+}
+
+backfill::backfill(const sdk::host& host, backfill_options options, backfill_state from)
+    : inner_(std::make_unique<inner>(host, options.roots, std::move(from))) {
+    if (inner_->state.empty()) return;
+    inner_->reader.emplace(host, std::move(options));
+    inner_->begin_table();
+}
+
+backfill::~backfill() = default;
+
+void backfill::change(const row_change& of, std::uint32_t transaction_id) {
+    auto& now = *inner_;
+    if (now.state.empty()) return;
+    now.take_key();
+    if (!now.has_key) return;
+    if (of.of->table == now.reading.table && of.of->schema == now.reading.schema)
+        now.keep(of, transaction_id);
+}
+
+bool backfill::message(const logical_message& of) {
+    auto& now = *inner_;
+    now.rows.clear();
+    if (of.prefix != message_prefix) return false;
+    if (now.state.empty()) return true;
+    now.take_key();
+    auto content = of.content;
+    const auto run = now.reader->run() + ":";
+    if (!content.starts_with(run)) return true;
+    content.remove_prefix(run.size());
+    const bool is_low = content.starts_with("low:");
+    if (is_low) content.remove_prefix(4);
+    std::uint64_t number = 0;
+    std::from_chars(content.data(), content.data() + content.size(), number);
+    if (is_low) {
+        now.reader->saw_low(number);
+    } else if (auto chunk = now.reader->take(number)) {
+        now.place(std::move(*chunk));
+    }
+    return true;
+}
+
+std::span<const row_change> backfill::rows() const {
+    return inner_->rows;
+}
+
+const backfill_state& backfill::state() const {
+    return inner_->state;
+}
+
+bool backfill::ended() const {
+    return inner_->state.empty();
+}
+
+backfill_progress backfill::progress() const {
+    const auto& now = *inner_;
+    backfill_progress out;
+    if (!now.state.empty()) {
+        const auto& table = now.state.tables.front();
+        out.table = table.schema + "." + table.name;
+    }
+    out.rows = now.rows_given;
+    out.chunks = now.chunks;
+    out.tables_left = now.state.tables.size();
+    out.chunk_from = now.chunk_from;
+    out.chunk_to = now.chunk_to;
+    return out;
+}
+
+std::string backfill::trouble() const {
+    return inner_->reader ? inner_->reader->trouble() : std::string();
+}
+
+void backfill::request_stop() {
+    if (inner_->reader) inner_->reader->request_stop();
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,460 @@
+#include "connectors/postgres/source/snapshot/chunk_reader.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "connectors/postgres/database/cells.hpp"
+#include "connectors/postgres/database/open_transactions.hpp"
+#include "connectors/postgres/source/snapshot/copy_text.hpp"
+#include "connectors/postgres/source/snapshot/plan.hpp"
+#include "connectors/postgres/source/snapshot/reader.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::size_t chunks_ahead = 2;
+constexpr milliseconds trouble_pause{30'000};
+constexpr std::uint64_t rows_first = 500;  // while nothing is known of their size
+constexpr std::int32_t messages_since = 140000;
+
+database_error stopped() {
+    return {.sqlstate = {}, .text = "stopped", .retriable = true};
+}
+
+std::string number_of(std::uint64_t number) {
+    return std::to_string(number);
+}
+
+std::vector<oid> types_of(const std::vector<std::string>& key, const relation& in) {
+    std::vector<oid> out;
+    for (const auto& each : in.columns) {
+        if (std::ranges::find(key, each.name) != key.end()) out.push_back(each.type);
+    }
+    return out;
+}
+
+// Which rows: what the publication says, and the user: a condition, or a SELECT instead of it.
+chunk_place rows_of(const table_facts& table, const backfill_options& options) {
+    chunk_place out;
+    out.filter = table.published_filter;
+    if (const auto* select = text_for(options.statements, table.of)) {
+        out.select = *select;
+    } else if (const auto* condition = text_for(options.filters, table.of)) {
+        out.filter += (out.filter.empty() ? "(" : " AND (") + *condition + ")";
+    }
+    return out;
+}
+
+}  // namespace
+
+chunk_reader::chunk_reader(const sdk::host& host, backfill_options options)
+    : host_(host), options_(std::move(options)) {
+    options_.server.stop = stop_.get_token();
+    thread_ = std::thread([this] { work(); });
+}
+
+chunk_reader::~chunk_reader() {
+    request_stop();
+    thread_.join();
+}
+
+void chunk_reader::begin(backfill_state::table which) {
+    const std::scoped_lock lock(mutex_);
+    requested_ = std::move(which);
+    changed_.notify_all();
+}
+
+void chunk_reader::saw_low(std::uint64_t number) {
+    const std::scoped_lock lock(mutex_);
+    low_seen_ = std::max(low_seen_, number);
+    changed_.notify_all();
+}
+
+std::optional<table_chunk> chunk_reader::take(std::uint64_t number) {
+    const std::scoped_lock lock(mutex_);
+    if (ready_.empty() || ready_.front().number != number) return std::nullopt;
+    auto out = std::move(ready_.front());
+    ready_.pop_front();
+    changed_.notify_all();
+    return out;
+}
+
+std::optional<std::vector<std::string>> chunk_reader::take_key() {
+    if (!has_key_.load(std::memory_order_acquire)) return std::nullopt;
+    const std::scoped_lock lock(mutex_);
+    has_key_ = false;
+    return std::exchange(key_, std::nullopt);
+}
+
+std::string chunk_reader::run() const {
+    const std::scoped_lock lock(mutex_);
+    return run_;
+}
+
+std::string chunk_reader::trouble() const {
+    const std::scoped_lock lock(mutex_);
+    return trouble_;
+}
+
+void chunk_reader::request_stop() {
+    const std::scoped_lock lock(mutex_);
+    stopped_ = true;
+    stop_.request_stop();
+    if (session_) session_->interrupt();
+    changed_.notify_all();
+}
+
+// True: stopped.
+bool chunk_reader::wait(milliseconds time) {
+    std::unique_lock lock(mutex_);
+    return changed_.wait_for(lock, time, [&] { return stopped_; });
+}
+
+// False: stopped.
+bool chunk_reader::wait_for_room() {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [&] { return stopped_ || ready_.size() < chunks_ahead; });
+    return !stopped_;
+}
+
+void chunk_reader::note(const database_error& error) {
+    {
+        const std::scoped_lock lock(mutex_);
+        if (stopped_) return;
+        if (!error.retriable) trouble_ = error.text;
+    }
+    const auto of = table_ ? table_->schema + "." + table_->name : std::string("tables");
+    host_.warn("back-fill of " + of + ": " + error.text);
+}
+
+void chunk_reader::work() {
+    milliseconds backoff(250);
+    while (true) {
+        {
+            std::unique_lock lock(mutex_);
+            changed_.wait(lock, [&] {
+                const bool is_unsure = !session_ && !ready_.empty();
+                return stopped_ || requested_ || table_ || is_unsure;
+            });
+            if (stopped_) break;
+            if (requested_ && !table_) {
+                table_ = std::exchange(requested_, std::nullopt);
+                is_prepared_ = false;
+                rows_next_ = std::min(rows_first, options_.chunk_rows);
+                key_columns_.reset();
+            }
+        }
+        const auto done = step();
+        if (done) {
+            backoff = milliseconds(250);
+            const std::scoped_lock lock(mutex_);
+            trouble_.clear();
+            continue;
+        }
+        note(done.error());
+        {
+            std::unique_ptr<connection> gone;
+            const std::scoped_lock lock(mutex_);
+            gone = std::move(session_);
+        }
+        const bool is_for_good = !done.error().retriable;
+        is_postponed_ |= is_for_good && table_;
+        const bool is_first = is_for_good && !std::exchange(has_trouble_, true);
+        const auto pause = is_for_good ? trouble_pause : backoff;
+        if (wait(is_first ? milliseconds(0) : pause)) break;
+        backoff = std::min(backoff * 2, milliseconds(30'000));
+    }
+    std::unique_ptr<connection> gone;
+    const std::scoped_lock lock(mutex_);
+    gone = std::move(session_);
+}
+
+database_result<void> chunk_reader::step() {
+    if (!session_) {
+        if (auto opened = open(); !opened) return opened;
+    }
+    if (!table_) return {};
+    if (is_postponed_) return postpone_table();
+    if (!is_prepared_) return prepare();
+    if (!wait_for_room()) return std::unexpected(stopped());
+    return read_chunk();
+}
+
+database_result<void> chunk_reader::open() {
+    auto session = open_reading_session(options_.server, false);
+    if (!session) return std::unexpected(session.error());
+    if ((*session)->server_version() < messages_since) {
+        return std::unexpected(
+            database_error{.sqlstate = {},
+                           .text = "back-filling added tables requires Postgres 14 or newer; use a "
+                                   "separate source to take a snapshot of them",
+                           .retriable = false});
+    }
+    const auto named = (*session)->query(
+        "SELECT pg_backend_pid() || '.' || (extract(epoch FROM clock_timestamp()) * 1000)::int8");
+    if (!named) return std::unexpected(named.error());
+    std::vector<std::uint64_t> unsure;
+    {
+        const std::scoped_lock lock(mutex_);
+        if (stopped_) return std::unexpected(stopped());
+        if (run_.empty()) run_ = named->text(0, 0);
+        session_ = std::move(*session);
+        for (const auto& each : ready_)
+            unsure.push_back(each.number);
+    }
+    // Whether their watermarks were written is not known; a second one does nothing.
+    for (const auto number : unsure) {
+        if (auto written = emit(number_of(number)); !written)
+            return std::unexpected(written.error());
+    }
+    return {};
+}
+
+// Writes a watermark; gives the transaction that it was written by.
+database_result<std::string> chunk_reader::emit(const std::string& content) {
+    const std::string parameters[] = {std::string(backfill::message_prefix), run() + ":" + content};
+    const auto got = session_->query(
+        "SELECT pg_logical_emit_message(true, $1, $2), pg_current_xact_id()", parameters);
+    if (!got) return std::unexpected(got.error());
+    return std::string(got->text(0, 1));
+}
+
+// As it is published; nothing when it is gone.
+database_result<std::optional<table_facts>> chunk_reader::find_table() {
+    const std::string parameters[] = {table_->schema, table_->name};
+    const auto got = session_->query(
+        "SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
+        "WHERE n.nspname = $1 AND c.relname = $2 AND c.relkind IN ('r', 'p')",
+        parameters);
+    if (!got) return std::unexpected(got.error());
+    if (got->size() == 0) return std::nullopt;
+    auto found = read_table(*session_, number_at<oid>(*got, 0, 0));
+    if (!found || !*found) return found;
+    if (options_.publication.empty()) {
+        if (options_.keep) keep_columns(**found, options_.keep);
+        return found;
+    }
+    const auto publication = read_publication(*session_, options_.publication);
+    if (!publication) return std::unexpected(publication.error());
+    std::vector<table_facts> one = {std::move(**found)};
+    if (*publication) {
+        // Lists and filters are those of the name that is published.
+        const auto own = one[0].of.id;
+        if (const auto* root = root_of_table()) one[0].of.id = root->id;
+        apply_publication(**publication, one);
+        one[0].of.id = own;
+    }
+    if (options_.keep) keep_columns(one[0], options_.keep);
+    return std::move(one[0]);
+}
+
+const record_name* chunk_reader::root_of_table() const {
+    const auto found = options_.roots.find(table_->schema + "." + table_->name);
+    return found == options_.roots.end() ? nullptr : &found->second;
+}
+
+// What its records are named after.
+std::shared_ptr<const table_facts> chunk_reader::as_recorded(const table_facts& facts) const {
+    auto out = std::make_shared<table_facts>(facts);
+    if (const auto* root = root_of_table()) {
+        out->of.id = root->id;
+        out->of.schema = root->schema;
+        out->of.table = root->table;
+        out->of.version = relation_version(out->of);
+    }
+    return out;
+}
+
+database_result<void> chunk_reader::prepare() {
+    {
+        // Chunks that were read by another key go first.
+        std::unique_lock lock(mutex_);
+        changed_.wait(lock, [&] { return stopped_ || ready_.empty(); });
+        if (stopped_) return std::unexpected(stopped());
+    }
+    auto found = find_table();
+    if (!found) return std::unexpected(found.error());
+    if (!*found) {
+        host_.warn("back-fill: " + table_->schema + "." + table_->name + " no longer exists");
+        table_chunk nothing;
+        nothing.ends_table = true;
+        return write_high(std::move(nothing));
+    }
+    auto order = read_key_order(*session_, **found);
+    if (!order) return std::unexpected(order.error());
+    const auto rows = rows_of(*as_recorded(**found), options_);
+    const bool is_users = !rows.filter.empty() || !rows.select.empty();
+    if (auto set = set_path(*session_, *order, is_users); !set) return set;
+    order_ = std::move(*order);
+    key_types_ = types_of(key_of(**found), (*found)->of);
+    const auto key = key_of(**found);
+    if (key != key_columns_) {
+        const std::scoped_lock lock(mutex_);
+        key_columns_ = key;
+        key_ = key;
+        has_key_.store(true, std::memory_order_release);
+    }
+    const auto seen = write_low();
+    if (!seen) return std::unexpected(seen.error());
+    is_prepared_ = true;
+    return {};
+}
+
+database_result<bool> chunk_reader::write_low() {
+    const auto number = ++number_;
+    auto transaction = emit("low:" + number_of(number));
+    if (!transaction) return std::unexpected(transaction.error());
+    {
+        std::unique_lock lock(mutex_);
+        changed_.wait(lock, [&] { return stopped_ || low_seen_ >= number; });
+        if (stopped_) return std::unexpected(stopped());
+    }
+    if (!table_->after.empty()) return true;
+    return wait_for_older(*transaction);
+}
+
+// Until all transactions before this one are over.
+database_result<bool> chunk_reader::wait_for_older(const std::string& transaction) {
+    const std::string parameters[] = {transaction};
+    waiting_notice notice("back-fill of " + table_->schema + "." + table_->name,
+                          [this](const std::string& line) { host_.warn(line); });
+    for (int round = 0;; ++round) {
+        const auto got = session_->query(
+            "SELECT pg_snapshot_xmin(pg_current_snapshot()) > $1::xid8", parameters);
+        if (!got) return std::unexpected(got.error());
+        if (got->text(0, 0) == "t") return true;
+        if (notice.is_due()) notice.tell(*session_, transaction);
+        if (wait(milliseconds(round < 20 ? 20 : 500))) return std::unexpected(stopped());
+    }
+}
+
+database_result<void> chunk_reader::read_chunk() {
+    const auto began = session_->query("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    if (!began) return std::unexpected(began.error());
+    auto found = find_table();
+    if (!found) return std::unexpected(found.error());
+    const bool is_other_key = !*found || key_of(**found) != key_columns_;
+    // Gone, or told apart by other columns: from the beginning.
+    if (is_other_key) table_->after.clear();
+    if (is_other_key || types_of(*key_columns_, (*found)->of) != key_types_) {
+        is_prepared_ = false;
+        return end_transaction("COMMIT");
+    }
+    const auto& facts = *found;
+    const auto recorded = as_recorded(*facts);
+    auto place = rows_of(*recorded, options_);
+    const auto locked = lock_table(*facts, place.select);
+    if (!locked) return std::unexpected(locked.error());
+    // It was altered after the transaction's snapshot was taken: with another one.
+    if (!*locked) return end_transaction("ROLLBACK");
+    const std::string parameters[] = {std::to_string(facts->of.id)};
+    const auto now =
+        session_->query("SELECT pg_current_snapshot(), pg_relation_filenode($1::oid)", parameters);
+    if (!now) return std::unexpected(now.error());
+    const auto seen = visible_transactions::from_text(now->text(0, 0));
+    if (!seen)
+        return std::unexpected(
+            database_error{{}, "the server returned an invalid transaction snapshot", false});
+    place.after = table_->after;
+    place.rows = rows_next_;
+    place.file = now->text(0, 1);
+    place.server_version = session_->server_version();
+    place.key_types = order_.types;
+    place.by_pages = !order_.is_total;
+    const auto query = query_of_chunk(*facts, place);
+    table_chunk chunk;
+    chunk.of = recorded;
+    chunk.seen = *seen;
+    std::size_t rows_dropped = 0;
+    if (auto read = read_rows(query, chunk, rows_dropped); !read) return read;
+    if (auto ended = end_transaction("COMMIT"); !ended) return ended;
+    has_trouble_ = false;
+    chunk.ends_table = query.key.empty() ? query.is_last_by_pages
+                                         : rows_dropped == 0 && chunk.rows.rows() < query.rows_max;
+    return write_high(std::move(chunk));
+}
+
+database_result<void> chunk_reader::end_transaction(const std::string& how) {
+    const auto ended = session_->query(how);
+    return ended ? database_result<void>() : std::unexpected(ended.error());
+}
+
+// Until the transaction ends. False: the table is not any more what the transaction's snapshot has.
+database_result<bool> chunk_reader::lock_table(const table_facts& table,
+                                               const std::string& select) {
+    const auto before = session_->query(before_query({table.of.id}));
+    if (!before) return std::unexpected(before.error());
+    const auto source = source_of_chunks(table, select);
+    const auto answer = session_->query(probe_of(source));
+    if (answer) return !alteration_in(*answer, before_in(*before), source, table.of);
+    if (select.empty() && is_unknown_name(answer.error())) return false;
+    return std::unexpected(answer.error());
+}
+
+// Rows beyond the chunk's bytes are read and dropped: the next chunk has them.
+database_result<void> chunk_reader::read_rows(const chunk_query& query, table_chunk& into,
+                                              std::size_t& rows_dropped) {
+    if (auto started = session_->start_copy_out(query.statement); !started) return started;
+    std::string last_row;
+    while (true) {
+        auto next = session_->next_copy_row();
+        if (!next) return std::unexpected(std::move(next.error()));
+        if (!*next) break;
+        const bool is_full = into.rows.rows() > 0 && !query.key.empty() &&
+                             into.rows.size() + (*next)->size() > options_.chunk_bytes;
+        if (is_full || rows_dropped > 0) {
+            ++rows_dropped;
+            continue;
+        }
+        into.rows.append(**next);
+        if (!query.key.empty()) last_row.assign(**next);
+    }
+    const auto rows = std::max<std::uint64_t>(into.rows.rows(), 1);
+    const auto row_bytes = std::max<std::uint64_t>(into.rows.size() / rows, 1);
+    rows_next_ = std::clamp<std::uint64_t>(options_.chunk_bytes / row_bytes, 1,
+                                           std::min(rows_next_ * 10, options_.chunk_rows));
+    if (query.key.empty()) {
+        into.last_key = query.cursor_by_pages;
+        return {};
+    }
+    into.last_key = table_->after;
+    if (last_row.empty()) return {};
+    if (last_row.back() != '\n') last_row += '\n';
+    std::vector<cell> cells(into.of->of.columns.size());
+    if (parse_copy_row(last_row.data(), last_row.data() + last_row.size(), cells) == 0)
+        return std::unexpected(
+            database_error{{}, "the server returned a row with unexpected columns", false});
+    into.last_key.clear();
+    for (const auto index : query.key)
+        into.last_key.emplace_back(cells[index].data);
+    return {};
+}
+
+// The chunk is ready before its watermark can be seen.
+database_result<void> chunk_reader::write_high(table_chunk chunk) {
+    const auto number = ++number_;
+    chunk.number = number;
+    const bool ends_table = chunk.ends_table || chunk.postpones_table;
+    table_->after = chunk.last_key;
+    {
+        const std::scoped_lock lock(mutex_);
+        ready_.push_back(std::move(chunk));
+    }
+    if (ends_table) table_.reset();
+    const auto written = emit(number_of(number));
+    return written ? database_result<void>() : std::unexpected(written.error());
+}
+
+// One table that cannot be read does not keep the others waiting.
+database_result<void> chunk_reader::postpone_table() {
+    is_postponed_ = false;
+    table_chunk nothing;
+    nothing.last_key = table_->after;
+    nothing.postpones_table = true;
+    return write_high(std::move(nothing));
+}
+
+}  // namespace weir::connectors::postgres

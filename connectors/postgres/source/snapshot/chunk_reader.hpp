@@ -1,0 +1,105 @@
+// chunk_reader: the thread of a back-fill: reads chunks and writes watermarks (WATERMARKS.md), at
+// most two ahead of what the poll thread has placed. A lost session is made again.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "connect/sdk/host.hpp"
+#include "connectors/postgres/source/snapshot/backfill.hpp"
+#include "connectors/postgres/source/snapshot/block_queue.hpp"
+#include "connectors/postgres/source/snapshot/chunk_query.hpp"
+#include "connectors/postgres/source/snapshot/key_order.hpp"
+#include "connectors/postgres/source/snapshot/window.hpp"
+
+namespace weir::connectors::postgres {
+
+struct table_chunk {
+    std::uint64_t number = 0;               // of its high watermark
+    std::shared_ptr<const table_facts> of;  // null: the table is gone
+    row_block rows;
+    visible_transactions seen;
+    std::vector<std::string> last_key;  // the cursor behind it
+    bool ends_table = false;
+    bool postpones_table = false;  // it cannot be read now: the others first
+};
+
+class chunk_reader {
+  public:
+    chunk_reader(const sdk::host& host, backfill_options options);
+    ~chunk_reader();
+
+    // The table to read next, behind `after`. Once the one before has ended.
+    void begin(backfill_state::table which);
+    // A low watermark of ours came by in the stream.
+    void saw_low(std::uint64_t number);
+    // The chunk of a high watermark that came by; nothing when there is none (of a run before).
+    std::optional<table_chunk> take(std::uint64_t number);
+    // The columns that the table's rows are told apart by, if they are others than the last time.
+    std::optional<std::vector<std::string>> take_key();
+
+    std::string run() const;
+    std::string trouble() const;
+    void request_stop();
+
+  private:
+    void work();
+    database_result<void> step();
+    database_result<void> open();
+    database_result<std::optional<table_facts>> find_table();
+    const record_name* root_of_table() const;
+    std::shared_ptr<const table_facts> as_recorded(const table_facts& facts) const;
+    database_result<void> prepare();
+    database_result<bool> write_low();
+    database_result<bool> wait_for_older(const std::string& transaction);
+    database_result<void> read_chunk();
+    database_result<bool> lock_table(const table_facts& table, const std::string& select);
+    database_result<void> end_transaction(const std::string& how);
+    database_result<void> read_rows(const chunk_query& query, table_chunk& into,
+                                    std::size_t& rows_dropped);
+    database_result<void> write_high(table_chunk chunk);
+    database_result<void> postpone_table();
+    database_result<std::string> emit(const std::string& content);
+    bool wait_for_room();
+    bool wait(std::chrono::milliseconds time);
+    void note(const database_error& error);
+
+    sdk::host host_;
+    std::stop_source stop_;
+    backfill_options options_;
+
+    mutable std::mutex mutex_;
+    std::condition_variable changed_;
+    std::unique_ptr<connection> session_;  // itself under the mutex; used by the thread alone
+    std::optional<backfill_state::table> requested_;
+    std::deque<table_chunk> ready_;
+    std::optional<std::vector<std::string>> key_;
+    std::string run_;
+    std::string trouble_;
+    std::uint64_t low_seen_ = 0;
+    bool stopped_ = false;
+    std::atomic<bool> has_key_{false};
+
+    // The thread's.
+    std::optional<backfill_state::table> table_;
+    std::optional<std::vector<std::string>> key_columns_;  // as they were told
+    bool is_prepared_ = false;
+    bool is_postponed_ = false;  // to be told
+    bool has_trouble_ = false;   // for good, and no chunk was read since
+    key_order order_;
+    std::vector<oid> key_types_;  // of which it is
+    std::uint64_t number_ = 0;
+    std::uint64_t rows_next_ = 0;
+    std::thread thread_;
+};
+
+}  // namespace weir::connectors::postgres

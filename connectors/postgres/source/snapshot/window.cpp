@@ -1,0 +1,102 @@
+#include "connectors/postgres/source/snapshot/window.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::size_t running_max = 1 << 20;
+
+// A number at the beginning of the text, which is taken away.
+std::optional<std::uint64_t> take_number(std::string_view& from) {
+    std::uint64_t out = 0;
+    const auto read = std::from_chars(from.data(), from.data() + from.size(), out);
+    if (read.ec != std::errc()) return std::nullopt;
+    from.remove_prefix(static_cast<std::size_t>(read.ptr - from.data()));
+    return out;
+}
+
+bool take(std::string_view& from, char one) {
+    if (from.empty() || from.front() != one) return false;
+    from.remove_prefix(1);
+    return true;
+}
+
+}  // namespace
+
+std::optional<visible_transactions> visible_transactions::from_text(std::string_view text) {
+    visible_transactions out;
+    const auto lowest = take_number(text);
+    if (!lowest || !take(text, ':')) return std::nullopt;
+    const auto next = take_number(text);
+    if (!next || !take(text, ':')) return std::nullopt;
+    out.lowest_running = *lowest;
+    out.next = *next;
+    while (!text.empty()) {
+        if (!out.running.empty() && !take(text, ',')) return std::nullopt;
+        const auto each = take_number(text);
+        if (!each || out.running.size() >= running_max) return std::nullopt;
+        out.running.push_back(*each);
+    }
+    std::ranges::sort(out.running);
+    return out;
+}
+
+bool visible_transactions::sees(std::uint32_t transaction_id) const {
+    // The epoch that brings it nearest to `next`.
+    const auto apart = static_cast<std::int32_t>(transaction_id - static_cast<std::uint32_t>(next));
+    if (apart >= 0) return false;
+    const auto whole = next - static_cast<std::uint64_t>(-static_cast<std::int64_t>(apart));
+    if (whole < lowest_running) return true;
+    return !std::ranges::binary_search(running, whole);
+}
+
+std::optional<std::string> key_bytes(std::span<const cell> row,
+                                     std::span<const std::size_t> key_columns) {
+    std::string out;
+    for (const auto index : key_columns) {
+        if (index >= row.size() || row[index].is == cell::kind::unchanged) return std::nullopt;
+        const auto& each = row[index];
+        const auto size = each.is == cell::kind::null
+                              ? ~std::uint32_t{0}
+                              : static_cast<std::uint32_t>(each.data.size());
+        for (int shift = 0; shift < 32; shift += 8)
+            out += static_cast<char>(size >> shift & 0xff);
+        out += each.data;
+    }
+    return out;
+}
+
+void change_window::change(std::string key, std::uint32_t transaction_id) {
+    auto& ids = changed_[std::move(key)];
+    if (ids.empty() || ids.back() != transaction_id) ids.push_back(transaction_id);
+}
+
+void change_window::truncate(std::uint32_t transaction_id) {
+    truncated_.push_back(transaction_id);
+}
+
+bool change_window::is_newer(const std::string& key, const visible_transactions& chunk) const {
+    const auto is_unseen = [&](std::uint32_t id) { return !chunk.sees(id); };
+    if (std::ranges::any_of(truncated_, is_unseen)) return true;
+    const auto found = changed_.find(key);
+    return found != changed_.end() && std::ranges::any_of(found->second, is_unseen);
+}
+
+void change_window::forget(const visible_transactions& chunk) {
+    const auto is_seen = [&](std::uint32_t id) { return chunk.sees(id); };
+    std::erase_if(truncated_, is_seen);
+    for (auto each = changed_.begin(); each != changed_.end();) {
+        std::erase_if(each->second, is_seen);
+        each = each->second.empty() ? changed_.erase(each) : std::next(each);
+    }
+}
+
+void change_window::clear() {
+    changed_.clear();
+    truncated_.clear();
+}
+
+}  // namespace weir::connectors::postgres

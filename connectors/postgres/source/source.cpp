@@ -1,0 +1,631 @@
+#include "connectors/postgres/source/source.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "connectors/postgres/source/check.hpp"
+#include "connectors/postgres/source/publication/handover.hpp"
+#include "connectors/postgres/source/slot/statements.hpp"
+#include "connectors/postgres/source/table_reading.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+using std::chrono::milliseconds;
+
+// A snapshot that takes no longer is seen whole or not at all; nor is a range.
+constexpr milliseconds snapshot_unit_max{10'000};
+// How often a position without records is worth a commit.
+constexpr milliseconds idle_position{5'000};
+// How often is asked again for what may come by itself.
+constexpr milliseconds tables_again{10'000};
+// The host commits between two polls, so a poll that waits for a commit returns soon.
+constexpr milliseconds claim_wait{5};
+constexpr std::size_t snapshot_records = 8192;
+constexpr std::size_t snapshot_bytes = 1 << 20;
+
+std::int64_t wall_us() {
+    return std::chrono::duration_cast<std::chrono::microseconds>(
+               std::chrono::system_clock::now().time_since_epoch())
+        .count();
+}
+
+}  // namespace
+
+void postgres_source::check(const sdk::settings& given, bool reach, sdk::problems& into) {
+    check_source(given, reach, into);
+}
+
+sdk::outcome postgres_source::create(const sdk::host& host, const sdk::settings& given,
+                                     std::span<const weir_position> positions,
+                                     std::unique_ptr<sdk::source>& task) {
+    std::string wrong;
+    auto settings = read_settings(given, [&](std::string_view option, const std::string& reason) {
+        wrong.append(wrong.empty() ? "" : "; ").append(option).append(": ").append(reason);
+    });
+    if (!wrong.empty()) return sdk::fatal(wrong);
+    stored_position stored;
+    for (const auto& each : positions) {
+        const auto taken = take_position(sdk::view(each.partition), sdk::view(each.offset), stored);
+        if (!taken) return sdk::fatal(taken.error());
+    }
+    task = std::make_unique<postgres_source>(host, std::move(settings), std::move(stored));
+    return sdk::ok();
+}
+
+postgres_source::postgres_source(const sdk::host& host, source_settings settings,
+                                 stored_position stored)
+    : host_(host),
+      settings_(std::move(settings)),
+      stored_(std::move(stored)),
+      metrics_(host, settings_.events.prefix),
+      watch_(host, settings_),
+      given_(stored_.log),
+      mark_(settings_) {
+    if (!given_) return;
+    // While the server is away from the start, that is how far behind we are.
+    metrics_.counts().last_commit_us = given_->committed_us;
+    confirmed_ = given_->at;
+}
+
+postgres_source::~postgres_source() {
+    stop_.request_stop();
+    watch_.request_stop();
+    const bool drops = settings_.slot.drop_on_stop && was_opened_;
+    close();
+    if (!drops) return;
+    auto session = connection::open(server_of(settings_, {}));
+    const auto dropped = session ? (*session)->query(drop_slot(settings_.slot.name))
+                                 : std::unexpected(session.error());
+    if (!dropped)
+        host_.warn("replication slot " + settings_.slot.name +
+                   " could not be dropped and still retains WAL: " + dropped.error().text);
+}
+
+void postgres_source::request_stop() {
+    stop_.request_stop();
+    watch_.request_stop();
+    stop_woken_.notify_all();
+}
+
+void postgres_source::wait(milliseconds timeout) {
+    std::unique_lock lock(stop_mutex_);
+    stop_woken_.wait_for(lock, stop_.get_token(), timeout, [] { return false; });
+}
+
+void postgres_source::close() {
+    interrupts_.reset();
+    if (events_) events_->detach();
+    heartbeat_.reset();
+    replication_.reset();
+    snapshot_.reset();
+    opened_ = {};
+    metrics_.counts().connected = false;
+    metrics_.counts().caught_up = false;
+    phase_ = phase::closed;
+}
+
+sdk::outcome postgres_source::fail(const open_failure& why) {
+    close();
+    metrics_.publish(wall_us());
+    // The next try looks for a way around it, once.
+    if (why.lacks_publication && !std::exchange(lacked_publication_, true)) {
+        lacks_publication_ = true;
+        return sdk::retry(why.text);
+    }
+    return why.retriable ? sdk::retry(why.text) : sdk::fatal(why.text);
+}
+
+sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into) {
+    if (deferred_) return *std::exchange(deferred_, std::nullopt);
+    if (stop_.stop_requested()) {
+        ++batches_;
+        into.open = unit_is_open_;
+        return sdk::ok();
+    }
+    if (auto beyond = end_beyond_lag()) return *beyond;
+    if (phase_ == phase::closed) {
+        if (auto opened = open(); !opened.is_ok()) return opened;
+    }
+    if (phase_ == phase::streaming && events_->is_at_stop()) {
+        auto begun = opened_.exporter ? begin_rest() : end_former();
+        if (!begun.is_ok()) return begun;
+    }
+    if (phase_ == phase::claiming && opened_.claim == stored_.claim &&
+        committed_batches_ >= claimed_in_) {
+        if (auto made = make_slot(); !made.is_ok()) return made;
+    }
+    if (writer_) writer_->start_batch();
+    into.open = unit_is_open_;
+    positions_.clear();
+    sdk::outcome out;
+    switch (phase_) {
+        case phase::claiming:
+            poll_claim(timeout, into);
+            break;
+        case phase::snapshot:
+            out = poll_snapshot(timeout, into);
+            break;
+        case phase::streaming:
+            out = poll_stream(timeout, into);
+            break;
+        case phase::closed:
+        case phase::ended:
+            wait(timeout);
+            break;
+    }
+    tell_notices();
+    if (!out.is_ok()) return out;
+    if (writer_) into.records = writer_->records();
+    ++batches_;
+    unit_is_open_ = into.open;
+    if (!positions_.empty() && given_) unconfirmed_.push_back({batches_, given_->at});
+    into.positions = positions_;
+    metrics_.counts().log_end = watch_.log_end();
+    metrics_.publish(wall_us());
+    if (const auto* reads = events_ ? events_->backfilling() : nullptr)
+        metrics_.publish_backfill(reads->progress());
+    host_.set_problem(backfill_problem());
+    return sdk::ok();
+}
+
+static_assert(static_cast<std::uint32_t>(record_form::first_release) == first_records &&
+              static_cast<std::uint32_t>(record_form::debezium) == newest_records);
+
+// What a source began with holds until records.version says another one.
+void postgres_source::choose_record_form() {
+    const auto stored = static_cast<record_form>(opened_.at.records);
+    const auto form = settings_.form.value_or(stored);
+    settings_.events.form = form;
+    if (form == record_form::first_release && !settings_.form)
+        host_.info(
+            "this source was created by an earlier release of Weir and keeps that release's record "
+            "keys and topic names. To use Debezium's, set records.version = 2; see "
+            "docs/POSTGRES.md");
+}
+
+void postgres_source::tell_notices() {
+    if (!writer_) return;
+    for (const auto& each : writer_->take_notices())
+        host_.warn(each);
+}
+
+// ---- opening -----------------------------------------------------------------------------------
+
+sdk::outcome postgres_source::open() {
+    const bool complete = given_ && given_->snapshot == snapshot_state::complete;
+    if (settings_.snapshot.mode == snapshot_mode::initial_only && complete) {
+        host_.info("the snapshot is complete: snapshot.mode is initial_only");
+        phase_ = phase::ended;
+        return sdk::ok();
+    }
+    auto opened = open_stream(host_, settings_,
+                              {.at = given_,
+                               .claim = stored_.claim,
+                               .added = stored_.tables ? stored_.tables->added : std::vector<oid>(),
+                               .is_first = !was_opened_,
+                               .lacks_publication = std::exchange(lacks_publication_, false),
+                               .waits_for_slot = slot_tries_ > 0 && !settings_.slot.retries,
+                               .stop = stop_.get_token()});
+    if (!opened) return fail(count_try(std::move(opened.error())));
+    opened_ = std::move(*opened);
+    slot_tries_ = 0;
+    return opened_.claim ? await_claim() : begin_reading();
+}
+
+sdk::outcome postgres_source::await_claim() {
+    if (!unit_is_open_) {
+        phase_ = phase::claiming;
+        return sdk::ok();
+    }
+    // The host commits nothing inside a unit, and the rest of this one will never arrive.
+    close();
+    return sdk::restart("the slot must be recreated, so an incomplete transaction is discarded");
+}
+
+void postgres_source::poll_claim(milliseconds timeout, sdk::source_batch& into) {
+    into.drained = true;
+    if (opened_.claim == stored_.claim) return wait(std::min(timeout, claim_wait));
+    stored_.claim = opened_.claim;
+    claimed_in_ = batches_ + 1;
+    claim_offset_ = offset_of(*stored_.claim);
+    positions_.push_back({sdk::text(claim_partition), sdk::text(claim_offset_)});
+}
+
+sdk::outcome postgres_source::make_slot() {
+    const auto made = make_claimed_slot(host_, settings_, opened_, stop_.get_token());
+    return made ? begin_reading() : fail(made.error());
+}
+
+sdk::outcome postgres_source::begin_reading() {
+    if (!opened_.continues) forget_confirmed();
+    confirmed_ = std::max(confirmed_, opened_.flushed);
+    report(opened_.captured.findings);
+    if (stored_.tables && given_) pass_gap(*given_, opened_, *stored_.tables);
+    watch_.know(opened_.captured.state);
+    watch_.start(opened_.catalogue->place());
+    types_ = std::move(opened_.types);
+    if (!writer_) {
+        settings_.events.database = opened_.server.database;
+        choose_record_form();
+        writer_ = std::make_unique<event_writer>(settings_.events, types_);
+    } else {
+        writer_->types_changed();
+    }
+    opened_.at.records = static_cast<std::uint32_t>(settings_.events.form);
+    if (!events_) {
+        events_ = std::make_unique<stream_events>(
+            stream_events::tools{host_, &settings_, writer_.get(), &types_, &metrics_});
+        events_->start(opened_.at);
+    } else if (!events_->is_open() &&
+               (opened_.at.at != events_->resume_at() || events_->is_at_stop())) {
+        // Not where it was: after a gap that was accepted, or with another snapshot.
+        events_->start(opened_.at);
+    }
+    was_opened_ = true;
+    if (opened_.exported.empty() || opened_.exporter) return begin_stream();
+    marked_at_ = batches_;
+    // A table that comes into the file from now on is told by its absence.
+    stored_.tables = tables_of_snapshot(opened_);
+    tables_are_due_ = true;
+    return begin_snapshot();
+}
+
+// Places in the log of another slot, or of another server.
+void postgres_source::forget_confirmed() {
+    confirmed_ = {};
+    for (auto& each : unconfirmed_)
+        each.at = {};
+}
+
+// Debezium's slot.max.retries and slot.retry.delay.ms.
+open_failure postgres_source::count_try(open_failure why) {
+    if (!why.is_in_use) return why;
+    ++slot_tries_;
+    if (settings_.slot.retries && slot_tries_ > *settings_.slot.retries) {
+        why.text += "; giving up because slot.max.retries was reached";
+        why.retriable = false;
+    } else if (settings_.slot.retry_delay > milliseconds(0)) {
+        wait(settings_.slot.retry_delay);
+    }
+    return why;
+}
+
+// Each once, however often the tables are looked at.
+void postgres_source::report(const std::vector<finding>& findings) {
+    for (const auto& each : findings) {
+        if (reported_.insert(each.reason).second) host_.warn(each.reason);
+    }
+}
+
+std::string postgres_source::backfill_problem() const {
+    if (const auto* reads = events_ ? events_->backfilling() : nullptr) {
+        if (const auto trouble = reads->trouble(); !trouble.empty())
+            return "cannot back-fill a table: " + trouble;
+    }
+    if (forbidden_.empty()) return {};
+    const auto more = forbidden_.size() - 1;
+    return "cannot read the existing rows of " + forbidden_.front() +
+           (more > 0 ? " and " + std::to_string(more) + " more" : "") +
+           ": the role lacks SELECT on the table or USAGE on its schema";
+}
+
+// The former publication's stream is where the configured one has everything: a stream of that goes
+// on from here.
+sdk::outcome postgres_source::end_former() {
+    const auto& now = opened_.captured.publication;
+    if (stored_.tables) {
+        auto handed =
+            hand_over(*opened_.catalogue, opened_.at.publication, now.name, *stored_.tables);
+        if (!handed) return fail(failure_from(handed.error(), "cannot read the publications"));
+        tables_are_due_ = true;
+    }
+    host_.info("all changes of publication " + opened_.at.publication +
+               " were read; switching to publication " + now.name);
+    given_ = events_->reached();
+    given_->publication_id = now.id;
+    given_->publication = now.name;
+    close();
+    return open();
+}
+
+// The stream is where the other slot's snapshot was taken.
+sdk::outcome postgres_source::begin_rest() {
+    interrupts_.reset();
+    events_->detach();
+    replication_.reset();
+    opened_.at.publication_id = opened_.captured.publication.id;
+    opened_.at.publication = opened_.captured.publication.name;
+    opened_.at.at = opened_.exported_at;
+    opened_.at.transaction = 0;
+    opened_.at.committed_us = 0;
+    return begin_snapshot();
+}
+
+sdk::outcome postgres_source::begin_snapshot() {
+    if (settings_.snapshot.delay > milliseconds(0)) wait(settings_.snapshot.delay);
+    snapshot_ = std::make_unique<snapshot>(
+        host_,
+        snapshot_options{
+            .server = server_of(settings_, stop_.get_token(), opened_.catalogue->place()),
+            .exported = opened_.exported,
+            .threads = static_cast<std::size_t>(std::max(settings_.snapshot.threads, 1)),
+            .leaves_out = settings_.snapshot.mode == snapshot_mode::initial_only ||
+                          (opened_.server.version >= 140000 && !opened_.server.in_recovery)},
+        plan_rows(settings_, opened_, stored_.tables, left_));
+    interrupts_ =
+        std::make_unique<on_stop>(stop_.get_token(), [this] { snapshot_->request_stop(); });
+    snapshot_began_ = clock::now();
+    unit_began_ = snapshot_began_;
+    has_row_ = false;
+    phase_ = phase::snapshot;
+    return sdk::ok();
+}
+
+sdk::outcome postgres_source::begin_stream() {
+    if (auto began = start_stream(settings_, *opened_.replication, opened_.at); !began)
+        return fail(began.error());
+    replication_ = std::make_unique<replication>(
+        std::move(opened_.replication),
+        replication_options{.status_interval = settings_.status_interval,
+                            .server_ends = [this] { return watch_.server_ends(); }},
+        confirmed_);
+    interrupts_.reset();
+    interrupts_ = std::make_unique<on_stop>(stop_.get_token(), [this] {
+        replication_->request_stop();
+        opened_.catalogue->interrupt();
+        if (auto* reads = events_->backfilling()) reads->request_stop();
+    });
+    events_->attach(*replication_, *opened_.catalogue, opened_);
+    events_->stop_at(opened_.exporter ? opened_.exported_at : opened_.former_until.value_or(lsn()));
+    former_since_ = clock::now();
+    if (!opened_.exporter && !opened_.is_former) begin_backfill();
+    if (!heartbeat_ && settings_.heartbeat > milliseconds(0))
+        heartbeat_ = std::make_unique<heartbeat>(
+            host_, heartbeat_options{.server = server_of(settings_, {}, opened_.catalogue->place()),
+                                     .every = settings_.heartbeat,
+                                     .statement = settings_.heartbeat_statement});
+    phase_ = phase::streaming;
+    metrics_.counts().connected = true;
+    host_.info("streaming from " + to_text(opened_.at.at) + " of slot " + settings_.slot.name);
+    return sdk::ok();
+}
+
+// Tables whose rows are owed are read beside the stream; so are those that a run before was
+// reading.
+void postgres_source::begin_backfill() {
+    // One that is under way goes on by itself; tables that came meanwhile are for the next one.
+    if (const auto* reads = events_->backfilling(); reads != nullptr && !reads->ended()) return;
+    const auto left = backfill_state::from_text(events_->reached().backfill);
+    auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()));
+    tables_are_due_ |= stored_.tables != owed.known;
+    stored_.tables = std::move(owed.known);
+    forbidden_ = std::move(owed.forbidden);
+    for (const auto& each : owed.unread)
+        report({{true, "tables",
+                 "table " + each +
+                     " was created or published after the source started: its changes are "
+                     "captured, but its existing rows are not read. To read them, upgrade to "
+                     "Postgres 14 or take a snapshot with a separate source"}});
+    if (owed.to_read.empty() || opened_.server.version < 140000) return;
+    events_->set_backfill(std::make_unique<backfill>(host_, options_of_backfill(settings_, opened_),
+                                                     std::move(owed.to_read)));
+}
+
+std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
+    auto session =
+        connection::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
+    if (!session) return failed(session.error(), "no connection");
+    const std::stop_callback interrupts(stop_.get_token(), [&] { (*session)->interrupt(); });
+    return survey_tables(host_, settings_, **session,
+                         stored_.tables ? stored_.tables->added : std::vector<oid>());
+}
+
+// Others than the stream began with: as if it began now.
+void postgres_source::take_other_tables() {
+    if (opened_.is_former || clock::now() < tables_due_) return;
+    if (const auto* reads = events_->backfilling(); reads != nullptr && !reads->ended()) return;
+    // With a session of its own: that of the stream is for others to interrupt.
+    auto now = survey_beside();
+    if (!now) {
+        tables_due_ = clock::now() + tables_again;
+        report({{true, "tables", "cannot check the tables: " + now.error().text}});
+        return;
+    }
+    opened_.captured = std::move(*now);
+    report(opened_.captured.findings);
+    watch_.know(opened_.captured.state);
+    begin_backfill();
+}
+
+// ---- the snapshot ------------------------------------------------------------------------------
+
+std::size_t postgres_source::records_max() const {
+    return settings_.batch_records_max > 0 ? static_cast<std::size_t>(settings_.batch_records_max)
+                                           : snapshot_records;
+}
+
+sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_batch& into) {
+    const auto until = clock::now() + timeout;
+    const change_place at = {.at = opened_.at.at, .now_us = wall_us()};
+    const transaction_context in = {.id = opened_.snapshot_transaction, .committed_us = at.now_us};
+    auto& counts = metrics_.counts();
+    bool ends = false;
+    while (writer_->records().size() < records_max() && writer_->bytes() < snapshot_bytes) {
+        const bool has_some = !writer_->records().empty();
+        const auto left = std::chrono::ceil<milliseconds>(until - clock::now());
+        const auto step = next_row(has_some ? milliseconds(0) : std::max(left, milliseconds(0)));
+        if (step == snapshot_step::ended) return end_snapshot(into);
+        if (step == snapshot_step::failed) {
+            const auto why = fail(failure_from(snapshot_->error(), "the snapshot failed"));
+            return why.status == WEIR_RETRY ? sdk::restart(why.reason) : why;
+        }
+        if (step == snapshot_step::nothing_yet) break;
+        if (row_.begins != nullptr) {
+            const auto& table = *row_.change.of;
+            opened_.at.snapshot_at = {table.schema, table.table, row_.begins->given};
+            ends = has_row_ = unit_ends(true);
+            if (ends) break;
+        }
+        auto place = at;
+        place.snapshot = row_.marker;
+        if (!writer_->row(row_.change, &in, place).empty()) ++counts.erroneous;
+        ++counts.events;
+    }
+    metrics_.publish_snapshot(snapshot_->progress());
+    into.open = !ends && !unit_ends(false);
+    if (into.open) return sdk::ok();
+    unit_began_ = clock::now();
+    forget_left_out(false);
+    give(opened_.at);
+    return sdk::ok();
+}
+
+// As if they had come into the file since: the back-fill reads them. After an interruption a
+// partitioned table is read as a whole; at the end of the snapshot just the partition is left.
+bool postgres_source::forget_left_out(bool at_end) {
+    const auto& left_out = snapshot_->left_out();
+    for (const auto& left : left_out) {
+        const auto is_it = [&](const known_table& each) {
+            return left.concerns(each.name, at_end ? each.id : left.part);
+        };
+        if (stored_.tables && std::erase_if(stored_.tables->tables, is_it) > 0)
+            tables_are_due_ = true;
+    }
+    return !left_out.empty();
+}
+
+// Into row_.
+snapshot_step postgres_source::next_row(milliseconds timeout) {
+    if (!std::exchange(has_row_, false)) return snapshot_->next(timeout, row_);
+    row_.begins = nullptr;
+    return snapshot_step::row;
+}
+
+// A unit ends where a range does, so that no row of it is given again after an interruption; or
+// within one that takes very long.
+bool postgres_source::unit_ends(bool range_ends) {
+    const auto now = clock::now();
+    if (range_ends) return now - snapshot_began_ >= snapshot_unit_max;
+    return now - unit_began_ >= 2 * snapshot_unit_max;
+}
+
+sdk::outcome postgres_source::end_snapshot(sdk::source_batch& into) {
+    metrics_.publish_snapshot(snapshot_->progress());
+    stored_.tables = tables_of_snapshot(opened_);
+    tables_are_due_ = true;
+    const bool has_left_out = forget_left_out(true);
+    const bool is_done = settings_.snapshot.mode == snapshot_mode::initial_only;
+    if (is_done && has_left_out) {
+        // No stream comes in which they could be read: another snapshot, of them alone.
+        left_.clear();
+        for (const auto& each : snapshot_->left_out())
+            left_.push_back(each.of.id);
+        into.open = true;
+        close();
+        return sdk::ok();
+    }
+    interrupts_.reset();
+    snapshot_.reset();
+    opened_.at.snapshot = snapshot_state::complete;
+    opened_.at.snapshot_at = {};
+    opened_.exported.clear();
+    into.open = false;
+    into.drained = true;
+    events_->start(opened_.at);
+    if (is_done || opened_.exporter || has_left_out) {
+        give(opened_.at);
+        close();
+        // Else the next poll opens the stream of the slot that was there before, with the tables
+        // as they are by then.
+        if (is_done) phase_ = phase::ended;
+        return sdk::ok();
+    }
+    const auto at = opened_.at;
+    if (auto began = begin_stream(); !began.is_ok()) {
+        // What was read is good all the same; the next poll opens a stream.
+        phase_ = phase::closed;
+        if (began.status == WEIR_FATAL) deferred_ = std::move(began);
+    }
+    give(at);
+    return sdk::ok();
+}
+
+// ---- the stream --------------------------------------------------------------------------------
+
+sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batch& into) {
+    if (watch_.has_other_tables() && !events_->is_open()) take_other_tables();
+    // A transaction held back the publication that is to follow.
+    const bool asks_again = opened_.is_former && !opened_.former_until && !events_->is_open() &&
+                            clock::now() - former_since_ >= tables_again;
+    if (asks_again) {
+        close();
+        if (auto opened = open(); !opened.is_ok()) return opened;
+        if (phase_ != phase::streaming) return sdk::ok();
+    }
+    const auto now = clock::now();
+    const bool heartbeat_is_due = settings_.heartbeat_records && !events_->is_open() &&
+                                  now - heartbeat_given_at_ >= settings_.heartbeat;
+    if (heartbeat_is_due) {
+        heartbeat_given_at_ = now;
+        writer_->heartbeat(wall_us());
+    }
+    const auto failed =
+        events_->fill(timeout, static_cast<std::size_t>(settings_.batch_records_max));
+    into.open = events_->is_open();
+    into.drained = !into.open && !events_->has_more();
+    const bool has_records = !writer_->records().empty();
+    const bool is_behind = given_ && given_->at != events_->reached().at;
+    const bool is_due =
+        has_records || tables_are_due_ ||
+        (is_behind && (watch_.server_ends() || clock::now() - position_given_at_ >= idle_position));
+    if (!into.open && is_due) give(events_->reached());
+    if (failed && !has_records) return fail(*failed);
+    if (failed) deferred_ = fail(*failed);
+    return sdk::ok();
+}
+
+void postgres_source::give(const position& at) {
+    given_ = at;
+    position_given_at_ = clock::now();
+    log_offset_ = offset_of(at);
+    positions_.push_back({sdk::text(log_partition), sdk::text(log_offset_)});
+    // From now on the position identifies the slot. An empty offset deletes the claim.
+    if (std::exchange(stored_.claim, std::nullopt))
+        positions_.push_back({sdk::text(claim_partition), sdk::text("")});
+    if (!tables_are_due_ || !stored_.tables) return;
+    tables_are_due_ = false;
+    tables_offset_ = offset_of(*stored_.tables);
+    positions_.push_back({sdk::text(tables_partition), sdk::text(tables_offset_)});
+}
+
+sdk::outcome postgres_source::committed(std::uint64_t batches) {
+    committed_batches_ = batches;
+    lsn done;
+    while (!unconfirmed_.empty() && unconfirmed_.front().batch <= batches) {
+        if (marked_at_ && unconfirmed_.front().batch > *marked_at_) {
+            marked_at_.reset();
+            mark_.clear();
+        }
+        done = std::max(done, unconfirmed_.front().at);
+        unconfirmed_.pop_front();
+    }
+    if (!done.is_set()) return sdk::ok();
+    lacked_publication_ = false;
+    confirmed_ = std::max(confirmed_, done);
+    if (replication_) replication_->confirm(confirmed_);
+    return sdk::ok();
+}
+
+// The watch has dropped the slot, or is about to, wherever the source was.
+std::optional<sdk::outcome> postgres_source::end_beyond_lag() {
+    const auto ended = watch_.ended();
+    if (!ended) return std::nullopt;
+    if (!ended->dropped)
+        return fail({.text = ended->reason + ": dropping the slot", .retriable = true});
+    return fail({.text = ended->reason +
+                         ": the slot was dropped to keep the server's disk from filling "
+                         "up. Set on_gap to \"resnapshot\" or \"accept\" to resume"});
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,149 @@
+// source: the task of a Postgres source: it opens a stream (open_stream), reads a snapshot first if
+// one is due, then gives what the stream brings (stream_events), batch by batch; after a loss of
+// the connection it goes on where it was.
+//
+// - The unit is the database transaction: all its batches but the last are open, and the position
+//   comes with the last. A snapshot is a unit while it is short, then each range of it.
+// - A snapshot that fails ends the task: what of its unit was given is undone, and the next task
+//   reads the rest, behind the changes since (snapshot/README.md).
+// - The slot of a snapshot is created only after a claim to it is committed (slot/FORMAT.md).
+// - The server is told of a place only once the host says that all up to it is durable.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <span>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "connect/sdk/source.hpp"
+#include "connectors/postgres/source/heartbeat.hpp"
+#include "connectors/postgres/source/open_stream.hpp"
+#include "connectors/postgres/source/publication/table_survey.hpp"
+#include "connectors/postgres/source/server_watch.hpp"
+#include "connectors/postgres/source/slot_mark.hpp"
+#include "connectors/postgres/source/snapshot/snapshot.hpp"
+#include "connectors/postgres/source/stream_events.hpp"
+
+namespace weir::connectors::postgres {
+
+class postgres_source : public sdk::source {
+  public:
+    static void check(const sdk::settings& given, bool reach, sdk::problems& into);
+    static sdk::outcome create(const sdk::host& host, const sdk::settings& given,
+                               std::span<const weir_position> positions,
+                               std::unique_ptr<sdk::source>& task);
+    static sdk::outcome updated(const sdk::host& host, const sdk::settings& before,
+                                const sdk::settings& now);
+    static sdk::outcome deleted(const sdk::host& host, const sdk::settings& before);
+
+    postgres_source(const sdk::host& host, source_settings settings, stored_position stored);
+    ~postgres_source() override;
+
+    sdk::outcome poll(std::chrono::milliseconds timeout, sdk::source_batch& into) override;
+    sdk::outcome committed(std::uint64_t batches) override;
+    void request_stop() override;
+
+  private:
+    enum class phase : std::uint8_t { closed, claiming, snapshot, streaming, ended };
+    using clock = std::chrono::steady_clock;
+    using on_stop = std::stop_callback<std::function<void()>>;
+
+    sdk::outcome open();
+    sdk::outcome await_claim();
+    void poll_claim(std::chrono::milliseconds timeout, sdk::source_batch& into);
+    sdk::outcome make_slot();
+    sdk::outcome begin_reading();
+    void forget_confirmed();
+    sdk::outcome begin_snapshot();
+    sdk::outcome begin_rest();
+    sdk::outcome end_former();
+    sdk::outcome begin_stream();
+    void begin_backfill();
+    std::expected<surveyed_tables, open_failure> survey_beside();
+    void take_other_tables();
+    void report(const std::vector<finding>& findings);
+    std::string backfill_problem() const;
+    void close();
+    void choose_record_form();
+    void tell_notices();
+    sdk::outcome poll_snapshot(std::chrono::milliseconds timeout, sdk::source_batch& into);
+    snapshot_step next_row(std::chrono::milliseconds timeout);
+    bool unit_ends(bool range_ends);
+    bool forget_left_out(bool at_end);
+    sdk::outcome end_snapshot(sdk::source_batch& into);
+    sdk::outcome poll_stream(std::chrono::milliseconds timeout, sdk::source_batch& into);
+    sdk::outcome fail(const open_failure& why);
+    open_failure count_try(open_failure why);
+    std::optional<sdk::outcome> end_beyond_lag();
+    void give(const position& at);
+    void wait(std::chrono::milliseconds timeout);
+    std::size_t records_max() const;
+
+    sdk::host host_;
+    source_settings settings_;
+    stored_position stored_;  // what the host gave at the beginning
+    metrics metrics_;
+    server_watch watch_;
+    std::stop_source stop_;
+    std::mutex stop_mutex_;
+    std::condition_variable_any stop_woken_;
+
+    phase phase_ = phase::closed;
+    bool was_opened_ = false;
+    std::optional<position> given_;  // what was given up to now
+    type_map types_;
+    std::unique_ptr<event_writer> writer_;
+    opened_stream opened_;
+    std::unique_ptr<snapshot> snapshot_;
+    snapshot_row row_;
+    bool has_row_ = false;   // it is of the next batch
+    std::vector<oid> left_;  // by the snapshot before, of initial_only; empty: all are read
+    clock::time_point snapshot_began_;
+    clock::time_point unit_began_;  // of the snapshot
+    slot_mark mark_;
+    std::optional<std::uint64_t> marked_at_;  // the batch before which the slot was made
+    std::uint64_t claimed_in_ = 0;  // the batch that had stored_.claim; 0: an earlier task's
+    std::unique_ptr<stream_events> events_;
+    std::unique_ptr<replication> replication_;
+    std::unique_ptr<heartbeat> heartbeat_;
+    std::unique_ptr<on_stop> interrupts_;  // what is under way
+
+    std::optional<sdk::outcome> deferred_;  // trouble behind a batch that is good
+    bool unit_is_open_ = false;
+    std::uint64_t batches_ = 0;  // that were given
+    std::uint64_t committed_batches_ = 0;
+    struct unconfirmed {
+        std::uint64_t batch = 0;
+        lsn at;
+    };
+    std::deque<unconfirmed> unconfirmed_;
+    lsn confirmed_;  // durable, in the log that the slot is of
+
+    // Of the batch that was given last.
+    std::string log_offset_;
+    std::string tables_offset_;
+    std::string claim_offset_;
+    std::vector<weir_position> positions_;
+    bool tables_are_due_ = false;
+    clock::time_point position_given_at_;
+    clock::time_point heartbeat_given_at_ = clock::now();
+    std::int64_t slot_tries_ = 0;  // while somebody else had it
+    std::set<std::string, std::less<>> reported_;
+    std::vector<std::string> forbidden_;  // tables whose back-fill waits for a privilege
+    clock::time_point tables_due_;        // after a look that failed
+    clock::time_point former_since_;      // when the stream of a former publication began
+    bool lacks_publication_ = false;      // for the next open()
+    bool lacked_publication_ = false;     // it was looked for
+};
+
+}  // namespace weir::connectors::postgres

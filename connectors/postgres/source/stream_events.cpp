@@ -1,0 +1,328 @@
+#include "connectors/postgres/source/stream_events.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "connectors/postgres/database/copy_message.hpp"
+#include "connectors/postgres/source/slot/statements.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+using std::chrono::milliseconds;
+
+// A batch that is larger is given; one of half that size when a transaction ends there, since only
+// then can the host commit.
+constexpr std::size_t batch_bytes_enough = 1 << 20;
+constexpr std::size_t records_enough = 8192;
+// How many messages go by between two looks at the clock.
+constexpr std::uint32_t messages_a_look = 256;
+// While the stream is so far behind the commits that it tells of, more is about to come: it is
+// waited for a little, so that batches are large and commits few.
+constexpr std::int64_t behind_us = 1'000'000;
+constexpr milliseconds wait_behind{5};
+constexpr milliseconds wait_within{2};
+constexpr oid first_type_of_users = 16384;
+
+std::int64_t wall_us() {
+    return std::chrono::duration_cast<std::chrono::microseconds>(
+               std::chrono::system_clock::now().time_since_epoch())
+        .count();
+}
+
+open_failure wrong(std::string text) {
+    return {.text = "invalid replication stream: " + std::move(text)};
+}
+
+}  // namespace
+
+stream_events::stream_events(const tools& with)
+    : with_(with),
+      spill_(std::make_unique<spill_disk>(with.settings->data_dir + "/spill")),
+      assembler_(*spill_, static_cast<std::uint64_t>(with.settings->transaction_memory_bytes)) {}
+
+void stream_events::start(const position& from) {
+    reached_ = from;
+    if (backfill_) reached_.backfill = backfill_->state().to_text();
+    const bool after_commit = from.transaction != 0;
+    assembler_.start(from.at, after_commit ? std::optional(from.at) : std::nullopt);
+}
+
+void stream_events::attach(replication& stream, connection& catalogue,
+                           const opened_stream& opened) {
+    stream_ = &stream;
+    catalogue_ = &catalogue;
+    with_.writer->on_unknown_label([this] { return read_labels(); });
+    assembler_.restart();
+    relations_.forget();
+    captured_.clear();
+    tables_.clear();
+    last_relation_ = nullptr;
+    for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
+        captured_.insert(each->of.id);
+    reached_.system_id = opened.at.system_id;
+    reached_.timeline = opened.at.timeline;
+    reached_.slot = opened.at.slot;
+    reached_.slot_begin = opened.at.slot_begin;
+    reached_.snapshot = opened.at.snapshot;
+    reached_.snapshot_at = opened.at.snapshot_at;
+    reached_.publication_id = opened.at.publication_id;
+    reached_.publication = opened.at.publication;
+}
+
+void stream_events::stop_at(lsn place) {
+    stop_ = place;
+    is_at_stop_ = place.is_set() && reached_.at >= place;
+}
+
+void stream_events::detach() {
+    stream_ = nullptr;
+    catalogue_ = nullptr;
+    with_.writer->on_unknown_label({});
+}
+
+bool stream_events::has_more() const {
+    return assembler_.is_replaying() || (stream_ != nullptr && stream_->has_next());
+}
+
+bool stream_events::is_full(std::size_t records_max) const {
+    const auto records = with_.writer->records().size();
+    if (records_max > 0 && records >= records_max) return true;
+    const std::size_t part = assembler_.is_open() ? 1 : 2;
+    return records * part >= records_enough || with_.writer->bytes() * part >= batch_bytes_enough;
+}
+
+std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_t records_max) {
+    const auto until = clock::now() + timeout;
+    now_us_ = wall_us();
+    auto& counts = with_.counted->counts();
+    for (std::uint32_t count = 1; !is_full(records_max) && !is_at_stop_; ++count) {
+        if (count % messages_a_look == 0) {
+            if (clock::now() >= until) break;
+            now_us_ = wall_us();
+        }
+        if (assembler_.is_replaying()) {
+            auto item = assembler_.next();
+            if (!item) return open_failure{item.error().text, item.error().retriable};
+            if (auto failed = handle(*item)) return failed;
+            continue;
+        }
+        const bool waits = !stream_->has_next();
+        const auto message = stream_->next(waits ? patience(until) : milliseconds(0));
+        if (!message) {
+            if (auto failed = stream_->error())
+                return failure_from(*failed, "the replication stream failed");
+            break;
+        }
+        if (waits) now_us_ = wall_us();
+        if (auto failed = take(*message)) return failed;
+    }
+    counts.caught_up = !has_more();
+    counts.queue_bytes = stream_->queued_bytes();
+    counts.queue_bytes_max = stream_->queued_bytes_max();
+    counts.spilled_transactions = assembler_.log().spilled_transactions();
+    counts.spilled_bytes = assembler_.log().spilled_bytes();
+    return std::nullopt;
+}
+
+milliseconds stream_events::patience(clock::time_point until) const {
+    const auto left = std::chrono::ceil<milliseconds>(until - clock::now());
+    if (with_.writer->records().empty()) return std::max(left, milliseconds(0));
+    // The rest of a small transaction is on its way: better one batch than two.
+    if (assembler_.is_open()) return wait_within;
+    const auto behind = now_us_ - with_.counted->counts().last_commit_us;
+    return behind > behind_us ? wait_behind : milliseconds(0);
+}
+
+std::optional<open_failure> stream_events::take(std::string_view message) {
+    const auto copied = parse_copy_message(message);
+    auto& received = with_.counted->counts().received;
+    if (!copied) return wrong("a message is neither data nor a keepalive");
+    if (const auto* alive = std::get_if<keepalive>(&*copied)) {
+        received = std::max(received, alive->sent);
+        be_alive(alive->sent);
+        return std::nullopt;
+    }
+    const auto& data = std::get<log_data>(*copied);
+    received = std::max(received, data.at);
+    auto item = assembler_.take(data.at, data.body);
+    if (!item)
+        return open_failure{"the replication stream failed: " + item.error().text,
+                            item.error().retriable};
+    return handle(*item);
+}
+
+// Nothing is between: a slot whose tables are idle goes on, too.
+void stream_events::be_alive(lsn sent) {
+    const auto to = stop_.is_set() ? std::min(sent, stop_) : sent;
+    assembler_.advance(to);
+    if (!assembler_.is_between()) return;
+    if (to > reached_.at) {
+        reached_.at = to;
+        reached_.transaction = 0;
+        reached_.committed_us = 0;
+    }
+    is_at_stop_ = stop_.is_set() && reached_.at >= stop_;
+}
+
+std::optional<open_failure> stream_events::handle(const stream_item& item) {
+    if (stop_.is_set()) {
+        // A message that is not transactional stands where it was written.
+        const bool is_message = item.is == stream_item::kind::content && item.in == nullptr;
+        const bool begins = item.is == stream_item::kind::begin;
+        is_at_stop_ = (begins && item.in->commit >= stop_) || (is_message && item.at >= stop_);
+        if (is_at_stop_) return std::nullopt;
+    }
+    switch (item.is) {
+        case stream_item::kind::nothing:
+            break;
+        case stream_item::kind::begin:
+            with_.writer->begin(*item.in);
+            break;
+        case stream_item::kind::content:
+            return content(item);
+        case stream_item::kind::end:
+            end(item);
+            break;
+    }
+    return std::nullopt;
+}
+
+void stream_events::end(const stream_item& item) {
+    with_.writer->end(*item.in);
+    auto& counts = with_.counted->counts();
+    ++counts.transactions;
+    counts.last_commit_us = item.in->committed_us;
+    reached_.at = item.end;
+    reached_.transaction = item.in->id;
+    reached_.committed_us = item.in->committed_us;
+    if (backfill_) reached_.backfill = backfill_->state().to_text();
+}
+
+std::optional<open_failure> stream_events::content(const stream_item& item) {
+    if (const auto* of = std::get_if<pgoutput::change>(item.what)) return change(*of, item);
+    if (const auto* of = std::get_if<pgoutput::relation_message>(item.what)) return describe(*of);
+    if (const auto* of = std::get_if<pgoutput::truncate>(item.what)) return truncate(*of, item);
+    if (const auto* of = std::get_if<pgoutput::type_message>(item.what)) {
+        if (!with_.types->contains(of->id)) types_are_stale_ = true;
+        return std::nullopt;
+    }
+    if (const auto* of = std::get_if<pgoutput::message>(item.what)) message(*of, item);
+    return std::nullopt;
+}
+
+std::optional<open_failure> stream_events::change(const pgoutput::change& of,
+                                                  const stream_item& item) {
+    const auto* known = relations_.find(of.relation);
+    if (known == nullptr)
+        return wrong("received a row of relation " + std::to_string(of.relation) +
+                     " before its Relation message");
+    const auto columns = known->columns.size();
+    const bool fits = (of.after.empty() || of.after.size() == columns) &&
+                      (of.before.empty() || of.before.size() == columns);
+    if (!fits)
+        return wrong("a row of " + known->schema + "." + known->table +
+                     " does not match the table's columns");
+    write({.op = of.op,
+           .of = known,
+           .has_before = of.has_before,
+           .before = of.before,
+           .after = of.after},
+          item, state_of(*known));
+    return std::nullopt;
+}
+
+std::optional<open_failure> stream_events::truncate(const pgoutput::truncate& of,
+                                                    const stream_item& item) {
+    for (const auto each : of.relations) {
+        const auto* known = relations_.find(each);
+        if (known == nullptr)
+            return wrong("received a truncate of relation " + std::to_string(each) +
+                         " before its Relation message");
+        write({.op = operation::truncate,
+               .of = known,
+               .has_before = before_image::none,
+               .before = {},
+               .after = {}},
+              item, state_of(*known));
+    }
+    return std::nullopt;
+}
+
+void stream_events::write(const row_change& row, const stream_item& item, table_state& table) {
+    auto& counts = with_.counted->counts();
+    if (backfill_) backfill_->change(row, item.in->id);
+    if (!table.captured) {
+        ++counts.filtered;
+        return;
+    }
+    const auto problem = with_.writer->row(row, item.in, {.at = item.at, .now_us = now_us_});
+    ++*table.count;
+    ++counts.events;
+    counts.last_event_us = now_us_;
+    if (problem.empty()) return;
+    ++counts.erroneous;
+    with_.host.debug(row.of->schema + "." + row.of->table + " at " + to_text(item.at) + ": " +
+                     std::string(problem));
+}
+
+void stream_events::message(const pgoutput::message& of, const stream_item& item) {
+    if (backfill_ && backfill_->message(of.of)) {
+        for (const auto& row : backfill_->rows()) {
+            (void)with_.writer->row(
+                row, nullptr,
+                {.at = item.at, .snapshot = snapshot_marker::incremental, .now_us = now_us_});
+        }
+        with_.counted->counts().events += backfill_->rows().size();
+    } else if (of.of.prefix != heartbeat_prefix && of.of.prefix != backfill::message_prefix) {
+        with_.writer->message(of.of, item.in, {.at = item.at, .now_us = now_us_});
+        ++with_.counted->counts().events;
+    }
+    if (item.in == nullptr && !assembler_.is_open()) reached_.at = item.end;
+}
+
+bool stream_events::read_labels() {
+    auto types = read_types(*catalogue_);
+    if (!types) return false;
+    *with_.types = std::move(*types);
+    return true;
+}
+
+std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of) {
+    auto live = read_table(*catalogue_, of.id);
+    if (!live) return failure_from(live.error(), "cannot read the table definition");
+    for (const auto& each : of.columns)
+        types_are_stale_ |= each.type >= first_type_of_users && !with_.types->contains(each.type);
+    if (std::exchange(types_are_stale_, false)) {
+        auto types = read_types(*catalogue_);
+        if (!types) return failure_from(types.error(), "cannot read the data types");
+        *with_.types = std::move(*types);
+        with_.writer->types_changed();
+    }
+    pgoutput::catalogue_view view;
+    if (*live) {
+        add_generated(**live);
+        view = {.table = &(*live)->of,
+                .primary_key = (*live)->primary_key,
+                .identity_key = (*live)->identity_key,
+                .unique_key = (*live)->unique_key};
+    }
+    relations_.update(of, view);
+    last_relation_ = nullptr;
+    return std::nullopt;
+}
+
+stream_events::table_state& stream_events::state_of(const relation& of) {
+    if (last_relation_ == &of) return *last_table_;
+    auto& out = tables_[&of];
+    if (out.count == nullptr) {
+        out.captured =
+            captured_.contains(of.id) || with_.settings->tables.captures(of.schema, of.table);
+        out.count = &with_.counted->table_count(of.schema, of.table);
+    }
+    last_relation_ = &of;
+    last_table_ = &out;
+    return out;
+}
+
+}  // namespace weir::connectors::postgres

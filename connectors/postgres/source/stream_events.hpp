@@ -1,0 +1,111 @@
+// stream_events: from messages of the stream to records of a batch. It owns the assembler, the
+// relations and the place that was reached; a replication stream is lent to it, another one after
+// each loss. All calls from the poll thread.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+#include "connect/sdk/host.hpp"
+#include "connectors/postgres/database/replication.hpp"
+#include "connectors/postgres/source/events/event_writer.hpp"
+#include "connectors/postgres/source/metrics.hpp"
+#include "connectors/postgres/source/open_stream.hpp"
+#include "connectors/postgres/source/pgoutput/relation_cache.hpp"
+#include "connectors/postgres/source/snapshot/backfill.hpp"
+#include "connectors/postgres/source/stream/assembler.hpp"
+#include "connectors/postgres/source/stream/spill_disk.hpp"
+
+namespace weir::connectors::postgres {
+
+class stream_events {
+  public:
+    // What it works with; all outlive it. `types` is what `writer` has.
+    struct tools {
+        sdk::host host;
+        const source_settings* settings = nullptr;
+        event_writer* writer = nullptr;
+        type_map* types = nullptr;
+        metrics* counted = nullptr;
+    };
+    explicit stream_events(const tools& with);
+
+    // The first stream of the task.
+    void start(const position& from);
+    // A stream that begins at resume_at(). `opened` says which tables are captured.
+    void attach(replication& stream, connection& catalogue, const opened_stream& opened);
+    void detach();
+    // Gives nothing that was committed from there on; none: goes on.
+    void stop_at(lsn place);
+    // All that was committed before that place was given.
+    bool is_at_stop() const { return is_at_stop_; }
+    lsn resume_at() const { return assembler_.given_to(); }
+    // Reads tables that are new beside the stream. The next position has them: they are known
+    // there.
+    void set_backfill(std::unique_ptr<backfill> by) {
+        backfill_ = std::move(by);
+        reached_.backfill = backfill_->state().to_text();
+    }
+    backfill* backfilling() { return backfill_.get(); }
+
+    // Puts events into the writer's batch: waits for the first at most until `timeout`, and for no
+    // others. What was put before an error is good.
+    std::optional<open_failure> fill(std::chrono::milliseconds timeout, std::size_t records_max);
+
+    // The batch ends within a transaction.
+    bool is_open() const { return assembler_.is_open() && !is_at_stop_; }
+    // More can be had without waiting.
+    bool has_more() const;
+    // Where all that was given ends; while it is not open.
+    const position& reached() const { return reached_; }
+
+  private:
+    using clock = std::chrono::steady_clock;
+
+    struct table_state {
+        bool captured = false;
+        std::uint64_t* count = nullptr;
+    };
+
+    std::optional<open_failure> take(std::string_view message);
+    void be_alive(lsn sent);
+    std::optional<open_failure> handle(const stream_item& item);
+    std::optional<open_failure> content(const stream_item& item);
+    std::optional<open_failure> change(const pgoutput::change& of, const stream_item& item);
+    std::optional<open_failure> truncate(const pgoutput::truncate& of, const stream_item& item);
+    // Postgres does not tell of labels that were added to an enum; the writer asks.
+    bool read_labels();
+    std::optional<open_failure> describe(const pgoutput::relation_message& of);
+    void message(const pgoutput::message& of, const stream_item& item);
+    void write(const row_change& row, const stream_item& item, table_state& table);
+    void end(const stream_item& item);
+    table_state& state_of(const relation& of);
+    bool is_full(std::size_t records_max) const;
+    // How long to wait for the next message.
+    std::chrono::milliseconds patience(clock::time_point until) const;
+
+    tools with_;
+    std::unique_ptr<spill_disk> spill_;
+    assembler assembler_;
+    pgoutput::relation_cache relations_;
+    std::unique_ptr<backfill> backfill_;
+    replication* stream_ = nullptr;
+    connection* catalogue_ = nullptr;
+    std::unordered_set<oid> captured_;
+    std::unordered_map<const relation*, table_state> tables_;
+    const relation* last_relation_ = nullptr;
+    table_state* last_table_ = nullptr;
+    bool types_are_stale_ = false;
+    position reached_;
+    lsn stop_;
+    bool is_at_stop_ = false;
+    std::int64_t now_us_ = 0;
+};
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,164 @@
+// Goal: rows are owed of a table exactly when some of its changes may not have been in the stream,
+// and never of a table that was streamed from its first row on. Method: tables of situations.
+#include "connectors/postgres/source/publication/known_tables.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace weir::connectors::postgres {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+class owed_rows : public testing::Test {
+  protected:
+    owed_rows() {
+        for (const auto* name : {"a", "b", "c"})
+            add(name, static_cast<oid>(101 + all_.size()));
+        now_ = {.tables = {}, .listed_at = 900, .filter = "f", .added = {}};
+        history_.known = {
+            .tables = {{"public.a", 101, 700}}, .listed_at = 800, .filter = "f", .added = {}};
+        history_.wants_rows = true;
+    }
+    table_facts& add(const std::string& name, oid id) {
+        table_facts each;
+        each.of.id = id;
+        each.of.schema = "public";
+        each.of.table = name;
+        each.can_select = true;
+        each.published_since = 700;
+        each.made_by = 600;
+        return all_.emplace_back(std::move(each));
+    }
+    table_facts& a() { return all_[0]; }
+    owed_tables find(bool via_root = false) const {
+        return find_owed(all_, via_root, now_, history_);
+    }
+    static std::vector<std::string> names(const backfill_state& of) {
+        std::vector<std::string> out;
+        out.reserve(of.tables.size());
+        for (const auto& each : of.tables)
+            out.push_back(each.name);
+        return out;
+    }
+    // Only table a is there.
+    std::vector<std::string> owed_of_a() {
+        all_.resize(1);
+        return names(find().to_read);
+    }
+
+    std::vector<table_facts> all_;
+    known_tables now_;
+    capture_history history_;
+};
+
+TEST_F(owed_rows, are_read_behind_those_that_a_run_before_was_reading) {
+    history_.left.tables = {{"public", "c", {"7"}}};
+    const auto got = find();
+    EXPECT_THAT(names(got.to_read), ElementsAre("c", "b"));
+    EXPECT_THAT(got.to_read.tables[0].after, ElementsAre("7"));
+    EXPECT_THAT(got.known.tables, SizeIs(3));
+    EXPECT_EQ(got.known.listed_at, 900U);
+}
+
+TEST_F(owed_rows, are_none_where_nobody_wants_them) {
+    history_.only = [](auto, auto table) { return table == "c"; };
+    EXPECT_THAT(names(find().to_read), ElementsAre("c"));
+    EXPECT_THAT(find().known.tables, SizeIs(3));
+    history_.wants_rows = false;
+    EXPECT_THAT(names(find().to_read), IsEmpty());
+    EXPECT_THAT(find().known.tables, SizeIs(3));
+}
+
+TEST_F(owed_rows, stay_owed_where_the_server_cannot_give_them) {
+    history_.can_read = false;
+    const auto got = find();
+    EXPECT_THAT(names(got.to_read), IsEmpty());
+    EXPECT_THAT(got.known.tables, SizeIs(1));
+    EXPECT_THAT(got.unread, ElementsAre("public.b", "public.c"));
+    // At the first stream a snapshot has them all.
+    history_.known.reset();
+    EXPECT_THAT(find().unread, IsEmpty());
+}
+
+TEST_F(owed_rows, are_those_of_a_table_that_is_another_or_was_published_again) {
+    EXPECT_THAT(owed_of_a(), IsEmpty());
+    a().of.id = 500;  // dropped and made again
+    EXPECT_THAT(owed_of_a(), ElementsAre("a"));
+    a().of.id = 101;
+    a().published_since = 850;  // taken out of the publication, and added again
+    EXPECT_THAT(owed_of_a(), ElementsAre("a"));
+    a().published_since = 0;  // taken out: it will be another transaction when it comes again
+    EXPECT_THAT(owed_of_a(), IsEmpty());
+    EXPECT_EQ(find().known.tables[0].since, 0U);
+    a().published_since = 700;
+    a().of.table = "other";  // renamed: nobody has read a topic of that name
+    EXPECT_THAT(owed_of_a(), ElementsAre("other"));
+}
+
+TEST_F(owed_rows, of_the_first_release_are_known_by_name) {
+    history_.known = {.tables = {{"public.a", 0, 0}, {"public.b", 0, 0}},
+                      .listed_at = 0,
+                      .filter = "",
+                      .added = {}};
+    EXPECT_THAT(names(find().to_read), ElementsAre("c"));
+    EXPECT_EQ(find().known.tables[0], (known_table{"public.a", 101, 700}));
+}
+
+TEST_F(owed_rows, are_none_of_a_table_that_was_streamed_from_its_first_row_on) {
+    all_.resize(1);
+    auto& made = add("fresh", 300);
+    made.made_by = made.published_since = 850;
+    made.is_published_whole = true;
+    EXPECT_THAT(names(find().to_read), IsEmpty());
+    EXPECT_THAT(find().known.tables, SizeIs(2));
+    // Made before the tables were listed: it was there, and not captured.
+    made.made_by = made.published_since = 799;
+    EXPECT_THAT(names(find().to_read), ElementsAre("fresh"));
+    made.made_by = made.published_since = 850;
+    now_.filter = "another";
+    EXPECT_THAT(names(find().to_read), ElementsAre("fresh"));
+    now_.filter = "f";
+    made.is_published_whole = false;  // published, attached or renamed later
+    EXPECT_THAT(names(find().to_read), ElementsAre("fresh"));
+    made.is_published_whole = true;
+    history_.known->listed_at = 0;  // behind a gap
+    EXPECT_THAT(names(find().to_read), ElementsAre("fresh"));
+    // Transactions are numbered in a circle.
+    history_.known->listed_at = 4'294'967'290U;
+    EXPECT_THAT(names(find().to_read), IsEmpty());
+}
+
+TEST_F(owed_rows, begin_anew_when_a_table_is_replaced_while_it_is_read) {
+    all_.resize(1);
+    history_.left.tables = {{"public", "a", {"7"}}};
+    EXPECT_THAT(find().to_read.tables[0].after, ElementsAre("7"));
+    a().of.id = 500;
+    EXPECT_THAT(find().to_read.tables[0].after, IsEmpty());
+}
+
+TEST_F(owed_rows, of_a_partition_are_read_under_the_name_of_its_root) {
+    all_.clear();
+    add("sales", 200).kind = 'p';
+    for (const oid id : {201, 202}) {
+        auto& part = add("sales_" + std::to_string(id), id);
+        part.root = 200;
+        part.is_leaf = true;
+    }
+    history_.known->tables = {{"public.sales", 201, 700}};
+    EXPECT_THAT(names(find(true).to_read), ElementsAre("sales_202"));
+    const auto roots = roots_of(all_);
+    EXPECT_EQ(roots.at("public.sales_202").table, "sales");
+    // Where the partitions cannot be read one by one, or none was known, the table is read as one.
+    all_[2].can_select = false;
+    EXPECT_THAT(names(find(true).to_read), ElementsAre("sales"));
+    all_[2].can_select = true;
+    history_.known->tables.clear();
+    EXPECT_THAT(names(find(true).to_read), ElementsAre("sales"));
+    EXPECT_THAT(find(true).known.tables, SizeIs(2));
+}
+
+}  // namespace
+}  // namespace weir::connectors::postgres

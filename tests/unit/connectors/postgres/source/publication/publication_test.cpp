@@ -1,0 +1,105 @@
+// Goal: Weir adds what it captures to a publication, takes out what it added, and leaves alone what
+// others made. Method: tables of situations.
+#include "connectors/postgres/source/publication/publication_plan.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace weir::connectors::postgres {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class plan_of_publication : public testing::Test {
+  protected:
+    plan_of_publication() {
+        settings_ = {.name = "p", .is_named_by_slot = false};
+        tables_ = {table(1, "a"), table(2, "B")};
+    }
+    static table_facts table(oid id, const std::string& name) {
+        table_facts out;
+        out.of = {.id = id, .schema = "public", .table = name, .columns = {}};
+        out.owned = true;
+        return out;
+    }
+    void find_it() {
+        found_.emplace();
+        found_->name = "p";
+        found_->owned = true;
+    }
+    publication_plan plan() const {
+        return plan_publication(
+            settings_, {.captured = tables_, .found = found_, .listed = listed_, .added = added_});
+    }
+
+    publication_settings settings_;
+    std::vector<table_facts> tables_;
+    std::optional<publication_facts> found_;
+    published_list listed_;
+    std::vector<oid> added_;
+};
+
+TEST_F(plan_of_publication, makes_one_of_the_captured_tables) {
+    EXPECT_THAT(plan().statements,
+                ElementsAre(R"(CREATE PUBLICATION "p" FOR TABLE "public"."B", "public"."a")",
+                            R"(COMMENT ON PUBLICATION "p" IS 'made by Weir')"));
+    EXPECT_THAT(plan().added, ElementsAre(2, 1));
+    tables_[1].owned = false;
+    EXPECT_THAT(plan().added, ElementsAre(1));  // only the owner can publish the other one
+    settings_.mode = publication_mode::existing;
+    EXPECT_THAT(plan().statements, IsEmpty());
+}
+
+TEST_F(plan_of_publication, adds_what_it_lacks_and_nothing_else) {
+    find_it();
+    tables_[0].published_since = 700;
+    EXPECT_THAT(plan().statements, ElementsAre(R"(ALTER PUBLICATION "p" ADD TABLE "public"."B")"));
+    tables_[1].published_since = 1;
+    EXPECT_THAT(plan().statements, IsEmpty());
+    tables_[1].published_since = 0;
+    found_->owned = false;
+    EXPECT_THAT(plan().statements, IsEmpty());
+}
+
+TEST_F(plan_of_publication, adds_a_partitioned_table_once) {
+    find_it();
+    tables_ = {table(1, "sales"), table(2, "sales_1"), table(3, "sales_2")};
+    tables_[0].kind = 'p';
+    tables_[1].root = tables_[2].root = 1;
+    EXPECT_THAT(plan().statements,
+                ElementsAre(R"(ALTER PUBLICATION "p" ADD TABLE "public"."sales")"));
+}
+
+TEST_F(plan_of_publication, takes_out_only_what_weir_added) {
+    find_it();
+    tables_ = {table(1, "a")};
+    tables_[0].published_since = 700;
+    found_->members = {1, 2, 3};
+    listed_.tables = {{.id = 2, .schema = "public", .name = "ours"},
+                      {.id = 3, .schema = "public", .name = "theirs"}};
+    EXPECT_THAT(plan().statements, IsEmpty());
+    added_ = {1, 2, 9};
+    EXPECT_THAT(plan().statements,
+                ElementsAre(R"(ALTER PUBLICATION "p" DROP TABLE "public"."ours")"));
+    EXPECT_THAT(plan().added, ElementsAre(1));
+}
+
+TEST_F(plan_of_publication, sets_the_option_of_its_own_alone) {
+    find_it();
+    for (auto& each : tables_)
+        each.published_since = 700;
+    found_->via_root = true;
+    EXPECT_THAT(plan().statements, IsEmpty());
+    found_->is_weirs = true;
+    EXPECT_THAT(plan().statements,
+                ElementsAre(R"(ALTER PUBLICATION "p" SET (publish_via_partition_root = false))"));
+    found_->is_weirs = false;
+    settings_.is_named_by_slot = true;
+    EXPECT_THAT(plan().statements, testing::SizeIs(1));
+    settings_.mode = publication_mode::existing;
+    EXPECT_THAT(plan().statements, IsEmpty());
+}
+
+}  // namespace
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,328 @@
+// Goal: no row of a captured table is lost in silence, whatever becomes of tables and publications
+// beside a source: made again, swapped, attached, published later, read by others.
+// Method: the plugin's functions as a host calls them, on a Postgres of our own.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <functional>
+#include <thread>
+
+#include "tests/unit/connectors/postgres/private_server.hpp"
+#include "tests/unit/connectors/postgres/source/source_rig.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+using testing::Not;
+using namespace std::chrono_literals;
+
+class source_of_tables : public testing::Test {
+  protected:
+    void SetUp() override {
+        server_ = private_server::get();
+        if (server_ == nullptr) GTEST_SKIP() << "no Postgres is installed";
+        server_->make_database("published");
+        outside_ = server_->connect("postgres");
+        sql_ = server_->connect("published");
+        run("CREATE TABLE a (id int PRIMARY KEY)");
+        run("INSERT INTO a VALUES (1)");
+        rig_ = std::make_unique<source_rig>(server_->dsn("published"));
+    }
+    void TearDown() override {
+        rig_.reset();
+        if (server_ == nullptr) return;
+        EXPECT_TRUE(soon([&] {
+            return must(*outside_, "SELECT count(*) FROM pg_replication_slots WHERE active") == "0";
+        }));
+        must(*outside_,
+             "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots");
+    }
+    std::string run(const std::string& sql) { return must(*sql_, sql); }
+    std::string published() {
+        return run(
+            "SELECT string_agg(tablename || ' ' || attnames::text, ' ' ORDER BY tablename) "
+            "FROM pg_publication_tables WHERE pubname = 'p'");
+    }
+    bool soon(const std::function<bool()>& is) {
+        const auto end = std::chrono::steady_clock::now() + 30s;
+        while (!is()) {
+            if (std::chrono::steady_clock::now() > end) return false;
+            must(*outside_, "SELECT pg_sleep(0.005)");
+        }
+        return true;
+    }
+    // Polls until the record is durable.
+    bool comes(const std::string& record) {
+        return soon([&] {
+            if (std::ranges::find(rig_->records(), record) != rig_->records().end()) return true;
+            if (rig_->poll(10ms)) rig_->commit();
+            return false;
+        });
+    }
+    void begin() {
+        ASSERT_TRUE(rig_->start()) << rig_->error();
+        ASSERT_TRUE(comes("r a 1")) << rig_->error();
+        // The stream, too: what is committed from now on comes as a change.
+        run("INSERT INTO a VALUES (0)");
+        ASSERT_TRUE(comes("c a 0")) << rig_->error();
+    }
+    // Positions as the first release wrote them: without versions, OIDs and publication.
+    void forget_versions() {
+        for (auto& [partition, offset] : rig_->positions()) {
+            const auto cut = [&offset](std::string_view from, std::string_view to) {
+                const auto begins = offset.find(from);
+                const auto ends = offset.find(to, begins);
+                if (begins != offset.npos && ends != offset.npos)
+                    offset.erase(begins, ends - begins);
+            };
+            cut("\"version\":2,", "\"lsn\"");
+            cut("\"version\":2,", "\"tables\"");
+            cut(",\"records\"", "}");
+            cut(",\"ids\"", "}");
+        }
+    }
+    std::ptrdiff_t count(const std::string& record) const {
+        return std::ranges::count(rig_->records(), record);
+    }
+
+    private_server* server_ = nullptr;
+    std::unique_ptr<connection> outside_;
+    std::unique_ptr<connection> sql_;
+    std::unique_ptr<source_rig> rig_;
+};
+
+TEST_F(source_of_tables, that_were_made_again_or_swapped_while_it_was_away_are_read) {
+    begin();
+    rig_->crash();
+    run("DROP TABLE a");
+    run("CREATE TABLE a (id int PRIMARY KEY)");
+    run("INSERT INTO a VALUES (2)");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("r a 2")) << rig_->error();
+    rig_->crash();
+    run("CREATE TABLE stage (id int PRIMARY KEY)");
+    run("INSERT INTO stage VALUES (3)");
+    run("ALTER TABLE a RENAME TO a_old; ALTER TABLE stage RENAME TO a");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("r a 3")) << rig_->error();
+    EXPECT_TRUE(comes("r a_old 2")) << rig_->error();
+}
+
+TEST_F(source_of_tables, that_are_swapped_or_set_logged_while_it_streams_are_read) {
+    run("CREATE TABLE b (id int PRIMARY KEY); CREATE UNLOGGED TABLE u (id int PRIMARY KEY)");
+    run("INSERT INTO b VALUES (5)");
+    begin();
+    run("INSERT INTO u VALUES (6)");
+    run("BEGIN; ALTER TABLE a RENAME TO c; ALTER TABLE b RENAME TO a; ALTER TABLE c RENAME TO b; "
+        "COMMIT");
+    EXPECT_TRUE(comes("r a 5")) << rig_->error();
+    EXPECT_TRUE(comes("r b 1")) << rig_->error();
+    run("ALTER TABLE u SET LOGGED");
+    EXPECT_TRUE(comes("r u 6")) << rig_->error();
+}
+
+TEST_F(source_of_tables, reads_a_partition_that_is_attached_and_none_that_is_made) {
+    run("CREATE TABLE s (id int, y int, PRIMARY KEY (id, y)) PARTITION BY LIST (y); "
+        "CREATE TABLE s1 PARTITION OF s FOR VALUES IN (1)");
+    run("INSERT INTO s VALUES (1, 1)");
+    rig_->set("publish.via.partition.root", "true");
+    begin();
+    ASSERT_TRUE(comes("r s 1 1"));
+    run("CREATE TABLE s2 (LIKE s INCLUDING ALL)");
+    run("INSERT INTO s2 VALUES (2, 2)");
+    run("ALTER TABLE s ATTACH PARTITION s2 FOR VALUES IN (2)");
+    EXPECT_TRUE(comes("r s 2 2")) << rig_->error();
+    run("CREATE TABLE s3 PARTITION OF s FOR VALUES IN (3)");
+    run("INSERT INTO s VALUES (3, 3)");
+    ASSERT_TRUE(comes("c s 3 3")) << rig_->error();
+    // Read behind it: by then the partition would have been.
+    run("CREATE TABLE last (id int PRIMARY KEY)");
+    run("INSERT INTO last VALUES (4)");
+    EXPECT_TRUE(comes("r last 4")) << rig_->error();
+    EXPECT_EQ(count("r s 3 3"), 0);
+    EXPECT_EQ(count("r s 1 1"), 1);
+}
+
+TEST_F(source_of_tables, leaves_a_publication_of_others_as_it_is_and_adds_what_it_lacks) {
+    run("CREATE TABLE b (id int PRIMARY KEY); CREATE TABLE c (id int PRIMARY KEY); "
+        "CREATE PUBLICATION p FOR TABLE b");
+    rig_->set("tables", "public.a, public.c");
+    rig_->set("publication.name", "p");
+    begin();
+    EXPECT_EQ(published(), "a {id} b {id} c {id}");
+    // What it added itself, it takes out.
+    rig_->set("tables", "public.a");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(soon([&] { return rig_->poll(10ms) && published() == "a {id} b {id}"; }));
+}
+
+TEST_F(source_of_tables, reads_what_is_published_later_and_says_what_is_not) {
+    run("CREATE TABLE b (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE a");
+    rig_->set("publication.name", "p");
+    rig_->set("publication.mode", "existing");
+    begin();
+    EXPECT_TRUE(rig_->has_logged("ALTER PUBLICATION \"p\" ADD TABLE \"public\".\"b\""));
+    run("INSERT INTO b VALUES (2)");
+    run("ALTER PUBLICATION p ADD TABLE b");
+    run("INSERT INTO b VALUES (3)");
+    EXPECT_TRUE(comes("r b 2")) << rig_->error();
+    EXPECT_TRUE(comes("c b 3")) << rig_->error();
+}
+
+TEST_F(source_of_tables, goes_on_without_a_table_that_it_may_not_publish) {
+    must(*outside_, "DROP ROLE IF EXISTS cdc");
+    run("CREATE ROLE cdc LOGIN REPLICATION; GRANT CREATE ON DATABASE published TO cdc; "
+        "GRANT CREATE ON SCHEMA public TO cdc; ALTER TABLE a OWNER TO cdc");
+    rig_ = std::make_unique<source_rig>(server_->dsn("published", "cdc"));
+    begin();
+    rig_->crash();
+    run("CREATE TABLE theirs (id int PRIMARY KEY)");
+    run("INSERT INTO a VALUES (2)");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("c a 2")) << rig_->error();
+    EXPECT_TRUE(rig_->has_logged("public.theirs cannot be read"));
+    rig_.reset();
+    run("DROP OWNED BY cdc");
+    must(*outside_, "DROP OWNED BY cdc; DROP ROLE cdc");
+}
+
+TEST_F(source_of_tables, reads_a_table_once_it_may) {
+    must(*outside_, "DROP ROLE IF EXISTS poor");
+    run("CREATE TABLE b (id int PRIMARY KEY, v int, w int); INSERT INTO b VALUES (2, 3, 4)");
+    run("CREATE TABLE c (id int PRIMARY KEY, v int, secret int); INSERT INTO c VALUES (5, 6, 7)");
+    run("CREATE PUBLICATION p FOR ALL TABLES");
+    run("CREATE ROLE poor LOGIN REPLICATION; GRANT SELECT ON a TO poor; "
+        "GRANT SELECT (id, v) ON b TO poor");
+    rig_ = std::make_unique<source_rig>(server_->dsn("published", "poor"));
+    rig_->set("publication.name", "p");
+    rig_->set("publication.mode", "existing");
+    begin();
+    EXPECT_TRUE(rig_->has_logged("GRANT SELECT (\"w\") ON \"public\".\"b\" TO \"poor\""));
+    run("GRANT SELECT ON b TO poor");
+    EXPECT_TRUE(comes("r b 2 3 4")) << rig_->error();
+    // What no event has need not be readable.
+    run("GRANT SELECT (id, v) ON c TO poor");
+    rig_->set("column.exclude.list", "public.c.secret");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("r c 5 6")) << rig_->error();
+    rig_.reset();
+    run("DROP OWNED BY poor; DROP ROLE poor");
+}
+
+TEST_F(source_of_tables, have_the_columns_that_they_had_when_the_slot_was_made) {
+    // It waits for an open transaction; a column comes meanwhile.
+    const auto open = server_->connect("published");
+    must(*open, "CREATE TABLE holds_back (id int PRIMARY KEY)");
+    must(*open, "BEGIN; INSERT INTO holds_back VALUES (1)");
+    ASSERT_TRUE(rig_->start());
+    std::jthread alters([&, looks = server_->connect("postgres")] {
+        const auto slots = "SELECT pg_sleep(0.005), count(*) FROM pg_replication_slots";
+        for (int round = 0; round < 2000; ++round) {
+            const auto got = looks->query(slots);
+            if (got && got->text(0, 1) == "1") break;
+        }
+        run("ALTER TABLE a ADD v int DEFAULT 7");
+        must(*open, "COMMIT");
+    });
+    EXPECT_TRUE(comes("r a 1 7")) << rig_->error();
+}
+
+TEST_F(source_of_tables, hands_over_to_another_publication_without_a_gap) {
+    begin();
+    rig_->crash();
+    run("CREATE TABLE b (id int PRIMARY KEY)");
+    run("INSERT INTO a VALUES (2); INSERT INTO b VALUES (3)");
+    run("CREATE PUBLICATION p FOR ALL TABLES");
+    run("INSERT INTO a VALUES (4)");
+    rig_->set("publication.name", "p");
+    rig_->set("publication.mode", "existing");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("c a 2")) << rig_->error();
+    EXPECT_TRUE(comes("c a 4")) << rig_->error();
+    EXPECT_TRUE(comes("r b 3")) << rig_->error();
+    run("INSERT INTO a VALUES (5)");
+    EXPECT_TRUE(comes("c a 5")) << rig_->error();
+    EXPECT_EQ(count("r a 1"), 1);
+    EXPECT_THAT(rig_->records(), Not(Contains("r a 2")));
+}
+
+TEST_F(source_of_tables, goes_on_from_a_position_of_the_first_release) {
+    begin();
+    rig_->crash();
+    forget_versions();
+    EXPECT_THAT(rig_->positions(),
+                Contains(testing::Pair(HasSubstr("tables"), "{\"tables\":[\"public.a\"]}")));
+    run("INSERT INTO a VALUES (2)");
+    run("CREATE TABLE b (id int PRIMARY KEY)");
+    run("INSERT INTO b VALUES (3)");
+    ASSERT_TRUE(rig_->start()) << rig_->error();
+    EXPECT_TRUE(comes("c a 2")) << rig_->error();
+    EXPECT_TRUE(comes("r b 3")) << rig_->error();
+    EXPECT_EQ(count("r a 1"), 1);
+}
+
+TEST_F(source_of_tables, finds_the_former_publication_though_the_position_does_not_name_it) {
+    begin();
+    rig_->crash();
+    forget_versions();
+    run("INSERT INTO a VALUES (2)");
+    run("CREATE PUBLICATION p FOR ALL TABLES");
+    rig_->set("publication.name", "p");
+    rig_->set("publication.mode", "existing");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("c a 2")) << rig_->error();
+    run("INSERT INTO a VALUES (3)");
+    EXPECT_TRUE(comes("c a 3")) << rig_->error();
+}
+
+TEST_F(source_of_tables, are_not_read_again_on_an_upgraded_server) {
+    begin();
+    rig_->crash();
+    // pg_upgrade takes the slot along, and makes another system, other OIDs and transactions.
+    for (auto& [partition, offset] : rig_->positions()) {
+        const auto replace = [&offset](std::string_view key, std::string_view by) {
+            const auto at = offset.find(key);
+            if (at != offset.npos) offset.replace(at + key.size(), by.size(), by);
+        };
+        replace("\"system_id\":\"", "1");
+        replace("\"publication_oid\":", "9");
+        replace("\"ids\":[\"", "9");
+    }
+    run("INSERT INTO a VALUES (2)");
+    rig_->set("on_gap", "accept");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("c a 2")) << rig_->error();
+    run("CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (3)");
+    EXPECT_TRUE(comes("r b 3")) << rig_->error();
+    EXPECT_EQ(count("r a 1"), 1);
+}
+
+TEST_F(source_of_tables, treats_a_publication_that_was_made_again_as_a_gap) {
+    run("CREATE PUBLICATION p FOR ALL TABLES");
+    rig_->set("publication.name", "p");
+    rig_->set("publication.mode", "existing");
+    begin();
+    rig_->crash();
+    run("DROP PUBLICATION p");
+    run("INSERT INTO a VALUES (2)");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_FALSE(rig_->poll());
+    EXPECT_EQ(rig_->status(), WEIR_RETRY);
+    EXPECT_THAT(rig_->error(), HasSubstr("there is no publication \"p\""));
+    run("CREATE PUBLICATION p FOR ALL TABLES");
+    EXPECT_TRUE(soon([&] { return !rig_->poll() && rig_->status() == WEIR_FATAL; }));
+    EXPECT_THAT(rig_->error(),
+                HasSubstr("publication \"p\" was created after the stored position"));
+    EXPECT_THAT(rig_->error(), HasSubstr("on_gap = \"resnapshot\""));
+    rig_->set("on_gap", "accept");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("r a 2")) << rig_->error();
+    run("INSERT INTO a VALUES (3)");
+    EXPECT_TRUE(comes("c a 3")) << rig_->error();
+}
+
+}  // namespace
+}  // namespace weir::connectors::postgres
