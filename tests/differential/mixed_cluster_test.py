@@ -50,7 +50,7 @@ def exercise(cluster, kafka, restart_kafka):
     await_progress()
     cluster[1].kill()
     await_progress()
-    assert cluster.partitions("t")[0].leader == 9
+    assert cluster.known_partitions("t")[0].leader == 9
     cluster[1].start()
     await_preferred(cluster)
     await_progress()

@@ -122,7 +122,7 @@ class Cluster:
 
     def create(self, topic, partitions=-1, **arguments):
         self.admin.create_topics([NewTopic(topic, partitions, **arguments)])[topic].result(30)
-        wait_for(lambda: self.partitions(topic), 30, f"{topic} is known")
+        self.known_partitions(topic)
 
     def partitions(self, topic=None):
         """Of one topic or of all; none while no broker answers."""
@@ -132,6 +132,10 @@ class Cluster:
             return []
         return [each for name, found in topics.items() if topic in (None, name)
                 for _, each in sorted(found.partitions.items())]
+
+    def known_partitions(self, topic):
+        """Asks until the answer has the topic: it comes from any broker, and one may lag."""
+        return wait_for(lambda: self.partitions(topic), 30, f"{topic} is known")
 
     def await_in_sync(self, seconds=60):
         def is_in_sync():

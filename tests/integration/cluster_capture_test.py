@@ -55,7 +55,7 @@ def adds_row(server, cluster, number):
     server.sql(f"insert into orders values ({number})")
 
     def ids():
-        found = read_to_end(cluster.address, TOPIC, len(cluster.partitions(TOPIC)))
+        found = read_to_end(cluster.address, TOPIC, len(cluster.known_partitions(TOPIC)))
         return sorted(json.loads(each.key())["id"] for each in found)
 
     wait_for(lambda: cluster.partitions(TOPIC) and number in ids(), 60, f"row {number} arrives")

@@ -125,7 +125,7 @@ def fails_over(place):
         pause_source(cluster)
 
         def ids_in(topic):
-            messages = read_to_end(cluster.address, topic, len(cluster.partitions(topic)))
+            messages = read_to_end(cluster.address, topic, len(cluster.known_partitions(topic)))
             return sorted(json.loads(each.value())["id"] for each in messages)
 
         wait_for(lambda: in_files(place) == ids_in("prices") == ids_in("orders"), 60,

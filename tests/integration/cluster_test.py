@@ -26,7 +26,7 @@ REPLICAS = "kafka_server_replicamanager_"
 
 
 def leaders(cluster):
-    return [each.leader for each in cluster.partitions("t")]
+    return [each.leader for each in cluster.known_partitions("t")]
 
 
 def kill_and_time(cluster, victim):
@@ -147,7 +147,7 @@ def last_replica_serves(members):
         cluster.create("t", 3, config={"min.insync.replicas": "1"})
         cluster.create("strict", 1)
         load = Load(cluster.address, "t", 3)
-        first = cluster[cluster.partitions("strict")[0].leader]
+        first = cluster[cluster.known_partitions("strict")[0].leader]
         assert RawClient(first.port).produce("strict", 0, batch([b"kept"])) == (0, 0)
         last = cluster[first.number % 3 + 1]
         # Below min ISR the high watermark stands still, so the follower must have heard of it.

@@ -37,8 +37,7 @@ def uses_the_settings_of_the_asked_node(cluster):
         name = f"by{number}"
         body = b"\0\0\0\1\0\3" + name.encode() + b"\1"  # Metadata, which may create the topic
         RawClient(cluster[number].port).ask(3, 4, body)
-        wait_for(lambda name=name: cluster.partitions(name), 30, f"{name} is created")
-        assert len(cluster.partitions(name)) == partitions
+        assert len(cluster.known_partitions(name)) == partitions
     wait_for(lambda: "num.partitions=6, but broker 2 has num.partitions=2" in cluster[1].log(), 30,
              "node 1 reports the difference")
     assert "but broker 2 has log.retention.ms=360000000" in cluster[1].log()
@@ -123,7 +122,7 @@ def repairs_a_loss_that_offsets_do_not_show(cluster):
 def repairs_for_the_coordinator(cluster):
     wait_for(lambda: RawClient(cluster[1].port).find_coordinator("g") == 0, 30, "a coordinator")
     cluster.await_in_sync()
-    first = cluster[cluster.partitions("__consumer_offsets")[0].replicas[0]]
+    first = cluster[cluster.known_partitions("__consumer_offsets")[0].replicas[0]]
     client = await_lead(first, "__consumer_offsets")
     for position in (3, 4):
         wait_for(lambda at=position: client.commit("g", "t", 0, at) == 0, 30, "a commit")
@@ -147,7 +146,7 @@ def keeps_other_partitions_online(cluster):
     await_status(cluster[1], "/health", 503, "mixed-0")
     wait_for(lambda: RawClient(cluster[1].port).produce("t", 0, batch([b"a"]))[0] == 0, 60,
              "node 1 leads another partition")
-    assert cluster.partitions("mixed")[0].leader in (2, 3)
+    assert cluster.known_partitions("mixed")[0].leader in (2, 3)
     cluster[1].stop()
     os.rename(f"{cluster[1].directory}/right", metadata)
     cluster[1].start()
@@ -205,7 +204,7 @@ def reads_offsets_below_the_minimum_and_retires_a_broker():
                  offsets_topic_replication_factor=2) as cluster:
         cluster.create("t", 1)
         wait_for(lambda: RawClient(cluster[1].port).find_coordinator("g") == 0, 30, "a coordinator")
-        last = cluster[cluster.partitions("__consumer_offsets")[0].leader]
+        last = cluster[cluster.known_partitions("__consumer_offsets")[0].leader]
         client = RawClient(last.port)
         wait_for(lambda: client.commit("g", "t", 0, 4) == 0, 30, "the offset is committed")
         other = RawClient(cluster[3 - last.number].port)

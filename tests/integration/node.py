@@ -37,12 +37,13 @@ def free_port():
 
 
 def wait_for(condition, seconds, what):
-    """Polls until condition() is true; fails with `what` when the time is over."""
+    """Polls until condition() is true and returns its value; fails with `what` after `seconds`."""
     deadline = time.monotonic() + seconds
-    while not condition():
+    while not (value := condition()):
         if time.monotonic() > deadline:
             raise AssertionError(f"not within {seconds} s: {what}")
         time.sleep(0.01)
+    return value
 
 
 class Node:
