@@ -6,6 +6,7 @@
 #include <atomic>
 #include <memory>
 
+#include "base/json/escape.hpp"
 #include "base/log_hiding.hpp"
 #include "base/text/utf8.hpp"
 
@@ -47,22 +48,6 @@ spdlog::level::level_enum to_spdlog(log_level level) {
     return spdlog::level::info;
 }
 
-std::string json_escaped(std::string_view text) {
-    std::string out;
-    for (const char letter : to_valid_utf8(text)) {
-        const auto code = static_cast<unsigned char>(letter);
-        if (letter == '"' || letter == '\\') {
-            out += '\\';
-            out += letter;
-        } else if (code < 0x20) {
-            out += fmt::format("\\u{:04x}", code);
-        } else {
-            out += letter;
-        }
-    }
-    return out;
-}
-
 // What a terminal obeys instead of showing it.
 bool is_control(std::string_view character) {
     const auto first = static_cast<unsigned char>(character.front());
@@ -93,7 +78,10 @@ void hide_in_log(std::vector<std::string> texts) {
 }
 
 std::string log_line_of(std::string_view message, log_format format) {
-    return format == log_format::json ? json_escaped(message) : printable(message);
+    if (format != log_format::json) return printable(message);
+    std::string line;
+    json::append_escaped(line, message, json::escape_style::numeric);
+    return line;
 }
 
 void configure_log(const log_options& options) {

@@ -2,19 +2,14 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::base {
 namespace {
 
 // ":password@" of a URL keeps its shape.
 std::string_view mask_of(std::string_view text) {
     return text.starts_with(':') && text.ends_with('@') ? ":****@" : "****";
-}
-
-bool is_digit(char each) {
-    return each >= '0' && each <= '9';
-}
-bool is_letter(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z');
 }
 
 // A word or a number as texts are full of.
@@ -25,7 +20,7 @@ bool is_short_word(std::string_view text) {
 }
 
 bool stands_alone(std::string_view text, std::size_t at, std::size_t size) {
-    const auto joins = [](char each) { return is_letter(each) || is_digit(each) || each == '_'; };
+    const auto joins = [](char each) { return is_alphanumeric(each) || each == '_'; };
     const bool joined_before = at > 0 && joins(text[at - 1]);
     const bool joined_behind = at + size < text.size() && joins(text[at + size]);
     return !joined_before && !joined_behind;

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <charconv>
 #include <map>
 
+#include "base/text/ascii.hpp"
 #include "config/option_values.hpp"
 
 namespace weir::config {
@@ -31,7 +31,8 @@ void read_identity(option_values& from, broker_config& into) {
         from.number("broker.id", into.node_id);
     }
     if (into.node_id < 0) from.error("node.id", "must be 0 or more");
-    if (const auto* cluster = from.find("cluster.id")) into.cluster_id = trimmed(cluster->value);
+    if (const auto* cluster = from.find("cluster.id"))
+        into.cluster_id = base::java_trim(cluster->value);
     if (from.find("broker.rack")) into.rack = from.text("broker.rack");
     const auto dirs = split_list(from.text(from.find("log.dirs") ? "log.dirs" : "log.dir"));
     if (dirs.empty()) return from.error("log.dirs", "must name a directory");
@@ -265,10 +266,8 @@ void read_consumer_groups(option_values& from, broker_config& into) {
                 into.group_consumer_regex_refresh_interval_ms);
     into.group_consumer_assignors = split_list(from.text("group.consumer.assignors"));
     into.group_rebalance_protocols = split_list(from.text("group.coordinator.rebalance.protocols"));
-    into.group_consumer_migration_policy = from.text("group.consumer.migration.policy");
-    std::ranges::transform(into.group_consumer_migration_policy,
-                           into.group_consumer_migration_policy.begin(),
-                           [](unsigned char each) { return std::tolower(each); });
+    into.group_consumer_migration_policy =
+        base::lower(from.text("group.consumer.migration.policy"));
     check_consumer_groups(from, into);
 }
 
@@ -278,12 +277,9 @@ std::vector<std::string> split_list(std::string_view text) {
     std::vector<std::string> parts;
     while (!text.empty()) {
         const auto end = text.find(',');
-        auto part = text.substr(0, end);
+        const auto part = base::trim(text.substr(0, end), base::blanks);
         text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
-        const auto begin = part.find_first_not_of(" \t");
-        if (begin == std::string_view::npos) continue;
-        part = part.substr(begin, part.find_last_not_of(" \t") - begin + 1);
-        parts.emplace_back(part);
+        if (!part.empty()) parts.emplace_back(part);
     }
     return parts;
 }

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::config {
 namespace {
 
@@ -81,7 +83,7 @@ bool is_duration(std::string_view value) {
     constexpr std::string_view prefix = "by_duration:P";
     if (!value.starts_with(prefix) || value.size() == prefix.size()) return false;
     return std::ranges::all_of(value.substr(prefix.size()), [](char each) {
-        return (each >= '0' && each <= '9') || std::string_view("DTHMS.").contains(each);
+        return base::is_digit(each) || std::string_view("DTHMS.").contains(each);
     });
 }
 

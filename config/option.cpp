@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "base/text/nearest_name.hpp"
 #include "config/units.hpp"
 
@@ -67,7 +68,7 @@ std::optional<std::string> check_word(std::string_view valid, std::string_view v
 std::optional<std::string> check_list(std::string_view valid, std::string_view value) {
     while (!value.empty()) {
         const auto comma = value.find(',');
-        const auto each = trimmed(value.substr(0, comma));
+        const auto each = base::java_trim(value.substr(0, comma));
         value = comma == std::string_view::npos ? std::string_view{} : value.substr(comma + 1);
         if (each.empty()) continue;
         if (auto reason = check_word(valid, each)) return reason;
@@ -112,7 +113,7 @@ const option* find_option(std::span<const option> table, std::string_view name) 
 }
 
 std::optional<std::string> check_value(const option& of, std::string_view value) {
-    value = trimmed(value);
+    value = base::java_trim(value);
     switch (of.type) {
         case boolean:
             if (parse_boolean(value)) return std::nullopt;
@@ -141,7 +142,7 @@ std::optional<std::string> check_value(const option& of, std::string_view value)
 }
 
 std::string canonical_value(const option& of, std::string_view value) {
-    value = trimmed(value);
+    value = base::java_trim(value);
     if (of.type == boolean) {
         const auto parsed = parse_boolean(value);
         return parsed ? (*parsed ? "true" : "false") : std::string(value);
@@ -154,7 +155,7 @@ std::string canonical_value(const option& of, std::string_view value) {
     std::string out;
     while (!value.empty()) {
         const auto comma = value.find(',');
-        out += trimmed(value.substr(0, comma));
+        out += base::java_trim(value.substr(0, comma));
         if (comma == std::string_view::npos) break;
         out += ',';
         value.remove_prefix(comma + 1);

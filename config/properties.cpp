@@ -3,6 +3,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 #include "config/settings.hpp"
 
 namespace weir::config {
@@ -15,19 +17,6 @@ bool is_continued(std::string_view line) {
     while (backslashes < line.size() && line[line.size() - 1 - backslashes] == '\\')
         ++backslashes;
     return backslashes % 2 == 1;
-}
-
-void append_utf8(std::string& out, std::uint32_t point) {
-    if (point < 0x80) {
-        out += static_cast<char>(point);
-    } else if (point < 0x800) {
-        out += static_cast<char>(0xc0 | point >> 6);
-        out += static_cast<char>(0x80 | (point & 0x3f));
-    } else {
-        out += static_cast<char>(0xe0 | point >> 12);
-        out += static_cast<char>(0x80 | (point >> 6 & 0x3f));
-        out += static_cast<char>(0x80 | (point & 0x3f));
-    }
 }
 
 std::string unescaped(std::string_view text) {
@@ -43,7 +32,7 @@ std::string unescaped(std::string_view text) {
             const auto* digits = text.data() + at + 1;
             const auto [end, error] = std::from_chars(digits, digits + 4, point, 16);
             if (error == std::errc{} && end == digits + 4) {
-                append_utf8(out, point);
+                base::append_utf8(out, point);
                 at += 4;
                 continue;
             }
@@ -69,22 +58,17 @@ std::size_t end_of_key(std::string_view line) {
 void take_entry(std::string_view line, const std::string& place, settings& into) {
     const auto key_end = end_of_key(line);
     auto value = line.substr(key_end);
-    value.remove_prefix(std::min(value.find_first_not_of(blanks), value.size()));
-    if (!value.empty() && (value[0] == '=' || value[0] == ':')) {
-        value.remove_prefix(1);
-        value.remove_prefix(std::min(value.find_first_not_of(blanks), value.size()));
-    }
-    // Kafka trims what people leave behind a value.
-    const auto end = value.find_last_not_of(blanks);
-    value = value.substr(0, end == std::string_view::npos ? 0 : end + 1);
+    // Kafka also ignores blanks after a value.
+    value = base::trim(value, blanks);
+    if (value.starts_with('=') || value.starts_with(':'))
+        value = base::trim(value.substr(1), blanks);
     into.values[unescaped(line.substr(0, key_end))] = {.value = unescaped(value), .place = place};
 }
 
 }  // namespace
 
 void read_properties(std::string_view text, const std::string& file, settings& into) {
-    constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
-    if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+    if (text.starts_with(base::byte_order_mark)) text.remove_prefix(base::byte_order_mark.size());
     if (text.find('\0') != std::string_view::npos) {
         into.errors.push_back(
             {.place = file,

@@ -5,27 +5,19 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::config {
 namespace {
 
 constexpr std::string_view scheme_mark = "://";
 
-bool is_digit(char each) {
-    return each >= '0' && each <= '9';
-}
-bool is_letter(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z');
-}
-bool is_alphanumeric(char each) {
-    return is_digit(each) || is_letter(each);
-}
-
 // Letters and digits, in lower case: "X-Api-Key" as "xapikey".
 std::string bare(std::string_view name) {
     std::string out;
     for (const char each : name) {
-        if (!is_alphanumeric(each)) continue;
-        out += each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
+        if (!base::is_alphanumeric(each)) continue;
+        out += base::lower(each);
     }
     return out;
 }
@@ -62,12 +54,13 @@ bool source_names_secret(std::string_view from) {
 // "ghp_16C7e42F292c6912E7710c838347Ae178B4a", a UUID: nobody calls a host or a topic so.
 bool looks_like_token(std::string_view word) {
     constexpr std::size_t shortest = 16;
-    const bool mixed = std::ranges::any_of(word, is_digit) && std::ranges::any_of(word, is_letter);
+    const bool mixed =
+        std::ranges::any_of(word, base::is_digit) && std::ranges::any_of(word, base::is_letter);
     if (word.size() < shortest || !mixed) return false;
     std::size_t run = 0;
     std::size_t longest = 0;
     for (const char each : word) {
-        run = is_alphanumeric(each) ? run + 1 : 0;
+        run = base::is_alphanumeric(each) ? run + 1 : 0;
         longest = std::max(longest, run);
     }
     constexpr std::size_t uuid_size = 36;
@@ -98,7 +91,7 @@ bool is_authority(std::string_view text) {
         if (one.starts_with('[')) one.remove_prefix(std::min(one.find(']'), one.size()));
         const auto colon = one.find(':');
         const auto port = colon == one.npos ? std::string_view() : one.substr(colon + 1);
-        if (!std::ranges::all_of(port, is_digit)) return false;
+        if (!std::ranges::all_of(port, base::is_digit)) return false;
         if (comma == text.npos) return true;
         text.remove_prefix(comma + 1);
     }
@@ -113,7 +106,7 @@ bool is_cut_short(std::string_view text, std::size_t stop, std::size_t last) {
     host = host.substr(0, host.find_first_of("/?#"));
     const auto port = host.substr(std::min(host.rfind(':'), host.size() - 1) + 1);
     return !host.empty() && !port.empty() && host.contains(':') &&
-           std::ranges::all_of(port, is_digit);
+           std::ranges::all_of(port, base::is_digit);
 }
 
 // Where a URL has its password.
@@ -148,9 +141,11 @@ std::optional<login> login_of(std::string_view text, std::size_t begin, bool is_
 }
 
 bool is_scheme(std::string_view text) {
-    return !text.empty() && is_letter(text.front()) && std::ranges::all_of(text, [](char each) {
-        return is_alphanumeric(each) || each == '+' || each == '-' || each == '.' || each == '_';
-    });
+    return !text.empty() && base::is_letter(text.front()) &&
+           std::ranges::all_of(text, [](char each) {
+               return base::is_alphanumeric(each) || each == '+' || each == '-' || each == '.' ||
+                      each == '_';
+           });
 }
 
 void add_logins(std::string_view text, std::vector<std::string>& into) {
@@ -206,7 +201,7 @@ void add_named_values(std::string_view text, std::vector<std::string>& into) {
         while (before.ends_with(' '))
             before.remove_suffix(1);
         auto begin = before.size();
-        while (begin > 0 && (is_alphanumeric(before[begin - 1]) || before[begin - 1] == '_' ||
+        while (begin > 0 && (base::is_alphanumeric(before[begin - 1]) || before[begin - 1] == '_' ||
                              before[begin - 1] == '.' || before[begin - 1] == '-'))
             --begin;
         const auto name = before.substr(begin);
@@ -225,9 +220,9 @@ void add_named_values(std::string_view text, std::vector<std::string>& into) {
 std::string_view whole_word(std::string_view text, const resolved_part& part) {
     auto begin = part.begin;
     auto end = part.begin + part.size;
-    while (begin > 0 && is_alphanumeric(text[begin - 1]))
+    while (begin > 0 && base::is_alphanumeric(text[begin - 1]))
         --begin;
-    while (end < text.size() && is_alphanumeric(text[end]))
+    while (end < text.size() && base::is_alphanumeric(text[end]))
         ++end;
     return text.substr(begin, end - begin);
 }

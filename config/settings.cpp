@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "base/text/ascii.hpp"
 #include "config/option.hpp"
 
 namespace weir::config {
@@ -51,8 +52,7 @@ std::string option_name(std::string_view variable) {
             ++underscores;
         }
         if (underscores == 0) {
-            const auto letter = static_cast<unsigned char>(variable[at]);
-            name += static_cast<char>(letter >= 'A' && letter <= 'Z' ? letter + 32 : letter);
+            name += base::lower(variable[at]);
             ++at;
             continue;
         }

@@ -5,13 +5,14 @@
 #include <algorithm>
 
 #include "base/log_hiding.hpp"
+#include "base/text/ascii.hpp"
 
 namespace weir::config {
 namespace {
 
 bool is_variable_name(std::string_view name) {
     const auto fits = [](char each) {
-        return (each >= 'A' && each <= 'Z') || (each >= '0' && each <= '9') || each == '_';
+        return base::is_upper(each) || base::is_digit(each) || each == '_';
     };
     return !name.empty() && std::ranges::all_of(name, fits);
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text/utf8.hpp"
 #include "config/document.hpp"
 
 namespace weir::config {
@@ -87,7 +88,8 @@ std::string file_place::text() const {
 
 text_places::text_places(const document_value& value, std::string_view source)
     : begin_(file_place::parse(value.place)) {
-    if (source.starts_with("\xEF\xBB\xBF")) source.remove_prefix(3);
+    if (source.starts_with(base::byte_order_mark))
+        source.remove_prefix(base::byte_order_mark.size());
     source_cursor in{.rest = source};
     while (!in.rest.empty() && in.place < line_and_column(begin_.line, begin_.column))
         in.advance(1);

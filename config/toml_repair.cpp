@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text/ascii.hpp"
 #include "config/units.hpp"
 
 namespace weir::config {
@@ -15,8 +16,7 @@ constexpr std::size_t bytes_max = std::size_t{1} << 20;
 constexpr std::string_view unread_value = "1970-01-01";
 
 bool is_bare(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') ||
-           (each >= '0' && each <= '9') || each == '_' || each == '-' || each == '.';
+    return base::is_alphanumeric(each) || each == '_' || each == '-' || each == '.';
 }
 
 // What a line begins with: a key with its dots and quotes, and where the rest is.
@@ -66,13 +66,12 @@ std::string_view hint_of(std::string_view line, std::string_view reason) {
         return "put strings with backslashes in single quotes, for example '^\\d+'";
     const auto found = statement_of(line);
     if (!found || found->is_header) return {};
-    const auto behind = trimmed(found->rest);
+    const auto behind = base::java_trim(found->rest);
     if (behind.starts_with(':')) return "write key = value";
-    const auto value = trimmed(behind.substr(1));
+    const auto value = base::java_trim(behind.substr(1));
     if (value == "{") return "an inline table must be on one line, or be written as [table]";
     if (parse_boolean(value)) return "write true or false in lowercase";
-    const bool letter =
-        !value.empty() && is_bare(value[0]) && !(value[0] >= '0' && value[0] <= '9');
+    const bool letter = !value.empty() && is_bare(value[0]) && !base::is_digit(value[0]);
     return letter || value.starts_with('/') ? "put the string in quotes" : "";
 }
 
@@ -170,7 +169,7 @@ class repairer {
         }
         out_.faults.push_back(std::move(fault));
         out_.unread_lines.push_back(begin + 1);
-        const bool braces = trimmed(lines_[begin]).ends_with('{');
+        const bool braces = base::java_trim(lines_[begin]).ends_with('{');
         auto& line = lines_[begin];
         if (found && found->is_header) {
             line = fmt::format("[unread_table_{}]", begin);
@@ -181,7 +180,7 @@ class repairer {
             line.clear();
         }
         for (auto next = begin + 1; next < lines_.size(); ++next) {
-            const bool closes = braces && trimmed(lines_[next]).starts_with('}');
+            const bool closes = braces && base::java_trim(lines_[next]).starts_with('}');
             if (!braces && statement_of(lines_[next])) break;
             lines_[next].clear();
             if (closes) break;

@@ -6,6 +6,8 @@
 #include <limits>
 #include <span>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::config {
 namespace {
 
@@ -31,20 +33,16 @@ constexpr unit sizes[] = {
     {"TiB", 1LL << 40},
 };
 
-bool is_digit(char each) {
-    return each >= '0' && each <= '9';
-}
-
 // Takes "64MiB" off the front of `text`.
 std::optional<std::int64_t> take(std::string_view& text, std::span<const unit> units) {
     std::int64_t number = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (text.empty() || !is_digit(text.front()) || error != std::errc{}) return std::nullopt;
+    if (text.empty() || !base::is_digit(text.front()) || error != std::errc{}) return std::nullopt;
     text.remove_prefix(static_cast<std::size_t>(end - text.data()));
     std::size_t letters = 0;
-    while (letters < text.size() && !is_digit(text[letters]))
+    while (letters < text.size() && !base::is_digit(text[letters]))
         ++letters;
-    const auto name = trimmed(text.substr(0, letters));
+    const auto name = base::java_trim(text.substr(0, letters));
     text.remove_prefix(letters);
     for (const auto& each : units) {
         if (each.name != name) continue;
@@ -56,7 +54,7 @@ std::optional<std::int64_t> take(std::string_view& text, std::span<const unit> u
 
 template <class Number>
 std::optional<Number> parse(std::string_view text) {
-    text = trimmed(text);
+    text = base::java_trim(text);
     if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
     Number value{};
     const auto* end = text.data() + text.size();
@@ -65,16 +63,10 @@ std::optional<Number> parse(std::string_view text) {
     return value;
 }
 
-bool equals_ignoring_case(std::string_view text, std::string_view small) {
-    return std::ranges::equal(text, small, [](char left, char right) {
-        return (left >= 'A' && left <= 'Z' ? left + ('a' - 'A') : left) == right;
-    });
-}
-
 }  // namespace
 
 std::optional<std::int64_t> parse_duration(std::string_view text) {
-    text = trimmed(text);
+    text = base::java_trim(text);
     if (text == "0") return 0;
     std::int64_t sum = 0;
     do {
@@ -86,24 +78,15 @@ std::optional<std::int64_t> parse_duration(std::string_view text) {
 }
 
 std::optional<std::int64_t> parse_size(std::string_view text) {
-    text = trimmed(text);
+    text = base::java_trim(text);
     const auto taken = take(text, sizes);
     return text.empty() ? taken : std::nullopt;
 }
 
-std::string_view trimmed(std::string_view text) {
-    const auto blank = [](char each) { return static_cast<unsigned char>(each) <= ' '; };
-    while (!text.empty() && blank(text.front()))
-        text.remove_prefix(1);
-    while (!text.empty() && blank(text.back()))
-        text.remove_suffix(1);
-    return text;
-}
-
 std::optional<bool> parse_boolean(std::string_view text) {
-    text = trimmed(text);
-    if (equals_ignoring_case(text, "true")) return true;
-    if (equals_ignoring_case(text, "false")) return false;
+    text = base::java_trim(text);
+    if (base::equals_ignoring_case(text, "true")) return true;
+    if (base::equals_ignoring_case(text, "false")) return false;
     return std::nullopt;
 }
 

@@ -15,8 +15,6 @@ std::optional<std::int64_t> parse_duration(std::string_view text);
 // Bytes of "4096", "4096B", "1kB" (1000), "64KiB", "64MiB", "1GiB", "2TB".
 std::optional<std::int64_t> parse_size(std::string_view text);
 
-// Without the blanks and control characters around it.
-std::string_view trimmed(std::string_view text);
 std::optional<bool> parse_boolean(std::string_view text);
 std::optional<std::int64_t> parse_integer(std::string_view text);
 // Finite.

@@ -49,6 +49,17 @@ std::string to_hex(std::string_view bytes) {
     return out;
 }
 
+std::optional<std::string> from_hex(std::string_view digits) {
+    std::string out;
+    for (; digits.size() >= 2; digits.remove_prefix(2)) {
+        const int high = hex_value(digits[0]);
+        const int low = hex_value(digits[1]);
+        if (high < 0 || low < 0) return std::nullopt;
+        out += static_cast<char>(high * 16 + low);
+    }
+    return digits.empty() ? std::optional(out) : std::nullopt;
+}
+
 void append_number(std::string& out, std::int64_t number, std::size_t width) {
     std::array<char, 24> buffer{};
     const auto written = std::to_chars(buffer.data(), buffer.data() + buffer.size(), number);

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -60,6 +61,7 @@ constexpr int hex_value(char letter) {
 }
 // Two lower-case digits for each byte.
 std::string to_hex(std::string_view bytes);
+std::optional<std::string> from_hex(std::string_view digits);
 
 // As printf's %0*d: the sign counts towards the width.
 void append_number(std::string& out, std::int64_t number, std::size_t width = 0);

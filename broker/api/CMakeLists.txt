@@ -13,4 +13,4 @@ weir_library(weir_api
   consumer_group_heartbeat.cpp consumer_group_describe.cpp list_config_resources.cpp
   describe_producers.cpp describe_transactions.cpp list_transactions.cpp
   alter_partition_reassignments.cpp unregister_broker.cpp node_requests.cpp remote_transactions.cpp
-  LINK re2 weir_coordinator weir_controller weir_replication weir_network weir_config)
+  LINK weir_regex weir_coordinator weir_controller weir_replication weir_network weir_config)

@@ -4,6 +4,7 @@
 //   v3       leaves out features whose minimum is 0 (KAFKA-17011)
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "broker/api/api_table.hpp"
 #include "broker/api/request_context.hpp"
 #include "broker/controller/core/features.hpp"
@@ -15,10 +16,7 @@ namespace {
 
 // KIP-511: [a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?
 bool valid_software_text(const std::string& text) {
-    const auto plain = [](char letter) {
-        return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-               (letter >= '0' && letter <= '9');
-    };
+    const auto plain = base::is_alphanumeric;
     if (text.empty() || !plain(text.front()) || !plain(text.back())) return false;
     return std::ranges::all_of(
         text, [&](char letter) { return plain(letter) || letter == '-' || letter == '.'; });

@@ -1,8 +1,8 @@
 // ListGroups (key 16): the groups that this broker coordinates. v4+ filtered by state (KIP-518), v5
 // by type (KIP-848): "classic" or "consumer".
 #include <algorithm>
-#include <cctype>
 
+#include "base/text/ascii.hpp"
 #include "broker/api/group_access.hpp"
 #include "broker/protocol/messages/list_groups_request.hpp"
 #include "broker/protocol/messages/list_groups_response.hpp"
@@ -15,9 +15,7 @@ using coordinator::group::group_summary;
 // Filters are compared without regard to case, as Kafka does.
 bool passes(const std::vector<std::string>& filter, std::string_view value) {
     const auto same = [value](const std::string& wanted) {
-        return std::ranges::equal(wanted, value, [](unsigned char a, unsigned char b) {
-            return std::tolower(a) == std::tolower(b);
-        });
+        return base::equals_ignoring_case(wanted, value);
     };
     return filter.empty() || std::ranges::any_of(filter, same);
 }

@@ -1,10 +1,9 @@
 // ListTransactions (key 66): the transactional ids that this broker coordinates (KIP-664), filtered
 // by state and producer id; v1+ by age (KIP-994), v2 by a pattern (KIP-1152).
-#include <re2/re2.h>
 
 #include <algorithm>
-#include <memory>
 
+#include "base/text/regex.hpp"
 #include "broker/api/request_context.hpp"
 #include "broker/api/transaction_access.hpp"
 #include "broker/protocol/messages/list_transactions_request.hpp"
@@ -36,7 +35,7 @@ struct filters {
     std::vector<transaction_state> states;
     std::vector<producer_id> producers;
     std::int64_t older_than_ms = -1;
-    std::unique_ptr<re2::RE2> pattern;
+    std::optional<base::regex> pattern;
 
     bool pass(const listed_transaction& each, time_ms now) const {
         const bool state = states.empty() || std::ranges::find(states, each.state) != states.end();
@@ -44,7 +43,7 @@ struct filters {
             producers.empty() || std::ranges::find(producers, each.producer) != producers.end();
         // What has not begun counts as begun long ago, as in Kafka.
         const bool age = older_than_ms < 0 || now - each.started_at > older_than_ms;
-        const bool name = !pattern || re2::RE2::FullMatch(each.transactional_id, *pattern);
+        const bool name = !pattern || pattern->matches_whole(each.transactional_id);
         return state && producer && age && name && each.state != transaction_state::dead;
     }
 };
@@ -58,12 +57,12 @@ io::task<protocol::list_transactions_response> list_transactions(
     filters wanted{.producers = std::move(request.producer_id_filters),
                    .older_than_ms = request.duration_filter};
     if (request.transactional_id_pattern && !request.transactional_id_pattern->empty()) {
-        wanted.pattern =
-            std::make_unique<re2::RE2>(*request.transactional_id_pattern, re2::RE2::Quiet);
-        if (!wanted.pattern->ok()) {
+        auto pattern = base::regex::compile(*request.transactional_id_pattern);
+        if (!pattern) {
             response.error_code = error_code::invalid_regular_expression;
             co_return response;
         }
+        wanted.pattern = std::move(*pattern);
     }
     for (const auto& name : request.state_filters) {
         if (const auto state = parse_state(name)) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/time/backoff.hpp"
 #include "broker/controller/broker_lifecycle.hpp"
 
 namespace weir::broker::controller {
@@ -101,7 +102,7 @@ io::task<void> broker_watch::watch(std::shared_ptr<watched> broker) {
         // A new controller must soon learn that a silence has ended.
         if (is_silent(*broker)) pause = std::min<io::duration>(pause, probe_time_max / 2);
         if (!broker->is_dropped) (void)co_await dropped_.wait_until(home.now() + pause);
-        pause = std::min(pause * 2, probe_pause_max);
+        pause = base::next_backoff(pause, pause, probe_pause_max);
     }
 }
 

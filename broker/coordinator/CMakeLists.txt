@@ -5,7 +5,7 @@ weir_library(weir_group_core
   group/core/classic_calls.cpp group/core/consumer_protocol.cpp group/core/migration.cpp
   group/core/heartbeat_rules.cpp group/core/reconciler.cpp group/core/range_assignor.cpp
   group/core/uniform_assignor.cpp group/core/topic_balancer.cpp group/core/topic_regex.cpp
-  LINK re2 weir_protocol)
+  LINK weir_regex weir_protocol)
 weir_library(weir_transaction_core
   transaction/core/transaction_core.cpp transaction/core/transaction_end.cpp
   transaction/core/transaction_records.cpp

@@ -4,6 +4,8 @@
 #include <array>
 #include <string>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::broker {
 namespace {
 
@@ -30,12 +32,8 @@ const row& row_of(error_code code) {
 const auto& upper_names() {
     static const auto* names = new auto([] {
         std::array<std::string, std::size(rows)> made;
-        for (std::size_t index = 0; index < made.size(); ++index) {
-            for (const char letter : rows[index].name) {
-                made[index] +=
-                    static_cast<char>(letter >= 'a' && letter <= 'z' ? letter - 'a' + 'A' : letter);
-            }
-        }
+        for (std::size_t index = 0; index < made.size(); ++index)
+            made[index] = base::upper(rows[index].name);
         return made;
     }());
     return *names;

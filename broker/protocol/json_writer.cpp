@@ -6,43 +6,11 @@
 #include <cmath>
 #include <concepts>
 
-#include "base/text/utf8.hpp"
+#include "base/json/escape.hpp"
+#include "base/text/base64.hpp"
 
 namespace weir::broker::protocol {
 namespace {
-
-void append_escaped(std::string& out, char letter) {
-    switch (letter) {
-        case '"':
-            out += "\\\"";
-            return;
-        case '\\':
-            out += "\\\\";
-            return;
-        case '\b':
-            out += "\\b";
-            return;
-        case '\f':
-            out += "\\f";
-            return;
-        case '\n':
-            out += "\\n";
-            return;
-        case '\r':
-            out += "\\r";
-            return;
-        case '\t':
-            out += "\\t";
-            return;
-        default:
-            break;
-    }
-    if (static_cast<unsigned char>(letter) < 0x20) {
-        out += fmt::format("\\u{:04X}", static_cast<unsigned>(letter));
-    } else {
-        out += letter;
-    }
-}
 
 // Double.toString: plain from 10^-3 up to 10^7, else with an exponent; always a fraction.
 template <std::floating_point Float>
@@ -96,10 +64,7 @@ void json_writer::key(std::string_view name) {
 
 void json_writer::put_text(std::string_view value) {
     separate();
-    text_ += '"';
-    for (const char letter : base::to_valid_utf8(value))
-        append_escaped(text_, letter);
-    text_ += '"';
+    base::json::append_quoted(text_, value, base::json::escape_style::jackson);
 }
 
 void json_writer::put_number(std::int64_t value) {
@@ -113,22 +78,7 @@ void json_writer::put_number(double value) {
 }
 
 void json_writer::put_base64(base::bytes_view value) {
-    constexpr std::string_view alphabet =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    separate();
-    text_ += '"';
-    for (std::size_t at = 0; at < value.size(); at += 3) {
-        unsigned word = 0;
-        for (std::size_t index = 0; index < 3; ++index) {
-            const bool inside = at + index < value.size();
-            word = word << 8 | (inside ? static_cast<unsigned>(value[at + index]) : 0U);
-        }
-        for (std::size_t index = 0; index < 4; ++index) {
-            const bool padding = at + index > value.size();
-            text_ += padding ? '=' : alphabet[word >> (18 - 6 * index) & 63];
-        }
-    }
-    text_ += '"';
+    put_text(base::to_base64(base::as_text(value)));
 }
 
 void json_writer::put_raw(std::string_view json) {

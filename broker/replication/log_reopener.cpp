@@ -4,6 +4,7 @@
 #include <cerrno>
 
 #include "base/log.hpp"
+#include "base/time/backoff.hpp"
 
 namespace weir::broker::replication {
 namespace {
@@ -73,7 +74,7 @@ io::task<void> log_reopener::run() {
             auto opening = reopen_all();
             co_await std::move(opening);
             tried_ = home_.now();
-            pause_ = std::clamp(pause_ * 2, pause_min, pause_max);
+            pause_ = base::next_backoff(pause_, pause_min, pause_max);
         }
         if (!stopping_) (void)co_await woken_.wait_until(home_.now() + look_every);
     }

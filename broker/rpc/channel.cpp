@@ -6,6 +6,7 @@
 
 #include "base/endian.hpp"
 #include "base/ensure.hpp"
+#include "base/text/ascii.hpp"
 #include "broker/protocol/messages/api_versions_request.hpp"
 
 namespace weir::broker::rpc {
@@ -18,9 +19,8 @@ constexpr std::size_t first_capacity = 64 * 1024;
 std::string upper_name(protocol::api_key key) {
     std::string name;
     for (const char letter : protocol::api_name(key)) {
-        const bool upper = letter >= 'A' && letter <= 'Z';
-        if (upper && !name.empty()) name += '_';
-        name += upper ? letter : static_cast<char>(letter - 'a' + 'A');
+        if (base::is_upper(letter) && !name.empty()) name += '_';
+        name += base::upper(letter);
     }
     return name;
 }

@@ -3,24 +3,23 @@ find_package(ZLIB REQUIRED)
 find_package(LibLZMA REQUIRED)
 find_package(BZip2 REQUIRED)
 find_library(ZSTD_LIBRARY zstd REQUIRED)
-find_library(RE2_LIBRARY re2 REQUIRED)
 
 set(source_files
   source/age_name.cpp source/align.cpp source/batch.cpp source/bzip2.cpp source/catalog.cpp
   source/container_line.cpp source/content.cpp source/disk.cpp source/family.cpp
-  source/file_source.cpp source/flat_json.cpp source/format.cpp source/generations.cpp
-  source/glob.cpp source/gzip.cpp source/json_line.cpp source/line_start.cpp source/lineage.cpp
+  source/file_source.cpp source/format.cpp source/generations.cpp
+  source/glob.cpp source/gzip.cpp source/json_line.cpp source/lineage.cpp
   source/log_time.cpp source/match.cpp source/missing.cpp source/options.cpp
   source/own_files.cpp source/position.cpp source/reader.cpp source/text_encoding.cpp
   source/tracker.cpp source/tracker_reading.cpp source/written_path.cpp source/xz.cpp
   source/zstd.cpp)
 set(sink_files
-  sink/compressor.cpp sink/file_sink.cpp sink/index.cpp sink/json_object.cpp sink/options.cpp
+  sink/compressor.cpp sink/file_sink.cpp sink/index.cpp sink/options.cpp
   sink/output_file.cpp sink/partition_files.cpp sink/partition_lock.cpp sink/path_template.cpp
   sink/posix_disk.cpp
   sink/rows.cpp sink/value_text.cpp sink/written_path.cpp)
 
 weir_connector(file ${source_files} ${sink_files} LINK ZLIB::ZLIB LibLZMA::LibLZMA BZip2::BZip2
-  ${ZSTD_LIBRARY} ${RE2_LIBRARY})
+  ${ZSTD_LIBRARY} weir_regex)
 # Tests put another one in its place.
 set_source_files_properties(source/disk.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -3,20 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text/ascii.hpp"
 #include "connect/sdk/values.hpp"
 
 namespace weir::connectors::generator {
 namespace {
 
 constexpr std::string_view timestamp_name = "org.apache.kafka.connect.data.Timestamp";
-
-std::string_view trimmed(std::string_view text) {
-    while (text.starts_with(' '))
-        text.remove_prefix(1);
-    while (text.ends_with(' '))
-        text.remove_suffix(1);
-    return text;
-}
 
 template <class Number>
 bool read_number(const std::string& text, Number& into) {
@@ -63,9 +56,9 @@ word_pool::word_pool(std::uint64_t seed, std::size_t longest) {
 std::expected<field_template, std::string> field_template::parse(std::string_view text) {
     constexpr std::string_view names[] = {"int", "float", "bool", "choice", "uuid",
                                           "now", "time",  "seq",  "text",   "const"};
-    text = trimmed(text);
+    text = base::trim(text, " ");
     const auto open = text.find('(');
-    const auto name = trimmed(text.substr(0, open));
+    const auto name = base::trim(text.substr(0, open), " ");
     const auto found = std::ranges::find(names, name);
     if (found == std::end(names)) {
         return std::unexpected(
@@ -79,7 +72,7 @@ std::expected<field_template, std::string> field_template::parse(std::string_vie
         auto rest = text.substr(open + 1, text.size() - open - 2);
         while (true) {
             const auto comma = rest.find(',');
-            arguments.emplace_back(trimmed(rest.substr(0, comma)));
+            arguments.emplace_back(base::trim(rest.substr(0, comma), " "));
             if (comma == rest.npos) break;
             rest.remove_prefix(comma + 1);
         }

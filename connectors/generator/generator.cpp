@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/time/clock.hpp"
 #include "connect/sdk/values.hpp"
 
 namespace weir::connectors::generator {
@@ -139,8 +140,7 @@ std::size_t generator::wait_for_due(std::chrono::milliseconds timeout) {
 }
 
 void generator::fill(std::size_t count) {
-    using namespace std::chrono;
-    const auto now = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
+    const auto now = base::wall_ms();
     auto* room = room_.data();
     auto* value = values_.data();
     for (std::size_t index = 0; index < count; ++index) {

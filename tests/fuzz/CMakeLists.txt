@@ -8,6 +8,8 @@ weir_fuzz(compression_fuzz compression_fuzz.cpp memory.cpp LINK weir_protocol)
 weir_fuzz(records_fuzz records_fuzz.cpp memory.cpp LINK weir_log)
 weir_fuzz(configuration_fuzz configuration_fuzz.cpp
   ${PROJECT_SOURCE_DIR}/tests/unit/connect/plugin/plugins/sample.cpp LINK weir_pipeline)
+find_package(simdjson REQUIRED)
+weir_fuzz(json_fuzz json_fuzz.cpp LINK weir_base simdjson::simdjson)
 weir_fuzz(converters_fuzz converters_fuzz.cpp LINK weir_converters)
 weir_fuzz(smt_fuzz smt_fuzz.cpp LINK weir_smt)
 weir_fuzz(sql_fuzz sql_fuzz.cpp LINK weir_sql)

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text/ascii.hpp"
 #include "broker/controller/core/controller_core.hpp"
 #include "broker/controller/core/placement.hpp"
 
@@ -36,8 +37,7 @@ std::optional<std::string> invalid_topic_name(std::string_view name) {
             name, name_size_max);
     }
     const auto allowed = [](char letter) {
-        return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-               (letter >= '0' && letter <= '9') || letter == '.' || letter == '_' || letter == '-';
+        return base::is_alphanumeric(letter) || letter == '.' || letter == '_' || letter == '-';
     };
     if (std::ranges::all_of(name, allowed)) return std::nullopt;
     return fmt::format(

@@ -6,6 +6,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/ensure.hpp"
+#include "base/time/clock.hpp"
 #include "broker/io/asio/context.hpp"
 
 namespace weir::broker::io {
@@ -75,8 +76,7 @@ time_point asio_shard::now() const {
 }
 
 std::int64_t asio_shard::wall_ms() const {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
+    return base::wall_ms();
 }
 
 std::unique_ptr<timer> asio_shard::call_at(time_point when, work call) {

@@ -4,17 +4,13 @@
 #include <chrono>
 #include <utility>
 
+#include "base/time/clock.hpp"
 #include "connectors/file/sink/written_path.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
 
 constexpr std::int64_t report_every_ms = 1000;
-
-std::int64_t machine_clock_ms() {
-    using namespace std::chrono;
-    return duration_cast<milliseconds>(steady_clock::now().time_since_epoch()).count();
-}
 
 std::string_view key_of(const weir_record& record) {
     const bool text = record.key.kind == WEIR_BYTES || record.key.kind == WEIR_STRING ||
@@ -64,7 +60,7 @@ sdk::outcome file_sink::create(const sdk::host& host, const sdk::settings& setti
                                                                : WEIR_FORM_TYPED;
     auto machine = make_posix_disk(options.sync);
     task =
-        std::make_unique<file_sink>(host, std::move(options), std::move(machine), machine_clock_ms);
+        std::make_unique<file_sink>(host, std::move(options), std::move(machine), base::steady_ms);
     return sdk::ok();
 }
 

@@ -1,87 +1,23 @@
 #include "connectors/file/sink/path_template.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
-#include <chrono>
-#include <cstdio>
 #include <utility>
+
+#include "base/text/ascii.hpp"
+#include "base/time/calendar.hpp"
+#include "base/time/time_text.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
 
-constexpr std::int64_t day_ms = 86'400'000;
 // A name has at most 255 bytes on the file systems there are; ".NAME.inprogress" must fit.
 constexpr std::size_t part_bytes_max = 255 - std::string_view("..inprogress").size();
 constexpr std::size_t value_bytes_max = 128;
 constexpr std::size_t offset_digits_max = 20;
+// Times beyond about 9,000 years from 1970 share one name.
+constexpr std::int64_t time_ms_max = 9'000LL * 366 * base::day_ms;
 
-bool is_control(char letter) {
-    return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f;
-}
-
-// The span of the smallest unit of a strftime format; 0: not one of ours.
-std::int64_t unit_ms(char letter) {
-    switch (letter) {
-        case 'Y':
-        case 'y':
-        case 'm':
-        case 'd':
-        case 'j':
-        case 'F':
-        case '%':
-            return day_ms;
-        case 'H':
-            return 3'600'000;
-        case 'M':
-            return 60'000;
-        case 'S':
-            return 1'000;
-        default:
-            return 0;
-    }
-}
-
-void append_time(std::string& out, std::string_view format, std::int64_t timestamp_ms) {
-    using namespace std::chrono;
-    // Years that a calendar of std::chrono has not are cut to those it has.
-    constexpr std::int64_t limit_ms = 9'000LL * 366 * day_ms;
-    const sys_time<milliseconds> when(milliseconds(std::clamp(timestamp_ms, -limit_ms, limit_ms)));
-    const auto day = floor<days>(when);
-    const year_month_day date(day);
-    const hh_mm_ss time(when - day);
-    const auto number = [&out](const char* form, auto value) {
-        std::array<char, 16> digits{};
-        out += std::string_view(digits.data(), static_cast<std::size_t>(std::snprintf(
-                                                   digits.data(), digits.size(), form, value)));
-    };
-    const int year = static_cast<int>(date.year());
-    for (std::size_t at = 0; at < format.size(); ++at) {
-        if (format[at] != '%' || at + 1 == format.size()) {
-            out += format[at];
-            continue;
-        }
-        const auto letter = format[++at];
-        if (letter == 'Y' || letter == 'F') number("%04d", year);
-        if (letter == 'F') out += '-';
-        if (letter == 'y') number("%02d", ((year % 100) + 100) % 100);
-        if (letter == 'm' || letter == 'F') number("%02u", static_cast<unsigned>(date.month()));
-        if (letter == 'F') out += '-';
-        if (letter == 'd' || letter == 'F') number("%02u", static_cast<unsigned>(date.day()));
-        if (letter == 'j') {
-            const auto first = sys_days(date.year() / January / 1);
-            number("%03d", static_cast<int>((day - first).count()) + 1);
-        }
-        if (letter == 'H') number("%02d", static_cast<int>(time.hours().count()));
-        if (letter == 'M') number("%02d", static_cast<int>(time.minutes().count()));
-        if (letter == 'S') number("%02d", static_cast<int>(time.seconds().count()));
-        if (letter == '%') out += '%';
-    }
-}
-
-std::int64_t seconds_of(std::int64_t time_ms) {
-    return time_ms / 1000 - (time_ms % 1000 < 0 ? 1 : 0);
-}
 std::int64_t milliseconds_of(std::int64_t time_s) {
     constexpr auto limit = INT64_MAX / 1000;
     return std::clamp(time_s, -limit, limit) * 1000;
@@ -99,8 +35,8 @@ time_span unit_around(std::int64_t time_ms, std::int64_t unit) {
 std::string harmless(std::string_view text) {
     std::string out(text.substr(0, value_bytes_max));
     for (auto& letter : out) {
-        const bool bad =
-            letter == '/' || letter == '\\' || letter == '{' || letter == '}' || is_control(letter);
+        const bool bad = letter == '/' || letter == '\\' || letter == '{' || letter == '}' ||
+                         base::is_control(letter);
         if (bad) letter = '_';
     }
     if (out.empty()) return "_";
@@ -113,7 +49,7 @@ std::string harmless(std::string_view text) {
 
 bool is_safe(std::string_view name) {
     if (name.empty()) return false;
-    if (std::ranges::any_of(name, is_control)) return false;
+    if (std::ranges::any_of(name, base::is_control)) return false;
     while (true) {
         const auto slash = name.find('/');
         const auto part = name.substr(0, slash);
@@ -168,23 +104,17 @@ std::string numbered_name(std::string_view name, std::int32_t number) {
     return out.insert(at, "_" + std::to_string(number));
 }
 
-std::expected<void, std::string> path_template::add(std::string_view placeholder) {
-    const auto colon = placeholder.find(':');
-    const auto name = placeholder.substr(0, colon);
-    const auto format =
-        colon == placeholder.npos ? std::string_view() : placeholder.substr(colon + 1);
+std::expected<void, std::string> path_template::add(const base::template_part& placeholder) {
+    const auto name = placeholder.name();
+    const auto format = placeholder.format();
     const auto wrong = [&](std::string_view why) {
-        return std::unexpected("{" + std::string(placeholder) + "}: " + std::string(why));
+        return std::unexpected("{" + std::string(placeholder.text) + "}: " + std::string(why));
     };
     if (name == "ts") {
         if (format.empty()) return wrong("needs a format, such as {ts:%Y-%m-%d}");
-        span_ms_ = span_ms_ == 0 ? day_ms : span_ms_;
-        for (std::size_t at = 0; at < format.size(); ++at) {
-            if (format[at] != '%') continue;
-            const auto unit = at + 1 < format.size() ? unit_ms(format[++at]) : 0;
-            if (unit == 0) return wrong("only %Y %y %m %d %j %F %H %M %S %% are supported");
-            span_ms_ = std::min(span_ms_, unit);
-        }
+        const auto unit_ms = base::strftime_unit_ms(format);
+        if (unit_ms == 0) return wrong("only %Y %y %m %d %j %F %H %M %S %% are supported");
+        span_ms_ = span_ms_ == 0 ? unit_ms : std::min(span_ms_, unit_ms);
         parts_.push_back({part_kind::time, std::string(format)});
         return {};
     }
@@ -195,7 +125,7 @@ std::expected<void, std::string> path_template::add(std::string_view placeholder
         if (!format.empty() && (read.ptr != end || digits < 1 || digits > offset_digits_max))
             return wrong("the number of digits must be 1 to 20");
         has_offset_ = true;
-        parts_.push_back({part_kind::offset, "{" + std::string(placeholder) + "}"});
+        parts_.push_back({part_kind::offset, "{" + std::string(placeholder.text) + "}"});
         return {};
     }
     if (!format.empty()) return wrong("does not accept a format");
@@ -216,24 +146,23 @@ std::expected<void, std::string> path_template::add(std::string_view placeholder
 
 std::expected<path_template, std::string> path_template::parse(std::string_view text) {
     path_template out;
-    if (std::ranges::any_of(text, is_control))
+    if (std::ranges::any_of(text, base::is_control))
         return std::unexpected("contains a control character");
     if (text.empty() || text.ends_with('/')) return std::unexpected("must end with a file name");
     const auto slash = text.substr(0, text.find('{')).rfind('/');
     const auto fixed = slash == text.npos ? 0 : slash + 1;
     out.directory_ = fixed == 0 ? "./" : std::string(text.substr(0, fixed));
-    auto rest = text.substr(fixed);
-    while (!rest.empty()) {
-        const auto open = rest.find('{');
-        const auto literal = rest.substr(0, open);
-        if (literal.contains('}')) return std::unexpected("has a } without a {");
-        if (!literal.empty()) out.parts_.push_back({part_kind::literal, std::string(literal)});
-        if (open == rest.npos) break;
-        const auto close = rest.find('}', open);
-        if (close == rest.npos) return std::unexpected("has a { without a }");
-        const auto added = out.add(rest.substr(open + 1, close - open - 1));
-        if (!added) return std::unexpected(added.error());
-        rest.remove_prefix(close + 1);
+    const auto parts = base::split_template(text.substr(fixed), base::literal_braces::none);
+    if (!parts) {
+        const bool is_open = parts.error() == base::unmatched_brace::opening;
+        return std::unexpected(is_open ? "has a { without a }" : "has a } without a {");
+    }
+    for (const auto& part : *parts) {
+        if (!part.is_placeholder) {
+            out.parts_.push_back({part_kind::literal, std::string(part.text)});
+        } else if (const auto added = out.add(part); !added) {
+            return std::unexpected(added.error());
+        }
     }
     if (!out.bucket({.topic = "t", .key = "k"}))
         return std::unexpected(
@@ -245,7 +174,7 @@ std::expected<std::string, std::string> path_template::bucket(const path_facts& 
     std::string out;
     auto local_ms = facts.timestamp_ms;
     if (has_local_time(facts.timestamp_ms))
-        local_ms += zone_->at(seconds_of(local_ms)).offset_s * std::int64_t{1000};
+        local_ms += zone_->at(base::floor_divide(local_ms, 1000)).offset_s * std::int64_t{1000};
     for (const auto& each : parts_) {
         switch (each.kind) {
             case part_kind::literal:
@@ -259,7 +188,8 @@ std::expected<std::string, std::string> path_template::bucket(const path_facts& 
                 out += std::to_string(facts.partition);
                 break;
             case part_kind::time:
-                append_time(out, each.text, local_ms);
+                base::append_strftime(out, each.text,
+                                      std::clamp(local_ms, -time_ms_max, time_ms_max));
                 break;
             case part_kind::key:
                 out += harmless(facts.key);
@@ -281,7 +211,7 @@ time_span path_template::span(std::int64_t timestamp_ms) const {
     if (span_ms_ == 0) return {INT64_MIN, INT64_MAX};
     if (!has_local_time(timestamp_ms)) return unit_around(timestamp_ms, span_ms_);
     // Of local time, as far as the distance from UTC is the same.
-    const auto period = zone_->at(seconds_of(timestamp_ms));
+    const auto period = zone_->at(base::floor_divide(timestamp_ms, 1000));
     const auto offset_ms = period.offset_s * std::int64_t{1000};
     const auto local = unit_around(timestamp_ms + offset_ms, span_ms_);
     return {std::max(local.from_ms - offset_ms, milliseconds_of(period.from_s)),

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/placeholders.hpp"
 #include "base/time/time_zone.hpp"
 
 namespace weir::connectors::file::sink {
@@ -63,7 +64,7 @@ class path_template {
         std::string text;  // literal, format of the time, placeholder of the offset
     };
     bool has_local_time(std::int64_t timestamp_ms) const;
-    std::expected<void, std::string> add(std::string_view placeholder);
+    std::expected<void, std::string> add(const base::template_part& placeholder);
 
     std::vector<part> parts_;
     std::string directory_;

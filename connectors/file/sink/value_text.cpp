@@ -3,11 +3,15 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <cstdint>
-#include <cstdio>
 #include <span>
+
+#include "base/json/escape.hpp"
+#include "base/json/scanner.hpp"
+#include "base/text/base64.hpp"
+#include "base/time/time_text.hpp"
+#include "connect/data/decimal.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
@@ -27,99 +31,6 @@ void append_number(std::string& out, auto number) {
     out.append(digits.data(), end.ptr);
 }
 
-void append_padded(std::string& out, const char* form, long long number) {
-    std::array<char, 32> digits{};
-    const int size = std::snprintf(digits.data(), digits.size(), form, number);
-    out.append(digits.data(), static_cast<std::size_t>(size));
-}
-
-void append_base64(std::string& out, std::string_view data) {
-    constexpr std::string_view digits =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const auto byte = [&](std::size_t at) -> std::uint32_t {
-        return at < data.size() ? static_cast<unsigned char>(data[at]) : 0;
-    };
-    for (std::size_t at = 0; at < data.size(); at += 3) {
-        const auto three = byte(at) << 16 | byte(at + 1) << 8 | byte(at + 2);
-        out += digits[three >> 18];
-        out += digits[three >> 12 & 63];
-        out += at + 1 < data.size() ? digits[three >> 6 & 63] : '=';
-        out += at + 2 < data.size() ? digits[three & 63] : '=';
-    }
-}
-
-// The digits of a big-endian magnitude, by dividing by ten again and again.
-std::string digits_of(std::string magnitude) {
-    std::string out;
-    std::size_t from = 0;
-    while (true) {
-        while (from < magnitude.size() && magnitude[from] == 0)
-            ++from;
-        if (from == magnitude.size()) break;
-        unsigned rest = 0;
-        for (auto at = from; at < magnitude.size(); ++at) {
-            const unsigned now = rest << 8 | static_cast<unsigned char>(magnitude[at]);
-            magnitude[at] = static_cast<char>(now / 10);
-            rest = now % 10;
-        }
-        out += static_cast<char>('0' + rest);
-    }
-    if (out.empty()) out = "0";
-    std::ranges::reverse(out);
-    return out;
-}
-
-void append_decimal(std::string& out, const weir_value& from) {
-    std::string bytes(text_of(from));
-    const bool negative = !bytes.empty() && (bytes[0] & 0x80) != 0;
-    if (negative) {
-        // Two's complement: all bits turned, and one more.
-        unsigned carry = 1;
-        for (auto at = bytes.size(); at-- > 0;) {
-            const auto turned = static_cast<unsigned char>(~bytes[at]) + carry;
-            bytes[at] = static_cast<char>(turned);
-            carry = turned >> 8;
-        }
-        out += '-';
-    }
-    auto digits = digits_of(std::move(bytes));
-    const auto scale = static_cast<std::size_t>(std::max<std::int16_t>(from.scale, 0));
-    if (digits.size() <= scale) digits.insert(0, scale + 1 - digits.size(), '0');
-    if (scale > 0) digits.insert(digits.size() - scale, 1, '.');
-    if (from.scale < 0 && digits != "0") digits.append(static_cast<std::size_t>(-from.scale), '0');
-    out += digits;
-}
-
-void append_date(std::string& out, std::int64_t days) {
-    using namespace std::chrono;
-    constexpr std::int64_t limit = 9'000LL * 366;  // what a calendar of std::chrono has
-    const year_month_day date(sys_days(std::chrono::days(std::clamp(days, -limit, limit))));
-    append_padded(out, "%04lld", static_cast<int>(date.year()));
-    append_padded(out, "-%02lld", static_cast<unsigned>(date.month()));
-    append_padded(out, "-%02lld", static_cast<unsigned>(date.day()));
-}
-
-void append_time_of_day(std::string& out, std::int64_t milliseconds) {
-    append_padded(out, "%02lld", milliseconds / 3'600'000);
-    append_padded(out, ":%02lld", milliseconds / 60'000 % 60);
-    append_padded(out, ":%02lld", milliseconds / 1000 % 60);
-    append_padded(out, ".%03lld", milliseconds % 1000);
-}
-
-void append_timestamp(std::string& out, std::int64_t milliseconds) {
-    constexpr std::int64_t day_ms = 86'400'000;
-    auto days = milliseconds / day_ms;
-    auto rest = milliseconds % day_ms;
-    if (rest < 0) {
-        rest += day_ms;
-        --days;
-    }
-    append_date(out, days);
-    out += 'T';
-    append_time_of_day(out, rest);
-    out += 'Z';
-}
-
 // What is neither text nor has parts.
 void append_scalar(std::string& out, const weir_value& from) {
     switch (from.kind) {
@@ -133,22 +44,23 @@ void append_scalar(std::string& out, const weir_value& from) {
             append_number(out, from.of.real);
             break;
         case WEIR_BYTES:
-            append_base64(out, text_of(from));
+            out += base::to_base64(text_of(from));
             break;
         case WEIR_DECIMAL:
             if (from.count > decimal_bytes_max)
-                append_base64(out, text_of(from));
+                out += base::to_base64(text_of(from));
             else
-                append_decimal(out, from);
+                out += connect::data::plain_decimal_text(from);
             break;
         case WEIR_DATE:
-            append_date(out, from.of.integer);
+            base::append_iso_date(out,
+                                  std::clamp<std::int64_t>(from.of.integer, INT32_MIN, INT32_MAX));
             break;
         case WEIR_TIME:
-            append_time_of_day(out, from.of.integer);
+            base::append_iso_time(out, from.of.integer);
             break;
         case WEIR_TIMESTAMP:
-            append_timestamp(out, from.of.integer);
+            base::append_iso_timestamp(out, from.of.integer);
             break;
         default:
             append_number(out, from.of.integer);
@@ -172,14 +84,14 @@ void append_object(std::string& out, const weir_value& from, int depth) {
         if (index > 0) out += ',';
         if (from.kind == WEIR_STRUCT) {
             const auto& name = from.schema->fields[index].name;
-            append_json_string(out, {name.data, name.size});
+            base::json::append_quoted(out, {name.data, name.size});
             out += ':';
             append_json_at(out, from.of.items[index], depth + 1);
             continue;
         }
         std::string key;
         append_text(key, from.of.items[2 * index]);
-        append_json_string(out, key);
+        base::json::append_quoted(out, key);
         out += ':';
         append_json_at(out, from.of.items[2 * index + 1], depth + 1);
     }
@@ -198,7 +110,7 @@ void append_json_at(std::string& out, const weir_value& from, int depth) {
             out += text_of(from);
             return;
         case WEIR_STRING:
-            append_json_string(out, text_of(from));
+            base::json::append_quoted(out, text_of(from));
             return;
         case WEIR_STRUCT:
         case WEIR_MAP:
@@ -223,22 +135,24 @@ void append_json_at(std::string& out, const weir_value& from, int depth) {
 
 }  // namespace
 
-void append_json_string(std::string& out, std::string_view text) {
-    out += '"';
-    for (const auto letter : text) {
-        if (letter == '"' || letter == '\\') out += '\\';
-        if (static_cast<unsigned char>(letter) >= 0x20)
-            out += letter;
-        else if (letter == '\n')
-            out += "\\n";
-        else if (letter == '\t')
-            out += "\\t";
-        else if (letter == '\r')
-            out += "\\r";
-        else
-            append_padded(out, "\\u%04llx", letter);
+bool read_json_object(std::string_view text, std::vector<json_field>& out) {
+    out.clear();
+    base::json::scanner from(text);
+    const bool is_object = from.members([&](std::string_view name) {
+        auto& field = out.emplace_back();
+        base::json::append_unescaped(field.name, name);
+        field.value = from.value().value_or("");
+        return !field.value.empty();
+    });
+    return is_object && from.at_end();
+}
+
+void append_json_text(std::string& out, std::string_view value) {
+    if (value.size() >= 2 && value.front() == '"' && value.back() == '"') {
+        base::json::append_unescaped(out, value.substr(1, value.size() - 2));
+    } else if (value != "null") {
+        out += value;
     }
-    out += '"';
 }
 
 void append_json(std::string& out, const weir_value& from) {

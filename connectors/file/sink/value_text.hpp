@@ -14,16 +14,13 @@ namespace weir::connectors::file::sink {
 void append_text(std::string& out, const weir_value& from);
 // The value as JSON; dates and decimals as append_text() writes them, dates in quotes.
 void append_json(std::string& out, const weir_value& from);
-// "..." with what must be escaped.
-void append_json_string(std::string& out, std::string_view text);
 
 // A field of a JSON object: the name without escapes, the value as it is written.
 struct json_field {
     std::string name;
     std::string_view value;
 };
-// The fields of the outermost object, in their order. False: it is no object, or no JSON at all
-// (the inside of values is looked at only to find their end).
+// The fields of the outermost object, in their order. False if the text is not a JSON object.
 bool read_json_object(std::string_view text, std::vector<json_field>& out);
 // What a JSON value is as the text of a cell: a string without quotes and escapes, nothing for
 // null, all else as it is written.

@@ -3,22 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::file::sink {
 namespace {
 
 constexpr std::string_view letters_of_dates = "YymdjFHMS";
-
-bool is_letter(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z');
-}
-
-std::string_view trimmed(std::string_view text) {
-    while (text.starts_with(' '))
-        text.remove_prefix(1);
-    while (text.ends_with(' '))
-        text.remove_suffix(1);
-    return text;
-}
 
 // The letters of SimpleDateFormat and DateTimeFormatter that a path needs.
 std::string_view strftime_of(std::string_view letters) {
@@ -51,7 +41,7 @@ std::expected<std::string, std::string> of_java(std::string_view format) {
             if (end == rest.npos) return std::unexpected("has an unterminated quote");
             out += end == 1 ? "'" : rest.substr(1, end - 1);
             at += end + 1;
-        } else if (is_letter(rest[0])) {
+        } else if (base::is_letter(rest[0])) {
             const auto size = std::min(rest.find_first_not_of(rest[0]), rest.size());
             const auto made = strftime_of(rest.substr(0, size));
             if (made.empty())
@@ -109,7 +99,8 @@ std::expected<std::string, std::string> path_of(std::string_view written, std::s
         const bool doubled = written.starts_with("{{") && written.substr(close).starts_with("}}");
         const auto begin = open + (doubled ? 2 : 1);
         const auto inside = written.substr(begin, close - begin);
-        const auto made = placeholder_of(doubled ? trimmed(inside) : inside, written[0] == '%');
+        const auto made =
+            placeholder_of(doubled ? base::trim(inside, " ") : inside, written[0] == '%');
         if (!made) return made;
         out += *made;
         written.remove_prefix(close + (doubled ? 2 : 1));

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "connectors/file/source/format.hpp"
 #include "connectors/file/source/glob.hpp"
 
@@ -15,10 +16,6 @@ constexpr std::size_t date_digits_min = 6;
 // More are no number that a rotation gives.
 constexpr std::size_t digits_max = 18;
 constexpr std::size_t counter_digits_max = 5;
-
-bool is_digit(char each) {
-    return each >= '0' && each <= '9';
-}
 
 std::uint64_t number_of(std::string_view digits) {
     std::uint64_t out = 0;
@@ -39,7 +36,7 @@ std::vector<std::string_view> numbers_in(std::string_view text) {
         if (!separated && !out.empty()) return {};
         at += separated ? 1 : 0;
         auto end = at;
-        while (end < text.size() && is_digit(text[end]))
+        while (end < text.size() && base::is_digit(text[end]))
             ++end;
         if (end == at) return {};
         out.push_back(text.substr(at, end - at));
@@ -74,7 +71,7 @@ std::size_t date_length(const std::vector<std::string_view>& numbers) {
 age_name digits_in(std::string_view text) {
     age_name out;
     std::string digits;
-    std::ranges::copy_if(text, std::back_inserter(digits), is_digit);
+    std::ranges::copy_if(text, std::back_inserter(digits), base::is_digit);
     if (digits.empty() || digits.size() > digits_max) return out;
     out.style = digits.size() < date_digits_min ? naming::counter : naming::date;
     (out.style == naming::counter ? out.counter : out.date) = number_of(digits);
@@ -88,7 +85,7 @@ std::optional<age_name> read_age(std::string_view text) {
     auto numbers = numbers_in(text);
     if (numbers.empty()) return std::nullopt;
     auto dated = date_length(numbers);
-    const bool separated = !is_digit(text[0]);
+    const bool separated = !base::is_digit(text[0]);
     age_name out;
     if (dated == 0) {
         if (numbers.size() > 1 || numbers[0].size() > counter_digits_max || !separated)
@@ -116,7 +113,7 @@ std::string kind_of_age(std::string_view text) {
     std::string out;
     std::size_t run = 0;
     for (const char each : text) {
-        run = is_digit(each) ? run + 1 : 0;
+        run = base::is_digit(each) ? run + 1 : 0;
         if (run == 0) out += each;
         // A date is not of the kind of a counter.
         if (run == 1 || run == date_digits_min) out += '0';

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/json/value.hpp"
 #include "base/text/utf8.hpp"
-#include "connectors/file/source/flat_json.hpp"
 
 namespace weir::connectors::file {
 namespace {
@@ -96,10 +96,10 @@ void batch::begin_file(const std::string& path) {
 
 // What all lines of a file have, as it stands between the braces.
 std::string batch::fields_of(const std::string& path) const {
-    object_writer out;
-    if (with_path_) out.put_text("path", base::to_valid_utf8(path));
-    if (with_host_) out.put_text("host", base::to_valid_utf8(host_));
-    const auto made = out.take();
+    auto fields = base::json::value::object();
+    if (with_path_) fields.set("path", path);
+    if (with_host_) fields.set("host", host_);
+    const auto made = fields.dump({.escapes = base::json::escape_style::numeric});
     return made.substr(1, made.size() - 2);
 }
 
@@ -155,7 +155,7 @@ weir_value batch::json_of(std::uint64_t offset, const line_origin& from) {
     }
     scratch_ += '}';
     if (!base::is_utf8(scratch_)) scratch_ = base::to_valid_utf8(scratch_);
-    auto out = sdk::text_value(WEIR_JSON, texts_.keep(scratch_));
+    auto out = sdk::text_value(WEIR_JSON, texts_.copy(scratch_));
     out.too_large = static_cast<std::uint8_t>(too_large_);
     return out;
 }

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "connect/data/arena.hpp"
 #include "connect/sdk/source.hpp"
 #include "connect/sdk/values.hpp"
 #include "connectors/file/source/json_line.hpp"
 #include "connectors/file/source/options.hpp"
-#include "connectors/file/source/text_memory.hpp"
 
 namespace weir::connectors::file {
 
@@ -47,7 +47,7 @@ class batch {
     std::size_t room_size() const { return buffer_.size() - used_; }
     void keep(std::size_t bytes) { used_ += bytes; }
     // A text that is not in the buffer.
-    std::string_view keep(std::string_view text) { return texts_.keep(text); }
+    std::string_view keep(std::string_view text) { return texts_.copy(text); }
     bool has_fields() const { return place_ != field_place::none; }
 
     // The file of the lines that follow.
@@ -80,7 +80,7 @@ class batch {
 
     std::vector<char> buffer_;
     std::size_t used_ = 0;
-    text_memory texts_;
+    connect::data::arena texts_;
     std::size_t count_ = 0;
     std::size_t line_bytes_max_;
     weir_too_large too_large_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/time/clock.hpp"
 #include "connect/sdk/format_version.hpp"
 #include "connectors/file/source/missing.hpp"
 #include "connectors/file/source/written_path.hpp"
@@ -10,14 +11,7 @@ namespace weir::connectors::file {
 
 using namespace std::chrono_literals;
 
-namespace {
-
-std::int64_t wall_ms() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
-
-}  // namespace
+namespace {}  // namespace
 
 sdk::outcome file_source::create(const sdk::host& host, const sdk::settings& given,
                                  std::span<const weir_position> positions,
@@ -81,12 +75,12 @@ file_source::file_source(const sdk::host& host, settings_of_source settings)
 sdk::outcome file_source::poll(std::chrono::milliseconds timeout, sdk::source_batch& into) {
     auto now = steady_now();
     const auto deadline = now + timeout;
-    batch_.clear(wall_ms());
+    batch_.clear(base::wall_ms());
     while (true) {
         tracker_.look(now);
         while (tracker_.has_work()) {
             // Lines that were skipped take room, too.
-            if (batch_.empty()) batch_.clear(wall_ms());
+            if (batch_.empty()) batch_.clear(base::wall_ms());
             const auto before = batch_.count();
             tracker_.read(now);
             if (batch_.is_full() || batch_.count() > before) break;
@@ -107,7 +101,8 @@ sdk::outcome file_source::poll(std::chrono::milliseconds timeout, sdk::source_ba
 // Brokers delete by the time of records, not of their arrival.
 void file_source::warn_of_old_records() {
     constexpr std::int64_t usual_retention_ms = std::int64_t{7} * 24 * 3600 * 1000;
-    if (warned_ || batch_.empty() || wall_ms() - batch_.oldest_ms() < usual_retention_ms) return;
+    if (warned_ || batch_.empty() || base::wall_ms() - batch_.oldest_ms() < usual_retention_ms)
+        return;
     warned_ = true;
     host_.warn(
         "the log has lines that are more than 7 days old, and their records carry these "

@@ -17,45 +17,6 @@ std::vector<std::string> parts_of(std::string_view path) {
     return out;
 }
 
-// Whether `one` is in the set that begins at pattern[at] (a '['); `at` is moved behind it. A set
-// without an end is no set: then `valid` is false.
-bool in_set(std::string_view pattern, std::size_t& at, char one, bool& valid) {
-    std::size_t next = at + 1;
-    const bool negated = next < pattern.size() && (pattern[next] == '!' || pattern[next] == '^');
-    if (negated) ++next;
-    bool found = false;
-    bool first = true;
-    while (next < pattern.size() && (first || pattern[next] != ']')) {
-        first = false;
-        auto low = static_cast<unsigned char>(pattern[next++]);
-        auto high = low;
-        if (next + 1 < pattern.size() && pattern[next] == '-' && pattern[next + 1] != ']') {
-            high = static_cast<unsigned char>(pattern[next + 1]);
-            next += 2;
-        }
-        const auto value = static_cast<unsigned char>(one);
-        found = found || (value >= low && value <= high);
-    }
-    valid = next < pattern.size();
-    if (valid) at = next + 1;
-    return found != negated;
-}
-
-// Whether one byte matches what is at pattern[at]; `at` is moved behind it.
-bool one_matches(std::string_view pattern, std::size_t& at, char one) {
-    if (pattern[at] == '[') {
-        bool valid = false;
-        const bool found = in_set(pattern, at, one, valid);
-        if (valid) return found;
-    } else if (pattern[at] == '?') {
-        ++at;
-        return true;
-    } else if (pattern[at] == '\\' && at + 1 < pattern.size()) {
-        ++at;
-    }
-    return pattern[at++] == one;
-}
-
 using parts = std::vector<std::string>;
 
 // Whether pattern[at..] matches path[from..]; `prefix`: it is enough that more path could make it.
@@ -78,34 +39,6 @@ bool parts_match(const parts& pattern, std::size_t at, const parts& path, std::s
 }
 
 }  // namespace
-
-bool name_matches(std::string_view pattern, std::string_view name) {
-    std::size_t at = 0;
-    std::size_t in_name = 0;
-    std::size_t star = pattern.npos;
-    std::size_t star_name = 0;
-    while (in_name < name.size()) {
-        if (at < pattern.size() && pattern[at] == '*') {
-            star = at++;
-            star_name = in_name;
-            continue;
-        }
-        if (at < pattern.size() && one_matches(pattern, at, name[in_name])) {
-            ++in_name;
-            continue;
-        }
-        if (star == pattern.npos) return false;
-        at = star + 1;
-        in_name = ++star_name;
-    }
-    while (at < pattern.size() && pattern[at] == '*')
-        ++at;
-    return at == pattern.size();
-}
-
-bool has_wildcard(std::string_view pattern) {
-    return pattern.find_first_of("*?[\\") != pattern.npos;
-}
 
 glob::glob(std::string_view pattern) : pattern_(tidy_path(pattern)), parts_(parts_of(pattern_)) {}
 

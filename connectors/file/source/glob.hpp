@@ -7,11 +7,17 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text/glob.hpp"
+
 namespace weir::connectors::file {
 
 // One component (a file name) against one component of a pattern.
-bool name_matches(std::string_view pattern, std::string_view name);
-bool has_wildcard(std::string_view pattern);
+inline bool name_matches(std::string_view pattern, std::string_view name) {
+    return base::glob_matches(pattern, name, base::glob_syntax::shell);
+}
+inline bool has_wildcard(std::string_view pattern) {
+    return base::is_glob(pattern, base::glob_syntax::shell);
+}
 
 class glob {
   public:

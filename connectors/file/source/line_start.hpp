@@ -1,29 +1,30 @@
-// line_start: whether a line begins an event: a regular expression. Pure; the gateway of RE2, whose
-// time is linear in the line. It works on bytes, so that lines need not be UTF-8.
+// line_start: the regular expression that matches the first line of an event. It matches bytes, so
+// lines need not be UTF-8. Pure.
 #pragma once
 
-#include <memory>
 #include <string>
 #include <string_view>
 
-namespace re2 {
-class RE2;
-}
+#include "base/text/regex.hpp"
 
 namespace weir::connectors::file {
 
 class line_start {
   public:
-    explicit line_start(const std::string& pattern);
-    ~line_start();
-    line_start(line_start&&) noexcept;
+    explicit line_start(std::string_view pattern)
+        : compiled_(base::regex::compile(pattern, {.matches_bytes = true})) {}
 
-    // Empty: the pattern is one.
-    std::string problem() const;
-    bool matches(std::string_view line) const;
+    // Empty if the pattern is valid.
+    std::string problem() const { return compiled_ ? std::string() : compiled_.error().message; }
+    bool matches(std::string_view line) const {
+        return compiled_ && compiled_->matches_part(line.substr(0, searched_bytes_max));
+    }
 
   private:
-    std::unique_ptr<re2::RE2> compiled_;
+    // An event is recognised at the front of its line.
+    static constexpr std::size_t searched_bytes_max = 16UL * 1024;
+
+    std::expected<base::regex, base::regex_error> compiled_;
 };
 
 }  // namespace weir::connectors::file

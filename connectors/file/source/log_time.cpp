@@ -1,7 +1,9 @@
 #include "connectors/file/source/log_time.hpp"
 
 #include <charconv>
-#include <chrono>
+
+#include "base/text/ascii.hpp"
+#include "base/time/calendar.hpp"
 
 namespace weir::connectors::file {
 namespace {
@@ -20,7 +22,7 @@ class digits {
         int out = 0;
         if (rest_.size() < count) return -1;
         for (std::size_t index = 0; index < count; ++index) {
-            if (!is_digit(rest_[index])) return -1;
+            if (!base::is_digit(rest_[index])) return -1;
             out = out * 10 + (rest_[index] - '0');
         }
         rest_.remove_prefix(count);
@@ -35,7 +37,7 @@ class digits {
     int take_fraction() {
         int out = 0;
         int scale = 100;
-        for (; !rest_.empty() && is_digit(rest_[0]); rest_.remove_prefix(1)) {
+        for (; !rest_.empty() && base::is_digit(rest_[0]); rest_.remove_prefix(1)) {
             out += (rest_[0] - '0') * scale;
             scale /= 10;
         }
@@ -45,8 +47,6 @@ class digits {
     bool starts_with(char letter) const { return rest_.starts_with(letter); }
 
   private:
-    static bool is_digit(char letter) { return letter >= '0' && letter <= '9'; }
-
     std::string_view rest_;
 };
 
@@ -81,7 +81,6 @@ std::optional<std::int64_t> number_ms(std::string_view token) {
 }  // namespace
 
 std::optional<std::int64_t> rfc3339_ms(std::string_view text) {
-    using namespace std::chrono;
     digits from(text);
     const int year = from.take(4);
     const bool dash = from.take_one_of("-");
@@ -90,7 +89,6 @@ std::optional<std::int64_t> rfc3339_ms(std::string_view text) {
     const int day = from.take(2);
     if (year < 0 || month < 0 || day < 0 || !dash || !second_dash || !from.take_one_of("Tt "))
         return std::nullopt;
-    const auto date = std::chrono::year(year) / month / day;
     const int hour = from.take(2);
     const bool colon = from.take_one_of(":");
     const int minute = from.take(2);
@@ -98,11 +96,11 @@ std::optional<std::int64_t> rfc3339_ms(std::string_view text) {
     const int second = from.take(2);
     const bool is_time = hour >= 0 && hour < 24 && minute >= 0 && minute < 60 && second >= 0 &&
                          second <= 60 && colon && second_colon;
-    if (!date.ok() || !is_time) return std::nullopt;
+    if (!base::is_date(year, month, day) || !is_time) return std::nullopt;
     const int ms = from.take_one_of(".,") ? from.take_fraction() : 0;
     const auto zone = take_zone(from);
     if (!zone || !from.empty()) return std::nullopt;
-    const auto days = std::int64_t{sys_days(date).time_since_epoch().count()};
+    const auto days = base::days_of_date(year, month, day);
     const std::int64_t seconds = (hour * 60 + minute) * 60 + second - *zone;
     return (days * 86400 + seconds) * 1000 + ms;
 }

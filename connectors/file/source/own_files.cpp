@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "connectors/file/source/disk.hpp"
 #include "connectors/file/source/family.hpp"
 #include "connectors/file/source/glob.hpp"
@@ -12,10 +13,6 @@ namespace {
 constexpr std::string_view number = "[0-9]*";
 constexpr std::string_view in_progress = ".inprogress";
 constexpr std::string_view index_directory = "/.weir/";
-
-bool is_digit(char each) {
-    return each >= '0' && each <= '9';
-}
 
 // ".NAME.inprogress" is NAME in the making.
 std::string finished_name(std::string_view name) {
@@ -37,12 +34,12 @@ bool is_as(std::string_view pattern, std::string_view path) {
         }
         pattern.remove_prefix(any ? 2 : digits ? number.size() : 1);
         if (digits) {
-            if (path.empty() || !is_digit(path[0])) return false;
+            if (path.empty() || !base::is_digit(path[0])) return false;
             path.remove_prefix(1);
         }
         for (;; path.remove_prefix(1)) {
             if (is_as(pattern, path)) return true;
-            if (path.empty() || (digits && !is_digit(path[0])) || (!any && path[0] == '/'))
+            if (path.empty() || (digits && !base::is_digit(path[0])) || (!any && path[0] == '/'))
                 return false;
         }
     }

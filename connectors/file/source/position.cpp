@@ -4,10 +4,14 @@
 #include <array>
 #include <charconv>
 
-#include "connectors/file/source/flat_json.hpp"
+#include "base/json/value.hpp"
+#include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::connectors::file {
 namespace {
+
+namespace json = base::json;
 
 constexpr std::string_view stream_keys[] = {"stdout", "stderr"};
 constexpr std::string_view skip_keys[] = {"stdout_skips", "stderr_skips"};
@@ -17,15 +21,43 @@ constexpr std::array<std::string_view, 5> encodings = {"plain", "gzip", "zstd", 
 // Beyond this no file is: what is stored there is not a position of ours.
 constexpr std::uint64_t offset_max = std::uint64_t{1} << 62;
 
-std::uint64_t number_or_zero(const flat_object& from, std::string_view key) {
-    return from.number(key).value_or(0);
+std::string stored_text(const json::value& object) {
+    return object.dump({.escapes = json::escape_style::numeric});
+}
+
+// A name that is not UTF-8 is stored in hexadecimal, as KEY_hex.
+void set_name(json::value& object, const std::string& key, std::string_view name) {
+    if (base::is_utf8(name)) return object.set(key, name);
+    object.set(key + "_hex", base::to_hex(name));
+}
+
+std::optional<std::string> name_at(const json::value& object, const std::string& key) {
+    if (object[key].is_string()) return std::string(object[key].string());
+    const auto& digits = object[key + "_hex"];
+    return digits.is_string() ? base::from_hex(digits.string()) : std::nullopt;
+}
+
+// Some stores keep numbers as floating point. So large ones are written as strings, and "5.0" is 5.
+std::optional<std::uint64_t> number_at(const json::value& object, std::string_view key) {
+    const auto& found = object[key];
+    const auto digits = found.is_string() ? std::string(found.string()) : found.dump();
+    std::uint64_t number = 0;
+    const auto* end = digits.data() + digits.size();
+    const auto read = std::from_chars(digits.data(), end, number);
+    const std::string_view rest(read.ptr, end);
+    if (read.ec != std::errc() || (!rest.empty() && rest != ".0")) return std::nullopt;
+    return number;
+}
+
+std::uint64_t number_or_zero(const json::value& from, std::string_view key) {
+    return number_at(from, key).value_or(0);
 }
 
 // A length with its hash; without both of them nothing is compared.
-void decode_hash(const flat_object& from, std::string_view name, std::uint64_t limit,
+void decode_hash(const json::value& from, std::string_view name, std::uint64_t limit,
                  std::uint32_t& length, std::uint64_t& hash) {
-    const auto size = from.number(std::string(name) + "_length");
-    const auto value = from.number(std::string(name) + "_hash");
+    const auto size = number_at(from, std::string(name) + "_length");
+    const auto value = number_at(from, std::string(name) + "_hash");
     if (!size || !value || *size > limit) return;
     length = static_cast<std::uint32_t>(*size);
     hash = *value;
@@ -88,50 +120,56 @@ void add_mark(position& from) {
 }
 
 std::uint64_t version_of(std::string_view offset) {
-    const auto from = flat_object::parse(offset);
-    return from ? from->number("version").value_or(position_version) : position_version;
+    const auto from = json::value::parse(offset);
+    return from ? number_at(*from, "version").value_or(position_version) : position_version;
 }
 
 std::string partition_of(const position& from) {
-    return object_writer().put_text("file", from.id).take();
+    auto out = json::value::object();
+    set_name(out, "file", from.id);
+    return stored_text(out);
 }
 
 std::string offset_of(const position& from) {
-    object_writer out;
-    out.put_text("path", from.path).put_text("log", from.log);
-    out.put_number("position", from.offset);
-    out.put_number("device", from.file.device).put_wide("inode", from.file.inode);
-    out.put_wide("born_ns", static_cast<std::uint64_t>(from.file.born_ns));
-    out.put_number("head_length", from.head_length).put_wide("head_hash", from.head_hash);
-    out.put_number("tail_length", from.tail_length).put_wide("tail_hash", from.tail_hash);
-    out.put_text("encoding", encodings[static_cast<std::size_t>(from.as)]);
-    out.put_number("size", from.size);
-    out.put_wide("modified_ns", static_cast<std::uint64_t>(from.modified_ns));
-    out.put_number("generation", from.generation);
-    if (!from.marks.empty()) out.put_text("marks", text_of_marks(from.marks));
-    if (from.inside) out.put_true("inside");
+    auto out = json::value::object();
+    set_name(out, "path", from.path);
+    set_name(out, "log", from.log);
+    out.set("position", from.offset);
+    out.set("device", from.file.device);
+    out.set("inode", std::to_string(from.file.inode));
+    out.set("born_ns", std::to_string(static_cast<std::uint64_t>(from.file.born_ns)));
+    out.set("head_length", from.head_length);
+    out.set("head_hash", std::to_string(from.head_hash));
+    out.set("tail_length", from.tail_length);
+    out.set("tail_hash", std::to_string(from.tail_hash));
+    out.set("encoding", encodings[static_cast<std::size_t>(from.as)]);
+    out.set("size", from.size);
+    out.set("modified_ns", std::to_string(static_cast<std::uint64_t>(from.modified_ns)));
+    out.set("generation", from.generation);
+    if (!from.marks.empty()) out.set("marks", text_of_marks(from.marks));
+    if (from.inside) out.set("inside", true);
     for (std::size_t each = 0; each < 2; ++each) {
-        if (from.given[each] > from.offset) out.put_number(stream_keys[each], from.given[each]);
-        if (from.skips[each]) out.put_true(skip_keys[each]);
+        if (from.given[each] > from.offset) out.set(stream_keys[each], from.given[each]);
+        if (from.skips[each]) out.set(skip_keys[each], true);
     }
-    if (from.gone) out.put_true("gone");
-    if (from.copied) out.put_true("copied");
-    if (from.rotated) out.put_true("rotated");
-    return out.take();
+    if (from.gone) out.set("gone", true);
+    if (from.copied) out.set("copied", true);
+    if (from.rotated) out.set("rotated", true);
+    return stored_text(out);
 }
 
 std::optional<position> decode_position(std::string_view partition, std::string_view offset) {
-    const auto key = flat_object::parse(partition);
-    const auto from = flat_object::parse(offset);
+    const auto key = json::value::parse(partition);
+    const auto from = json::value::parse(offset);
     if (!key || !from) return std::nullopt;
-    const auto id = text_of(*key, "file");
-    const auto path = text_of(*from, "path");
-    const auto at = from->number("position");
+    const auto id = name_at(*key, "file");
+    const auto path = name_at(*from, "path");
+    const auto at = number_at(*from, "position");
     if (!id || !path || !at || *at > offset_max) return std::nullopt;
     position out;
     out.id = *id;
     out.path = *path;
-    out.log = text_of(*from, "log").value_or(*path);
+    out.log = name_at(*from, "log").value_or(*path);
     out.offset = *at;
     out.file.device = number_or_zero(*from, "device");
     out.file.inode = number_or_zero(*from, "inode");
@@ -140,39 +178,43 @@ std::optional<position> decode_position(std::string_view partition, std::string_
                 out.head_hash);
     decode_hash(*from, "tail", std::min<std::uint64_t>(tail_bytes, *at), out.tail_length,
                 out.tail_hash);
-    const auto name = from->text("encoding").value_or("plain");
+    const auto& stored = (*from)["encoding"];
+    const auto name = stored.is_string() ? stored.string() : "plain";
     const auto* const known = std::ranges::find(encodings, name);
     if (known == encodings.end()) return std::nullopt;
     out.as = static_cast<encoding>(known - encodings.begin());
     out.size = number_or_zero(*from, "size");
     out.modified_ns = static_cast<std::int64_t>(number_or_zero(*from, "modified_ns"));
     out.generation = number_or_zero(*from, "generation");
-    out.marks = marks_of(from->text("marks").value_or(""), *at);
-    out.inside = from->boolean("inside");
+    out.marks = marks_of((*from)["marks"].string(), *at);
+    out.inside = (*from)["inside"].is_true();
     for (std::size_t each = 0; each < 2; ++each) {
         out.given[each] = number_or_zero(*from, stream_keys[each]);
-        out.skips[each] = from->boolean(skip_keys[each]);
+        out.skips[each] = (*from)[skip_keys[each]].is_true();
     }
-    out.gone = from->boolean("gone");
-    out.copied = from->boolean("copied");
-    out.rotated = from->boolean("rotated");
+    out.gone = (*from)["gone"].is_true();
+    out.copied = (*from)["copied"].is_true();
+    out.rotated = (*from)["rotated"].is_true();
     return out;
 }
 
 std::string partition_of(const watch_mark& from) {
-    return object_writer().put_text("paths", from.pattern).take();
+    auto out = json::value::object();
+    set_name(out, "paths", from.pattern);
+    return stored_text(out);
 }
 
 std::string offset_of(const watch_mark& from) {
-    return object_writer().put_wide("since_ns", static_cast<std::uint64_t>(from.since_ns)).take();
+    const auto since_ns = std::to_string(static_cast<std::uint64_t>(from.since_ns));
+    return stored_text(json::value::object({{"since_ns", since_ns}}));
 }
 
 std::optional<watch_mark> decode_mark(std::string_view partition, std::string_view offset) {
-    const auto key = flat_object::parse(partition);
-    const auto from = flat_object::parse(offset);
+    const auto key = json::value::parse(partition);
+    const auto from = json::value::parse(offset);
     if (!key || !from) return std::nullopt;
-    const auto pattern = text_of(*key, "paths");
-    const auto since = from->number("since_ns");
+    const auto pattern = name_at(*key, "paths");
+    const auto since = number_at(*from, "since_ns");
     if (!pattern || !since) return std::nullopt;
     return watch_mark{*pattern, static_cast<std::int64_t>(*since)};
 }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/json/escape.hpp"
 #include "base/text/utf8.hpp"
 #include "connectors/file/source/content_hash.hpp"
-#include "connectors/file/source/flat_json.hpp"
 #include "connectors/file/source/join.hpp"
 
 namespace weir::connectors::file {
@@ -171,7 +171,7 @@ std::string_view reader::container_text(const container_event& event) {
     }
     for (const auto part : event.parts) {
         if (plain && escaped) {
-            (void)append_unescaped(scratch_, part);
+            base::json::append_unescaped(scratch_, part);
         } else {
             scratch_ += !plain && escaped && part == "\n" ? std::string_view("\\n") : part;
         }
@@ -206,7 +206,7 @@ bool reader::deliver_container(segment& at, bool last) {
         if (!starts_) return true;
         if (!line.before.starts_with('{')) return starts_->matches(line.text);
         scratch_.clear();
-        (void)append_unescaped(scratch_, line.text);
+        base::json::append_unescaped(scratch_, line.text);
         return starts_->matches(scratch_);
     };
     const auto longest = settings_.line_bytes_max + around_bytes_max;

@@ -8,6 +8,9 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
+
 namespace weir::connectors::file {
 namespace {
 
@@ -50,7 +53,7 @@ std::string plain_name(std::string_view name) {
     std::string out;
     for (const auto each : name) {
         if (each == '-' || each == '_' || each == ' ') continue;
-        out += each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
+        out += base::lower(each);
     }
     return out;
 }
@@ -142,7 +145,7 @@ void text_encoding::append(std::string& out, std::string_view text) const {
 
 text_mark mark_of(std::string_view first) {
     using namespace std::string_view_literals;
-    if (first.starts_with("\xef\xbb\xbf")) return {.encoding = "utf-8", .size = 3};
+    if (first.starts_with(base::byte_order_mark)) return {.encoding = "utf-8", .size = 3};
     if (first.starts_with("\xff\xfe")) return {.encoding = "utf-16le", .size = 2};
     if (first.starts_with("\xfe\xff")) return {.encoding = "utf-16be", .size = 2};
     // What goes on where a file with a mark was copied and truncated: two letters of ASCII.

@@ -99,11 +99,10 @@ bool consumer_group::resolve_regexes(time_ms now, effects& out) {
     }
     bool changed = false;
     for (const auto& pattern : wanted) {
-        const topic_regex regex(pattern);
         std::set<std::string> topics;
-        if (!regex.problem()) {
+        if (const auto regex = compile_topic_regex(pattern)) {
             cluster_->for_each_topic([&](const std::string& name) {
-                if (regex.matches(name)) topics.insert(name);
+                if (regex->matches_whole(name)) topics.insert(name);
             });
         }
         const auto known = regexes_.find(pattern);

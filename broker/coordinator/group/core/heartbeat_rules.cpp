@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "broker/coordinator/group/core/consumer_member.hpp"
 #include "broker/coordinator/group/core/topic_regex.hpp"
 
@@ -9,10 +10,6 @@ namespace weir::broker::coordinator::group {
 namespace {
 
 constexpr std::int16_t first_version_with_own_ids = 1;
-
-bool is_blank(const std::string& text) {
-    return std::ranges::all_of(text, [](unsigned char each) { return each <= ' '; });
-}
 
 refusal invalid(const char* message) {
     return {.code = error_code::invalid_request, .message = message};
@@ -54,12 +51,14 @@ std::optional<refusal> refuse_heartbeat(const protocol::consumer_group_heartbeat
     const auto epoch = request.member_epoch;
     const bool id_required =
         version >= first_version_with_own_ids || epoch > joining_epoch || epoch == leaving_epoch;
-    if (id_required && is_blank(request.member_id)) return invalid("MemberId can't be empty.");
-    if (is_blank(request.group_id)) return invalid("GroupId can't be empty.");
-    if (request.instance_id && is_blank(*request.instance_id)) {
+    if (id_required && base::java_trim(request.member_id).empty())
+        return invalid("MemberId can't be empty.");
+    if (base::java_trim(request.group_id).empty()) return invalid("GroupId can't be empty.");
+    if (request.instance_id && base::java_trim(*request.instance_id).empty()) {
         return invalid("InstanceId can't be empty.");
     }
-    if (request.rack_id && is_blank(*request.rack_id)) return invalid("RackId can't be empty.");
+    if (request.rack_id && base::java_trim(*request.rack_id).empty())
+        return invalid("RackId can't be empty.");
     if (epoch == joining_epoch) {
         if (auto refused = refuse_join(request)) return refused;
     } else if (epoch == static_leaving_epoch) {
@@ -89,11 +88,11 @@ std::optional<refusal> refuse_subscription(
     }
     const auto& regex = request.subscribed_topic_regex;
     if (!regex || regex->empty()) return std::nullopt;
-    const auto problem = topic_regex(*regex).problem();
-    if (!problem) return std::nullopt;
+    const auto compiled = compile_topic_regex(*regex);
+    if (compiled) return std::nullopt;
     return refusal{.code = error_code::invalid_regular_expression,
                    .message = "SubscribedTopicRegex `" + *regex +
-                              "` is not a valid regular expression: " + *problem + "."};
+                              "` is not a valid regular expression: " + compiled.error() + "."};
 }
 
 std::optional<refusal> refuse_when_full(std::size_t size, const consumer_group_options& options) {

@@ -1,26 +1,15 @@
-// topic_regex: a subscription by regular expression (RE2's syntax, which takes time linear in the
-// name). The gateway to the library; pure.
+// topic_regex: the regular expression with which a member subscribes. Pure.
 #pragma once
 
-#include <memory>
-#include <optional>
+#include <expected>
 #include <string>
+#include <string_view>
+
+#include "base/text/regex.hpp"
 
 namespace weir::broker::coordinator::group {
 
-class topic_regex {
-  public:
-    explicit topic_regex(const std::string& pattern);
-    ~topic_regex();
-
-    // What is wrong with the pattern; nothing when it can be used.
-    std::optional<std::string> problem() const;
-    // The whole name matches. Only with a pattern that has no problem.
-    bool matches(const std::string& name) const;
-
-  private:
-    struct compiled;
-    std::unique_ptr<compiled> inside_;
-};
+// The error is in Kafka's words.
+std::expected<base::regex, std::string> compile_topic_regex(std::string_view pattern);
 
 }  // namespace weir::broker::coordinator::group

@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
-#include "connectors/file/source/flat_json.hpp"
 
 namespace weir::connectors::file {
 namespace {
