@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "connect/sdk/plugin.hpp"
-#include "connectors/http/client.hpp"
+#include "connect/http/client/client.hpp"
 #include "connectors/http/credentials.hpp"
 
 namespace weir::connectors::http {

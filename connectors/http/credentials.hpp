@@ -8,7 +8,7 @@
 
 #include "connectors/http/json_reply.hpp"
 #include "connectors/http/retry_policy.hpp"
-#include "connectors/http/url.hpp"
+#include "connect/http/client/url.hpp"
 
 namespace weir::connectors::http {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "connect/sdk/plugin.hpp"
-#include "connectors/http/client.hpp"
+#include "connect/http/client/client.hpp"
 #include "connectors/http/dispatch.hpp"
 #include "connectors/http/fact_finder.hpp"
 #include "connectors/http/judge.hpp"

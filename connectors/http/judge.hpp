@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "connectors/http/client.hpp"
+#include "connect/http/client/client.hpp"
 #include "connectors/http/dispatch.hpp"
 #include "connectors/http/json_reply.hpp"
 

@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "connectors/http/json_text.hpp"
-#include "connectors/http/url.hpp"
+#include "connect/http/client/url.hpp"
 
 namespace weir::connectors::http {
 

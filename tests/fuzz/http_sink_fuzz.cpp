@@ -5,7 +5,7 @@
 #include "connectors/http/json_text.hpp"
 #include "connectors/http/record_template.hpp"
 #include "connectors/http/retry_policy.hpp"
-#include "connectors/http/url.hpp"
+#include "connect/http/client/url.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {

@@ -1,6 +1,6 @@
 // Goal: a name with several addresses is as good as the best of them. Method: 127.0.0.2 refuses, or
 // takes connections and never answers; a server of this process is behind 127.0.0.1.
-#include "connectors/http/client.hpp"
+#include "connect/http/client/client.hpp"
 
 #include <gtest/gtest.h>
 

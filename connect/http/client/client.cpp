@@ -1,4 +1,4 @@
-#include "connectors/http/client.hpp"
+#include "connect/http/client/client.hpp"
 
 #include <openssl/ssl.h>
 

@@ -1,4 +1,4 @@
-#include "connectors/http/url.hpp"
+#include "connect/http/client/url.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-#include "connectors/http/url.hpp"
+#include "connect/http/client/url.hpp"
 
 namespace weir::connectors::http {
 
