@@ -3,7 +3,6 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(libpq REQUIRED IMPORTED_TARGET GLOBAL libpq)
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_library(RE2_LIBRARY re2 REQUIRED)
 
 # A list for each folder.
 set(postgres_database_files database/catalogue.cpp database/catalogue_publications.cpp
@@ -15,7 +14,7 @@ set(postgres_publication_files source/publication/findings.cpp source/publicatio
 set(postgres_pgoutput_files source/pgoutput/decoder.cpp source/pgoutput/relation_cache.cpp)
 set(postgres_stream_files source/stream/assembler.cpp source/stream/spill_disk.cpp
   source/stream/transaction_log.cpp)
-set(postgres_slot_files source/slot/json.cpp source/slot/position.cpp source/slot/statements.cpp
+set(postgres_slot_files source/slot/position.cpp source/slot/statements.cpp
   source/slot/verdict.cpp)
 set(postgres_types_files types/codec.cpp types/decode.cpp types/initial.cpp types/placeholder.cpp
   types/schema_book.cpp types/shape_values.cpp types/text_bytes.cpp types/text_decimal.cpp
@@ -39,7 +38,7 @@ weir_connector(postgres
   ${postgres_database_files} ${postgres_pgoutput_files} ${postgres_stream_files}
   ${postgres_slot_files} ${postgres_types_files} ${postgres_events_files} ${postgres_rules_files}
   ${postgres_publication_files} ${postgres_snapshot_files} ${postgres_files}
-  LINK ${RE2_LIBRARY} OpenSSL::Crypto PkgConfig::libpq Threads::Threads)
+  LINK weir_regex OpenSSL::Crypto PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

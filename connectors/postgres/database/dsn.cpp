@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -25,7 +27,7 @@ std::vector<std::string> split(std::string_view list) {
 }
 
 bool is_number(std::string_view text) {
-    return text.find_first_not_of("0123456789") == text.npos;
+    return std::ranges::all_of(text, base::is_digit);
 }
 
 // Whether the part before the first / ends in what is no port.

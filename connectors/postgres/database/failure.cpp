@@ -4,6 +4,8 @@
 #include <array>
 #include <optional>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -11,7 +13,7 @@ constexpr std::size_t text_max = 1500;
 
 bool is_sqlstate(std::string_view text) {
     return text.size() == 5 && std::ranges::all_of(text, [](char each) {
-               return (each >= '0' && each <= '9') || (each >= 'A' && each <= 'Z');
+               return base::is_digit(each) || base::is_upper(each);
            });
 }
 

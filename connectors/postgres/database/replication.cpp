@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/time/clock.hpp"
 #include "connectors/postgres/database/copy_message.hpp"
 
 namespace weir::connectors::postgres {
@@ -16,12 +17,6 @@ constexpr milliseconds step{100};
 constexpr std::int64_t dense_from = 10;
 constexpr milliseconds density_window{4};
 constexpr milliseconds gathering{1};
-
-std::int64_t wall_us() {
-    return std::chrono::duration_cast<std::chrono::microseconds>(
-               std::chrono::system_clock::now().time_since_epoch())
-        .count();
-}
 
 }  // namespace
 
@@ -216,7 +211,7 @@ bool replication::holds_up_server(clock::time_point now) {
 std::optional<database_error> replication::report(bool wants_reply) {
     reported_ = {flushed_};
     reported_at_ = clock::now();
-    const auto update = status_update(reported_, wall_us(), wants_reply);
+    const auto update = status_update(reported_, base::wall_us(), wants_reply);
     auto sent = session_->send({update.data(), update.size()});
     if (!sent) return sent.error();
     return std::nullopt;

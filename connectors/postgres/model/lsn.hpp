@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 
 struct lsn {
@@ -23,10 +25,7 @@ inline std::string to_text(lsn of) {
     char* at = std::to_chars(room, room + 8, of.bytes >> 32, 16).ptr;
     *at++ = '/';
     at = std::to_chars(at, room + sizeof(room), of.bytes & 0xffffffff, 16).ptr;
-    for (char* each = room; each != at; ++each) {
-        if (*each >= 'a') *each = static_cast<char>(*each - 'a' + 'A');
-    }
-    return {room, at};
+    return base::upper(std::string_view(room, at));
 }
 
 // Nothing for what is no LSN.

@@ -6,6 +6,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/text/ascii.hpp"
+#include "base/time/clock.hpp"
 #include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/check.hpp"
@@ -30,15 +32,13 @@ std::string written(std::string_view name) {
     const bool is_plain =
         !name.empty() &&
         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_0123456789") == name.npos &&
-        (name[0] < '0' || name[0] > '9');
+        !base::is_digit(name[0]);
     return is_plain ? std::string(name) : connection::identifier(name);
 }
 
 // One that another session's leftover does not have.
 std::string name_for_reading(const std::string& slot) {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    const auto number = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-    return slot.substr(0, 40) + "_reads_" + std::to_string(number);
+    return slot.substr(0, 40) + "_reads_" + std::to_string(base::wall_ms());
 }
 
 // The position has it with each commit: of many, the oldest one stands for all.

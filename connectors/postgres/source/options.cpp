@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/text/ascii.hpp"
 #include "connectors/postgres/source/option_table.hpp"
 
 namespace weir::connectors::postgres {
@@ -148,7 +149,7 @@ class settings_reader {
                 at += twice ? 1 : 0;
                 continue;
             }
-            if (one.find_first_not_of(" \n\t") != one.npos) out_.initial_statements.push_back(one);
+            if (!base::trim(one, " \n\t").empty()) out_.initial_statements.push_back(one);
             one.clear();
         }
     }
@@ -206,11 +207,8 @@ class settings_reader {
     // What Postgres takes as the name of a slot.
     std::string own_name() const {
         std::string out = "weir_";
-        for (const char each : out_.component) {
-            const bool upper = each >= 'A' && each <= 'Z';
-            const bool plain = (each >= 'a' && each <= 'z') || (each >= '0' && each <= '9');
-            out += upper ? static_cast<char>(each - 'A' + 'a') : plain ? each : '_';
-        }
+        for (const char each : out_.component)
+            out += base::is_alphanumeric(each) ? base::lower(each) : '_';
         constexpr std::size_t name_size_max = 63;
         return out.substr(0, name_size_max);
     }
@@ -525,7 +523,7 @@ class settings_reader {
         while (!rest.empty()) {
             const auto one = rest.substr(0, rest.find(';'));
             rest.remove_prefix(std::min(one.size() + 1, rest.size()));
-            if (one.find_first_not_of(' ') == one.npos) continue;
+            if (base::trim(one, " ").empty()) continue;
             const auto colon = one.rfind(':');
             const auto names =
                 colon == one.npos ? std::vector<std::string>() : split_list(one.substr(colon + 1));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/time/clock.hpp"
 #include "connectors/postgres/source/check.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
@@ -23,12 +24,6 @@ constexpr milliseconds tables_again{10'000};
 constexpr milliseconds claim_wait{5};
 constexpr std::size_t snapshot_records = 8192;
 constexpr std::size_t snapshot_bytes = 1 << 20;
-
-std::int64_t wall_us() {
-    return std::chrono::duration_cast<std::chrono::microseconds>(
-               std::chrono::system_clock::now().time_since_epoch())
-        .count();
-}
 
 }  // namespace
 
@@ -107,7 +102,7 @@ void postgres_source::close() {
 
 sdk::outcome postgres_source::fail(const open_failure& why) {
     close();
-    metrics_.publish(wall_us());
+    metrics_.publish(base::wall_us());
     // The next try looks for a way around it, once.
     if (why.lacks_publication && !std::exchange(lacked_publication_, true)) {
         lacks_publication_ = true;
@@ -162,7 +157,7 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
     if (!positions_.empty() && given_) unconfirmed_.push_back({batches_, given_->at});
     into.positions = positions_;
     metrics_.counts().log_end = watch_.log_end();
-    metrics_.publish(wall_us());
+    metrics_.publish(base::wall_us());
     if (const auto* reads = events_ ? events_->backfilling() : nullptr)
         metrics_.publish_backfill(reads->progress());
     host_.set_problem(backfill_problem());
@@ -447,7 +442,7 @@ std::size_t postgres_source::records_max() const {
 
 sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_batch& into) {
     const auto until = clock::now() + timeout;
-    const change_place at = {.at = opened_.at.at, .now_us = wall_us()};
+    const change_place at = {.at = opened_.at.at, .now_us = base::wall_us()};
     const transaction_context in = {.id = opened_.snapshot_transaction, .committed_us = at.now_us};
     auto& counts = metrics_.counts();
     bool ends = false;
@@ -568,7 +563,7 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
                                   now - heartbeat_given_at_ >= settings_.heartbeat;
     if (heartbeat_is_due) {
         heartbeat_given_at_ = now;
-        writer_->heartbeat(wall_us());
+        writer_->heartbeat(base::wall_us());
     }
     const auto failed =
         events_->fill(timeout, static_cast<std::size_t>(settings_.batch_records_max));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/time/clock.hpp"
 #include "connectors/postgres/database/copy_message.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
 
@@ -23,12 +24,6 @@ constexpr std::int64_t behind_us = 1'000'000;
 constexpr milliseconds wait_behind{5};
 constexpr milliseconds wait_within{2};
 constexpr oid first_type_of_users = 16384;
-
-std::int64_t wall_us() {
-    return std::chrono::duration_cast<std::chrono::microseconds>(
-               std::chrono::system_clock::now().time_since_epoch())
-        .count();
-}
 
 open_failure wrong(std::string text) {
     return {.text = "invalid replication stream: " + std::move(text)};
@@ -94,12 +89,12 @@ bool stream_events::is_full(std::size_t records_max) const {
 
 std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_t records_max) {
     const auto until = clock::now() + timeout;
-    now_us_ = wall_us();
+    now_us_ = base::wall_us();
     auto& counts = with_.counted->counts();
     for (std::uint32_t count = 1; !is_full(records_max) && !is_at_stop_; ++count) {
         if (count % messages_a_look == 0) {
             if (clock::now() >= until) break;
-            now_us_ = wall_us();
+            now_us_ = base::wall_us();
         }
         if (assembler_.is_replaying()) {
             auto item = assembler_.next();
@@ -114,7 +109,7 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
                 return failure_from(*failed, "the replication stream failed");
             break;
         }
-        if (waits) now_us_ = wall_us();
+        if (waits) now_us_ = base::wall_us();
         if (auto failed = take(*message)) return failed;
     }
     counts.caught_up = !has_more();

@@ -13,12 +13,14 @@
 #include <string_view>
 #include <vector>
 
+#include "connect/data/arena.hpp"
 #include "connectors/postgres/model/relation.hpp"
-#include "connectors/postgres/types/arena.hpp"
 #include "connectors/postgres/types/schema_book.hpp"
 #include "connectors/postgres/types/value_options.hpp"
 
 namespace weir::connectors::postgres {
+
+using connect::data::arena;
 
 enum class form : std::uint8_t {
     text,

@@ -179,7 +179,7 @@ class decoding {
         for (const char each : read->unscaled)
             number = static_cast<std::int64_t>(static_cast<std::uint64_t>(number) << 8U |
                                                static_cast<unsigned char>(each));
-        char* const begin = memory_.take(48);
+        char* const begin = memory_.take_text(48);
         char* const end = write_scaled(number, begin);
         if (with_.is == form::money_text) return give_written(begin, end);
         double value = 0;
@@ -259,7 +259,7 @@ class decoding {
         if (!days) return not_read;
         if (with_.is == form::date_iso) {
             if (is_infinite(*days)) return infinite_text(*days);
-            char* const begin = memory_.take(iso_size_max);
+            char* const begin = memory_.take_text(iso_size_max);
             char* end = write_iso_date(*days, begin);
             *end++ = 'Z';
             return give_written(begin, end);
@@ -286,7 +286,7 @@ class decoding {
         }
     }
     failure iso_time(std::int64_t us) {
-        char* const begin = memory_.take(iso_size_max);
+        char* const begin = memory_.take_text(iso_size_max);
         char* end = write_iso_time(us, -1, begin);
         *end++ = 'Z';
         return give_written(begin, end);
@@ -324,7 +324,7 @@ class decoding {
                 break;
         }
         if (infinity) return infinite_text(*us);
-        char* const begin = memory_.take(iso_size_max);
+        char* const begin = memory_.take_text(iso_size_max);
         char* end = write_iso_timestamp(*us, with_.digits, begin);
         *end++ = 'Z';
         return give_written(begin, end);
@@ -338,7 +338,7 @@ class decoding {
         const auto read = parse_interval(text);
         if (!read) return not_read;
         if (with_.is == form::interval_iso) {
-            char* const begin = memory_.take(iso_size_max);
+            char* const begin = memory_.take_text(iso_size_max);
             return give_written(begin, write_iso_interval(*read, begin));
         }
         const auto us = interval_us(*read);

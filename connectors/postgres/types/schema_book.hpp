@@ -8,10 +8,12 @@
 #include <utility>
 #include <vector>
 
+#include "connect/data/arena.hpp"
 #include "connect/sdk/values.hpp"
-#include "connectors/postgres/types/arena.hpp"
 
 namespace weir::connectors::postgres {
+
+using connect::data::arena;
 
 struct schema_parts {
     weir_kind type = WEIR_STRING;

@@ -2,28 +2,27 @@
 
 #include <array>
 
+#include "base/text/ascii.hpp"
+#include "base/text/base64.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
+// A table, because branches on the digits of random bytes are slow.
 constexpr std::array<std::int8_t, 256> hex_values = [] {
     std::array<std::int8_t, 256> out = {};
-    out.fill(-1);
-    for (int digit = 0; digit < 10; ++digit)
-        out[static_cast<std::size_t>('0' + digit)] = static_cast<std::int8_t>(digit);
-    for (int digit = 0; digit < 6; ++digit) {
-        out[static_cast<std::size_t>('a' + digit)] = static_cast<std::int8_t>(10 + digit);
-        out[static_cast<std::size_t>('A' + digit)] = static_cast<std::int8_t>(10 + digit);
-    }
+    for (std::size_t byte = 0; byte < out.size(); ++byte)
+        out[byte] = static_cast<std::int8_t>(base::hex_value(static_cast<char>(byte)));
     return out;
 }();
 
-int hex_value(char of) {
-    return hex_values[static_cast<unsigned char>(of)];
+int look_up_hex(char digit) {
+    return hex_values[static_cast<unsigned char>(digit)];
 }
 
 // \ooo and \\ in the older form.
 std::optional<std::string_view> parse_escaped(std::string_view text, arena& memory) {
-    char* const begin = memory.take(text.size());
+    char* const begin = memory.take_text(text.size());
     char* out = begin;
     for (std::size_t at = 0; at < text.size(); ++at) {
         if (text[at] != '\\') {
@@ -51,11 +50,11 @@ std::optional<std::string_view> parse_escaped(std::string_view text, arena& memo
 
 std::optional<std::string_view> parse_hex(std::string_view text, arena& memory) {
     if (text.size() % 2 != 0) return std::nullopt;
-    char* const out = memory.take(text.size() / 2);
+    char* const out = memory.take_text(text.size() / 2);
     int wrong = 0;  // a negative digit leaves its sign here
     for (std::size_t index = 0; index < text.size(); index += 2) {
-        const int high = hex_value(text[index]);
-        const int low = hex_value(text[index + 1]);
+        const int high = look_up_hex(text[index]);
+        const int low = look_up_hex(text[index + 1]);
         wrong |= high | low;
         out[index / 2] =
             static_cast<char>(static_cast<unsigned>(high) << 4U | static_cast<unsigned>(low));
@@ -73,7 +72,7 @@ std::optional<std::string_view> parse_bits(std::string_view text, arena& memory)
     const auto first = text.find('1');
     const auto count = first == text.npos ? 0 : text.size() - first;
     const auto size = (count + 7) / 8;
-    char* const out = memory.take(size);
+    char* const out = memory.take_text(size);
     if (size != 0) std::memset(out, 0, size);
     for (std::size_t index = 0; index < text.size(); ++index) {
         if (text[index] != '0' && text[index] != '1') return std::nullopt;
@@ -86,29 +85,16 @@ std::optional<std::string_view> parse_bits(std::string_view text, arena& memory)
 }
 
 std::string_view base64_of(std::string_view bytes, bool url_safe, arena& memory) {
-    static constexpr std::string_view plain =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    static constexpr std::string_view safe =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    const auto letters = url_safe ? safe : plain;
-    const auto size = (bytes.size() + 2) / 3 * 4;
-    char* const begin = memory.take(size);
-    char* out = begin;
-    for (std::size_t at = 0; at < bytes.size(); at += 3) {
-        const auto count = std::min<std::size_t>(3, bytes.size() - at);
-        std::uint32_t word = 0;
-        for (std::size_t index = 0; index < 3; ++index)
-            word =
-                word << 8U | (index < count ? static_cast<unsigned char>(bytes[at + index]) : 0U);
-        for (std::size_t index = 0; index < 4; ++index)
-            *out++ = index <= count ? letters[word >> (18 - 6 * index) & 63U] : '=';
-    }
-    return {begin, size};
+    const auto size = base::base64_size(bytes.size());
+    char* const out = memory.take_text(size);
+    base::write_base64(bytes, out,
+                       url_safe ? base::base64_alphabet::url : base::base64_alphabet::standard);
+    return {out, size};
 }
 
 std::string_view hex_of(std::string_view bytes, arena& memory) {
     static constexpr std::string_view digits = "0123456789abcdef";
-    char* const out = memory.take(bytes.size() * 2);
+    char* const out = memory.take_text(bytes.size() * 2);
     for (std::size_t index = 0; index < bytes.size(); ++index) {
         const auto byte = static_cast<unsigned char>(bytes[index]);
         out[index * 2] = digits[byte >> 4U];

@@ -6,9 +6,11 @@
 #include <optional>
 #include <string_view>
 
-#include "connectors/postgres/types/arena.hpp"
+#include "connect/data/arena.hpp"
 
 namespace weir::connectors::postgres {
+
+using connect::data::arena;
 
 // "\xdeadbeef", or the older form with \ooo for what is not printed.
 std::optional<std::string_view> parse_bytea(std::string_view text, arena& memory);

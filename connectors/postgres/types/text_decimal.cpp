@@ -1,23 +1,19 @@
 #include "connectors/postgres/types/text_decimal.hpp"
 
-#include <cctype>
+#include <algorithm>
+
+#include "base/text/ascii.hpp"
+#include "connect/data/decimal.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
-bool is_digit(char of) {
-    return of >= '0' && of <= '9';
-}
+using base::is_digit;
+using connect::data::decimal_digits;
+using connect::data::unscaled_bytes;
 
-// Digits before and behind the point.
-struct number_parts {
-    bool negative = false;
-    std::string_view whole;
-    std::string_view fraction;
-};
-
-std::optional<number_parts> parts_of(std::string_view text) {
-    number_parts out;
+std::optional<decimal_digits> parts_of(std::string_view text) {
+    decimal_digits out;
     if (text.starts_with('-') || text.starts_with('+')) {
         out.negative = text.front() == '-';
         text.remove_prefix(1);
@@ -37,63 +33,6 @@ std::optional<number_parts> parts_of(std::string_view text) {
     return out;
 }
 
-// Two's complement of the magnitude in `words`, least significant first.
-std::string_view bytes_of(std::span<const std::uint32_t> words, bool negative, arena& memory) {
-    const auto size = words.size() * 4 + 1;
-    auto* const bytes = memory.take(size);
-    std::uint32_t carry = negative ? 1 : 0;
-    for (std::size_t index = 0; index < size; ++index) {
-        const auto word = index / 4 < words.size() ? words[index / 4] : 0;
-        auto byte = word >> (index % 4 * 8) & 0xffU;
-        if (negative) {
-            byte = (~byte & 0xffU) + carry;
-            carry = byte >> 8U;
-        }
-        bytes[size - 1 - index] = static_cast<char>(byte & 0xffU);
-    }
-    std::size_t first = 0;
-    const auto is_sign = [&](std::size_t at) {
-        const bool high = (static_cast<std::uint8_t>(bytes[at + 1]) & 0x80U) != 0;
-        return static_cast<std::uint8_t>(bytes[at]) == (high ? 0xffU : 0U);
-    };
-    while (first + 1 < size && is_sign(first))
-        ++first;
-    return {bytes + first, size - first};
-}
-
-// The digits of both parts, and `zeros` more.
-std::string_view unscaled_of(const number_parts& of, std::size_t zeros, arena& memory) {
-    const auto count = of.whole.size() + of.fraction.size() + zeros;
-    const std::span<std::uint32_t> room = memory.take_array<std::uint32_t>(count / 9 + 2);
-    std::size_t used = 0;
-    std::uint64_t part = 0;
-    std::uint64_t factor = 1;
-    const auto add = [&] {
-        std::uint64_t carry = part;
-        for (std::size_t index = 0; index < used; ++index) {
-            carry += room[index] * factor;
-            room[index] = static_cast<std::uint32_t>(carry);
-            carry >>= 32U;
-        }
-        if (carry != 0) room[used++] = static_cast<std::uint32_t>(carry);
-        part = 0;
-        factor = 1;
-    };
-    const auto digit = [&](char each) {
-        part = part * 10 + static_cast<std::uint64_t>(each - '0');
-        factor *= 10;
-        if (factor == 1'000'000'000) add();
-    };
-    for (const char each : of.whole)
-        digit(each);
-    for (const char each : of.fraction)
-        digit(each);
-    for (std::size_t index = 0; index < zeros; ++index)
-        digit('0');
-    add();
-    return bytes_of(room.first(used), of.negative, memory);
-}
-
 }  // namespace
 
 std::optional<decimal> parse_decimal(std::string_view text, int scale, arena& memory) {
@@ -110,8 +49,8 @@ std::optional<decimal> parse_decimal(std::string_view text, int scale, arena& me
         if (parts->fraction.back() != '0') return std::nullopt;
         parts->fraction.remove_suffix(1);
     }
-    const auto zeros = digits - parts->fraction.size();
-    return decimal{unscaled_of(*parts, zeros, memory), scale};
+    parts->zeros = digits - parts->fraction.size();
+    return decimal{unscaled_bytes(*parts, memory), scale};
 }
 
 std::optional<decimal> parse_decimal(std::string_view text, arena& memory) {
@@ -119,7 +58,7 @@ std::optional<decimal> parse_decimal(std::string_view text, arena& memory) {
     if (!parts) return std::nullopt;
     while (parts->fraction.ends_with('0'))
         parts->fraction.remove_suffix(1);
-    return decimal{unscaled_of(*parts, 0, memory), static_cast<int>(parts->fraction.size())};
+    return decimal{unscaled_bytes(*parts, memory), static_cast<int>(parts->fraction.size())};
 }
 
 std::optional<decimal> parse_money(std::string_view text, int scale, arena& memory) {
@@ -140,11 +79,12 @@ std::optional<decimal> parse_money(std::string_view text, int scale, arena& memo
         behind != std::string_view::npos && behind < size &&
         (behind == static_cast<std::size_t>(std::max(scale, 0)) || (behind != 3 && behind != 0));
     const auto whole = size - (has_fraction ? behind : 0);
-    number_parts parts{plain[0] == '-', {plain + 1, whole - 1}, {plain + whole, size - whole}};
+    decimal_digits parts{plain[0] == '-', {plain + 1, whole - 1}, {plain + whole, size - whole}};
     if (size == 1) return std::nullopt;
     const auto digits = static_cast<std::size_t>(std::max(scale, 0));
     if (parts.fraction.size() > digits) return std::nullopt;
-    return decimal{unscaled_of(parts, digits - parts.fraction.size(), memory), scale};
+    parts.zeros = digits - parts.fraction.size();
+    return decimal{unscaled_bytes(parts, memory), scale};
 }
 
 }  // namespace weir::connectors::postgres

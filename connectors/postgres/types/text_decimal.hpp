@@ -7,9 +7,11 @@
 #include <optional>
 #include <string_view>
 
-#include "connectors/postgres/types/arena.hpp"
+#include "connect/data/arena.hpp"
 
 namespace weir::connectors::postgres {
+
+using connect::data::arena;
 
 // Digits cost the square of their number.
 inline constexpr std::size_t decimal_digits_max = 20'000;

@@ -1,8 +1,11 @@
 #include "connectors/postgres/types/text_nested.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <utility>
+
+#include "base/json/escape.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -22,7 +25,7 @@ std::optional<std::string_view> read_quoted(std::string_view text, std::size_t& 
     at = end + 1;
     const auto raw = text.substr(begin, end - begin);
     if (!escaped) return raw;
-    char* const out = memory.take(raw.size());
+    char* const out = memory.take_text(raw.size());
     char* to = out;
     for (std::size_t index = 0; index < raw.size(); ++index) {
         if (raw[index] == '\\') ++index;
@@ -33,27 +36,13 @@ std::optional<std::string_view> read_quoted(std::string_view text, std::size_t& 
 }
 
 char* write_json_string(std::string_view text, char* out) {
-    static constexpr std::string_view digits = "0123456789ABCDEF";
-    static constexpr std::string_view plain = "\b\t\n\f\r";
-    static constexpr std::string_view letters = "btnfr";
     *out++ = '"';
-    for (const char each : text) {
-        const auto byte = static_cast<unsigned char>(each);
-        const auto known = plain.find(each);
-        if (each == '"' || each == '\\') {
-            *out++ = '\\';
-            *out++ = each;
-        } else if (known != plain.npos) {
-            *out++ = '\\';
-            *out++ = letters[known];
-        } else if (byte < 0x20) {
-            std::memcpy(out, "\\u00", 4);
-            out[4] = digits[byte >> 4U];
-            out[5] = digits[byte & 15U];
-            out += 6;
-        } else {
-            *out++ = each;
-        }
+    while (true) {
+        const auto plain = base::json::plain_size(text.data(), text.size());
+        out = std::ranges::copy(text.substr(0, plain), out).out;
+        if (plain == text.size()) break;
+        out += base::json::write_escape(text[plain], out, base::json::escape_style::jackson);
+        text.remove_prefix(plain + 1);
     }
     *out++ = '"';
     return out;
@@ -181,7 +170,7 @@ std::string_view json_of(std::span<const hstore_pair> pairs, arena& memory) {
     std::size_t most = 2;
     for (const auto& each : pairs)
         most += 8 + each.key.size() * 6 + (each.value ? each.value->size() * 6 : 4);
-    char* const begin = memory.take(most);
+    char* const begin = memory.take_text(most);
     char* out = begin;
     *out++ = '{';
     for (const auto& each : pairs) {
@@ -224,7 +213,7 @@ std::optional<std::span<const double>> parse_numbers(std::string_view text, aren
 
 std::string_view wkb_of(wkb_shape shape, std::span<const double> numbers, arena& memory) {
     const auto size = 1 + 4 + 8 + numbers.size() * sizeof(double);
-    char* const begin = memory.take(size);
+    char* const begin = memory.take_text(size);
     char* out = put(begin, std::uint8_t{1});
     out = put(out, static_cast<std::uint32_t>(shape));
     if (shape == wkb_shape::polygon) out = put(out, std::uint32_t{1});

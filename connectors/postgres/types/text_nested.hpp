@@ -7,9 +7,11 @@
 #include <span>
 #include <string_view>
 
-#include "connectors/postgres/types/arena.hpp"
+#include "connect/data/arena.hpp"
 
 namespace weir::connectors::postgres {
+
+using connect::data::arena;
 
 inline constexpr int array_dimensions_max = 6;  // Postgres's MAXDIM
 

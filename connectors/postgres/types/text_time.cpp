@@ -3,6 +3,9 @@
 #include <charconv>
 #include <cstring>
 
+#include "base/text/ascii.hpp"
+#include "base/time/calendar.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -30,7 +33,7 @@ class reader {
     bool number(int min, int max, std::int64_t& out) {
         const char* const begin = at_;
         out = 0;
-        while (at_ != end_ && at_ - begin < max && *at_ >= '0' && *at_ <= '9')
+        while (at_ != end_ && at_ - begin < max && base::is_digit(*at_))
             out = out * 10 + (*at_++ - '0');
         return at_ - begin >= min;
     }
@@ -40,18 +43,6 @@ class reader {
     const char* at_;
     const char* end_;
 };
-
-std::int64_t floor_divide(std::int64_t of, std::int64_t by) {
-    return of / by - (of % by < 0 ? 1 : 0);
-}
-
-// Years begin with March, so that a leap day is a year's last one.
-std::int64_t days_of(std::int64_t year, std::int64_t month, std::int64_t day) {
-    if (month <= 2) --year;
-    const auto of_year = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
-    return year * 365 + floor_divide(year, 4) - floor_divide(year, 100) + floor_divide(year, 400) +
-           of_year - 719'468;
-}
 
 // A year of up to seven digits, as Postgres has them.
 bool read_date(reader& from, std::int64_t& year, std::int64_t& month, std::int64_t& day) {
@@ -144,7 +135,7 @@ std::optional<std::int64_t> parse_date(std::string_view text) {
     std::int64_t month = 0;
     std::int64_t day = 0;
     if (!read_date(from, year, month, day) || !read_era(from, year)) return std::nullopt;
-    return days_of(year, month, day);
+    return base::days_of_date(year, month, day);
 }
 
 std::optional<std::int64_t> parse_time(std::string_view text) {
@@ -176,7 +167,7 @@ std::optional<std::int64_t> parse_timestamp(std::string_view text) {
         return std::nullopt;
     if (from.is('B') ? !from.take("BC") : false) return std::nullopt;
     if (!read_era(from, year)) return std::nullopt;
-    const auto days = days_of(year, month, day);
+    const auto days = base::days_of_date(year, month, day);
     // Postgres's range, 4714 BC to AD 294276, fits; what does not is none of its timestamps.
     if (days < -106'000'000 || days > 106'000'000) return std::nullopt;
     return days * day_us + us - offset * second_us;
@@ -233,13 +224,7 @@ std::optional<std::int64_t> interval_us(const interval& of) {
 }
 
 char* write_iso_date(std::int64_t days, char* out) {
-    days += 719'468;
-    const auto era = floor_divide(days, 146'097);
-    const auto rest = days - era * 146'097;
-    const auto years = (rest - rest / 1460 + rest / 36'524 - rest / 146'096) / 365;
-    const auto day = rest - (365 * years + years / 4 - years / 100);
-    const auto month = (5 * day + 2) / 153;
-    auto year = era * 400 + years + (month >= 10 ? 1 : 0);
+    auto [year, month, day] = base::date_of_days(days);
     if (year < 0) {
         *out++ = '-';
         year = -year;
@@ -252,9 +237,9 @@ char* write_iso_date(std::int64_t days, char* out) {
         out = write_two(year % 100, write_two(year / 100, out));
     }
     *out++ = '-';
-    out = write_two(month < 10 ? month + 3 : month - 9, out);
+    out = write_two(month, out);
     *out++ = '-';
-    return write_two(day - (153 * month + 2) / 5 + 1, out);
+    return write_two(day, out);
 }
 
 char* write_iso_time(std::int64_t us, int digits, char* out) {
@@ -268,7 +253,7 @@ char* write_iso_time(std::int64_t us, int digits, char* out) {
 }
 
 char* write_iso_timestamp(std::int64_t us, int digits, char* out) {
-    const auto days = floor_divide(us, day_us);
+    const auto days = base::floor_divide(us, day_us);
     out = write_iso_date(days, out);
     *out++ = 'T';
     return write_iso_time(us - days * day_us, digits, out);

@@ -14,6 +14,8 @@
 namespace weir::connectors::postgres {
 namespace {
 
+constexpr std::size_t kept_bytes = std::size_t{16} << 20;  // of the arena, between batches
+
 std::string_view operation_text(operation of) {
     switch (of) {
         case operation::read:
@@ -55,7 +57,7 @@ class event_writer::state {
 
     void start_batch() {
         records_.clear();
-        memory_.clear();
+        memory_.clear(kept_bytes);
         source_.start_batch();
     }
     void types_changed() { ++generation_; }

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::size_t topic_size_max = 249;  // Kafka's
-
-bool is_letter_or_digit(char of) {
-    return (of >= 'a' && of <= 'z') || (of >= 'A' && of <= 'Z') || (of >= '0' && of <= '9');
-}
 
 // A character of UTF-8 off the front; a byte where it is none.
 std::uint32_t take_point(std::string_view& text) {
@@ -36,10 +34,8 @@ void each_unit(std::uint32_t point, const Use& use) {
 }
 
 void add_unit(std::uint32_t unit, std::string& out) {
-    static constexpr std::string_view digits = "0123456789abcdef";
-    out += "_u";
-    for (int shift = 12; shift >= 0; shift -= 4)
-        out += digits[unit >> static_cast<unsigned>(shift) & 15U];
+    const std::string bytes = {static_cast<char>(unit >> 8U), static_cast<char>(unit)};
+    out += "_u" + base::to_hex(bytes);
 }
 
 // Debezium's unicode strategy has three digits where the number has three.
@@ -53,7 +49,7 @@ void add_topic_unit(std::uint32_t unit, std::string& out) {
 std::string topic_name_of_first_release(std::string_view name) {
     std::string out(name);
     for (auto& each : out) {
-        if (!is_letter_or_digit(each) && each != '.' && each != '_' && each != '-') each = '_';
+        if (!base::is_alphanumeric(each) && each != '.' && each != '_' && each != '-') each = '_';
     }
     return out;
 }
@@ -88,7 +84,8 @@ std::string topic_name(std::string_view name, const event_options& by) {
     std::string out;
     while (!name.empty()) {
         const char each = name.front();
-        if (is_letter_or_digit(each) || each == '.' || each == '-' || (each == '_' && !unicode)) {
+        if (base::is_alphanumeric(each) || each == '.' || each == '-' ||
+            (each == '_' && !unicode)) {
             out += each;
             name.remove_prefix(1);
             continue;
@@ -124,9 +121,8 @@ std::string adjusted_name(std::string_view name, name_adjustment mode) {
     std::string out;
     while (!name.empty()) {
         const char each = name.front();
-        const bool is_digit = each >= '0' && each <= '9';
-        const bool begins_with_digit = out.empty() && is_digit;
-        const bool plain = is_letter_or_digit(each) || each == '.' || (each == '_' && !unicode);
+        const bool begins_with_digit = out.empty() && base::is_digit(each);
+        const bool plain = base::is_alphanumeric(each) || each == '.' || (each == '_' && !unicode);
         if (begins_with_digit && !unicode) out += '_';
         if (plain && !(begins_with_digit && unicode)) {
             out += each;

@@ -41,7 +41,7 @@ std::string_view first_characters(std::string_view text, std::uint32_t character
 }  // namespace
 
 std::string_view row_reader::mask(std::uint32_t characters) const {
-    char* const out = memory_.take(characters);
+    char* const out = memory_.take_text(characters);
     std::memset(out, '*', characters);
     return {out, characters};
 }

@@ -66,7 +66,7 @@ weir_value source_block::write(const table_schema* table, const transaction_cont
 std::string_view source_block::sequence_text(const transaction_context* in, lsn at) {
     if (in != nullptr && in->previous_commit) last_commit_ = in->previous_commit;
     const auto previous = in != nullptr ? in->previous_commit : last_commit_;
-    char* const begin = memory_.take(56);
+    char* const begin = memory_.take_text(56);
     char* out = begin;
     const auto number = [&out](std::uint64_t bytes) {
         *out++ = '"';

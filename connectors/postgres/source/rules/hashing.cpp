@@ -5,6 +5,8 @@
 #include <array>
 #include <memory>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -47,13 +49,7 @@ std::optional<std::string> hash_text(const column_change& of, std::string_view t
                       EVP_DigestUpdate(context.get(), text.data(), text.size()) == 1 &&
                       EVP_DigestFinal_ex(context.get(), bytes.data(), &size) == 1;
     if (!done) return std::nullopt;
-    static constexpr std::string_view digits = "0123456789abcdef";
-    std::string out;
-    for (unsigned int index = 0; index < size; ++index) {
-        out += digits[bytes[index] >> 4U];
-        out += digits[bytes[index] & 15U];
-    }
-    return out;
+    return base::to_hex({reinterpret_cast<const char*>(bytes.data()), size});
 }
 
 }  // namespace weir::connectors::postgres

@@ -1,35 +1,15 @@
 #include "connectors/postgres/source/rules/name_pattern.hpp"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <array>
+#include <optional>
+
+#include "base/text/ascii.hpp"
+#include "base/text/glob.hpp"
+#include "base/text/regex.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
-
-// One part of a name. The last * takes as little as it can, and more when the rest does not fit.
-bool part_matches(std::string_view pattern, std::string_view name) {
-    std::size_t at = 0;
-    std::size_t in = 0;
-    std::size_t star = std::string_view::npos;
-    std::size_t after = 0;  // where in the name the text behind the star was tried
-    while (in < name.size()) {
-        if (at < pattern.size() && pattern[at] == '*') {
-            star = at++;
-            after = in;
-        } else if (at < pattern.size() && (pattern[at] == '?' || pattern[at] == name[in])) {
-            ++at;
-            ++in;
-        } else if (star != pattern.npos) {
-            at = star + 1;
-            in = ++after;
-        } else {
-            return false;
-        }
-    }
-    return pattern.find_first_not_of('*', at) == pattern.npos;
-}
 
 // What a pattern of fewer parts leaves out: "orders" is of the schema public, "password" a column
 // of any table, "*" is everything.
@@ -51,12 +31,12 @@ bool glob_matches(std::string_view pattern, std::span<const std::string_view> pa
     const auto missing = missing_part(pattern, parts.size());
     for (std::size_t index = 0; index < parts.size(); ++index) {
         if (index + given < parts.size()) {
-            if (!part_matches(missing, parts[index])) return false;
+            if (!base::glob_matches(missing, parts[index])) return false;
             continue;
         }
         const bool is_last = index + 1 == parts.size();
         const auto dot = is_last ? pattern.npos : pattern.find('.');
-        if (!part_matches(pattern.substr(0, dot), parts[index])) return false;
+        if (!base::glob_matches(pattern.substr(0, dot), parts[index])) return false;
         if (dot != pattern.npos) pattern.remove_prefix(dot + 1);
     }
     return true;
@@ -64,7 +44,7 @@ bool glob_matches(std::string_view pattern, std::span<const std::string_view> pa
 
 struct name_pattern::compiled {
     std::string text;
-    std::unique_ptr<re2::RE2> expression;  // null: a glob
+    std::optional<base::regex> expression;  // none: a glob
 };
 
 std::expected<name_pattern, std::string> name_pattern::compile(std::string_view text, language of) {
@@ -72,15 +52,12 @@ std::expected<name_pattern, std::string> name_pattern::compile(std::string_view 
     made->text = text;
     if (text.empty()) return std::unexpected("an empty pattern matches nothing");
     if (of == language::regular_expression) {
-        re2::RE2::Options options;
-        options.set_log_errors(false);
-        options.set_case_sensitive(false);
-        made->expression =
-            std::make_unique<re2::RE2>(re2::StringPiece(text.data(), text.size()), options);
-        if (!made->expression->ok())
+        auto expression = base::regex::compile(text, {.ignores_case = true});
+        if (!expression)
             return std::unexpected("'" + std::string(text) +
                                    "' is not a valid regular expression (" +
-                                   made->expression->error() + ")");
+                                   expression.error().message + ")");
+        made->expression = std::move(*expression);
     }
     name_pattern out;
     out.compiled_ = std::move(made);
@@ -94,7 +71,7 @@ bool name_pattern::matches(std::span<const std::string_view> parts) const {
         if (!full.empty()) full += '.';
         full += each;
     }
-    return re2::RE2::FullMatch(full, *compiled_->expression);
+    return compiled_->expression->matches_whole(full);
 }
 
 const std::string& name_pattern::text() const {
@@ -105,9 +82,7 @@ std::vector<std::string> split_list(std::string_view text) {
     std::vector<std::string> out;
     std::string item;
     const auto add = [&] {
-        const auto first = item.find_first_not_of(" \t\n\r");
-        if (first != item.npos)
-            out.push_back(item.substr(first, item.find_last_not_of(" \t\n\r") - first + 1));
+        if (const auto trimmed = base::trim(item); !trimmed.empty()) out.emplace_back(trimmed);
         item.clear();
     };
     for (std::size_t at = 0; at < text.size(); ++at) {

@@ -1,5 +1,5 @@
 // name_pattern: names of tables and columns by pattern: globs (ours) and regular expressions
-// (Debezium's, which match the whole name whatever the case). Pure; the gateway to RE2 is the .cpp.
+// (Debezium's, which match the whole name whatever the case). Pure.
 #pragma once
 
 #include <expected>

@@ -3,6 +3,8 @@
 #include <charconv>
 #include <utility>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -192,9 +194,8 @@ std::optional<lsn> timeline_end_in(std::string_view history, std::uint32_t of) {
         const auto read = std::from_chars(line.data(), line.data() + line.size(), timeline);
         if (read.ec != std::errc() || timeline != of) continue;
         line.remove_prefix(static_cast<std::size_t>(read.ptr - line.data()));
-        const auto begin = line.find_first_not_of(" \t");
-        if (begin == line.npos) continue;
-        line = line.substr(begin);
+        line = base::trim(line, base::blanks);
+        if (line.empty()) continue;
         return lsn_from(line.substr(0, line.find_first_of(" \t\r")));
     }
     return std::nullopt;

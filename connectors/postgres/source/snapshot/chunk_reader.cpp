@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/time/backoff.hpp"
 #include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
@@ -16,6 +17,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::size_t chunks_ahead = 2;
+constexpr milliseconds backoff_first{250};
+constexpr milliseconds backoff_max{30'000};
 constexpr milliseconds trouble_pause{30'000};
 constexpr std::uint64_t rows_first = 500;  // while nothing is known of their size
 constexpr std::int32_t messages_since = 140000;
@@ -131,7 +134,7 @@ void chunk_reader::note(const database_error& error) {
 }
 
 void chunk_reader::work() {
-    milliseconds backoff(250);
+    auto backoff = backoff_first;
     while (true) {
         {
             std::unique_lock lock(mutex_);
@@ -149,7 +152,7 @@ void chunk_reader::work() {
         }
         const auto done = step();
         if (done) {
-            backoff = milliseconds(250);
+            backoff = backoff_first;
             const std::scoped_lock lock(mutex_);
             trouble_.clear();
             continue;
@@ -165,7 +168,7 @@ void chunk_reader::work() {
         const bool is_first = is_for_good && !std::exchange(has_trouble_, true);
         const auto pause = is_for_good ? trouble_pause : backoff;
         if (wait(is_first ? milliseconds(0) : pause)) break;
-        backoff = std::min(backoff * 2, milliseconds(30'000));
+        backoff = base::next_backoff(backoff, backoff_first, backoff_max);
     }
     std::unique_ptr<connection> gone;
     const std::scoped_lock lock(mutex_);

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <cstring>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -41,13 +43,6 @@ char* find_special(char* at, const char* end) {
     return at;
 }
 
-int hex_digit(char one) {
-    if (one >= '0' && one <= '9') return one - '0';
-    if (one >= 'a' && one <= 'f') return one - 'a' + 10;
-    if (one >= 'A' && one <= 'F') return one - 'A' + 10;
-    return -1;
-}
-
 bool is_octal(char one) {
     return one >= '0' && one <= '7';
 }
@@ -77,9 +72,9 @@ char unescaped(const char*& at, const char* end) {
             value = value * 8 + (*at++ - '0');
         return static_cast<char>(value & 0xff);
     }
-    if (one != 'x' || at == end || hex_digit(*at) < 0) return one;
-    int value = hex_digit(*at++);
-    if (at != end && hex_digit(*at) >= 0) value = value * 16 + hex_digit(*at++);
+    if (one != 'x' || at == end || base::hex_value(*at) < 0) return one;
+    int value = base::hex_value(*at++);
+    if (at != end && base::hex_value(*at) >= 0) value = value * 16 + base::hex_value(*at++);
     return static_cast<char>(value);
 }
 

@@ -4,13 +4,15 @@
 #include <chrono>
 #include <utility>
 
+#include "base/time/backoff.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr int attempts_max = 12;  // of one range without a row: about a minute
+constexpr std::uint64_t attempts_max = 12;  // of one range without a row: about a minute
 constexpr std::string_view insufficient_privilege = "42501";
 constexpr std::string_view lock_not_available = "55P03";
 
@@ -62,7 +64,7 @@ bool reader::read_range(std::size_t index) {
     const auto& range = shared_.plan.ranges[index];
     block_ = shared_.queue.take_empty();
     std::uint64_t done = 0;
-    int attempt = 0;
+    std::uint64_t attempt = 0;
     while (!shared_.given_up[range.holder]) {
         const auto before = done;
         auto copied = copy(index, done);
@@ -82,7 +84,7 @@ bool reader::read_range(std::size_t index) {
             shared_.queue.fail(std::move(copied.error()));
             return false;
         }
-        const auto wait = std::min(milliseconds(100) * (1 << attempt), milliseconds(10'000));
+        const auto wait = base::backoff(attempt, milliseconds(100), milliseconds(10'000));
         if (shared_.queue.wait_closed(wait)) return false;
     }
     return flush(index, true);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "connectors/postgres/model/lsn.hpp"
 
 namespace weir::connectors::postgres {
@@ -18,12 +19,12 @@ struct recorded_message {
 inline std::vector<recorded_message> recorded_stream(const std::string& name) {
     std::vector<recorded_message> out;
     std::ifstream file("tests/golden/data/postgres_stream/" + name);
-    const auto nibble = [](char digit) { return digit <= '9' ? digit - '0' : digit - 'a' + 10; };
     for (std::string at, hex; file >> at >> hex;) {
         auto& made = out.emplace_back();
         made.at = lsn_from(at).value_or(lsn());
         for (std::size_t index = 0; index + 1 < hex.size(); index += 2)
-            made.bytes += static_cast<char>(nibble(hex[index]) * 16 + nibble(hex[index + 1]));
+            made.bytes += static_cast<char>(base::hex_value(hex[index]) * 16 +
+                                            base::hex_value(hex[index + 1]));
     }
     return out;
 }

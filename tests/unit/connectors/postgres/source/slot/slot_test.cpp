@@ -7,7 +7,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "connectors/postgres/source/slot/json.hpp"
 #include "connectors/postgres/source/slot/position.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
 #include "connectors/postgres/source/slot/verdict.hpp"
@@ -90,15 +89,21 @@ TEST(position, tables_of_the_first_release_are_known_by_name) {
             << each;
 }
 
-TEST(json, objects_of_other_values_are_read_over) {
-    const auto got = json_object::parse(
-        R"( {"a":{"x":[1,{"y":"z"}]},"b":[1,2],"c":null,"d":"\u00e9\ud83d\ude00","e":-5} )");
-    ASSERT_TRUE(got);
-    EXPECT_EQ(got->text("d"), "é😀");
-    EXPECT_EQ(got->number("e"), -5);
-    EXPECT_FALSE(json_object::parse("{\"a\":1} x"));
-    EXPECT_FALSE(json_object::parse(std::string(100'000, '[')));
-    EXPECT_FALSE(json_object::parse("{\"a\":" + std::string(100'000, '[')));
+TEST(position, members_of_other_kinds_are_skipped) {
+    stored_position got;
+    const auto take = [&](const std::string& offset) {
+        return take_position(log_partition, offset, got);
+    };
+    ASSERT_TRUE(take(R"( {"a":{"x":[1,{"y":"z"}]},"b":[1,2],"c":null,"lsn":"1/2","txid":"7",)"
+                     R"("slot":"\u00e9\ud83d\ude00","ts_usec":-5} )"));
+    EXPECT_EQ(got.log->slot, "é😀");
+    EXPECT_EQ(got.log->committed_us, -5);
+    EXPECT_EQ(got.log->transaction, 7U);
+    EXPECT_FALSE(take(R"({"lsn":"1/2"} x)"));
+    EXPECT_FALSE(take(std::string(100'000, '[')));
+    EXPECT_FALSE(take("{\"a\":" + std::string(100'000, '[')));
+    const std::string stored = R"("backfill":"a \"b\"\u000a\u0001")";
+    EXPECT_TRUE(offset_of(sample()).contains(stored));
 }
 
 source_settings settings_for_test() {
