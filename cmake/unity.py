@@ -2,7 +2,8 @@
 compiler spends most of its time on the same headers and templates.
 
 A name must mean the same in a group as in its own file. So two files are kept apart if both
-declare a private name, or if one's private name hides a public name that the other uses.
+declare a private name in one namespace, or if one's private name hides a public name that the other
+uses. A file that leaves a macro defined is not grouped.
 
 Input: one line `TARGET;DIRECTORY;SOURCE...` per target. Output: CMake code that sets UNITY_GROUP.
 The argument is the build directory. Its generated sources do not exist yet and are not grouped.
@@ -45,45 +46,59 @@ def public_names() -> set[str]:
 
 
 @dataclass
-class Group:
-    paths: list[str]
+class Source:
+    path: str
     size: int
+    namespace: str  # ends in "::"; empty if its names may be in any namespace
     directives: set[str]  # using namespace
     private: dict[str, str]  # name -> an alias's line, which may be repeated, or else the path
     used: set[str]  # public names
 
-    def accepts(self, other: "Group") -> bool:
-        return (self.size + other.size <= SIZE_MAX and self.directives == other.directives and
-                self.used.isdisjoint(other.private) and other.used.isdisjoint(self.private) and
-                all(self.private.get(name, how) == how for name, how in other.private.items()))
+    def hides(self, other: "Source") -> bool:
+        is_visible = not other.namespace or other.namespace.startswith(self.namespace)
+        return is_visible and not other.used.isdisjoint(self.private)
 
-    def add(self, other: "Group") -> None:
-        self.paths += other.paths
-        self.size += other.size
-        self.private |= other.private
-        self.used |= other.used
+    def redeclares(self, other: "Source") -> bool:
+        if self.namespace and other.namespace and self.namespace != other.namespace:
+            return False
+        return any(self.private.get(name, how) != how for name, how in other.private.items())
+
+    def fits(self, other: "Source") -> bool:
+        return (self.directives == other.directives and
+                not (self.hides(other) or other.hides(self) or self.redeclares(other)))
 
 
-def group_of(path: str, text: str, public: set[str]) -> Group:
+def source_of(path: str, text: str, public: set[str]) -> Source:
     private = {name: line if re.match(r"(using|namespace) .*;", line) else path
                for name, line, is_private in declarations(text) if is_private}
     words = set(re.findall(r"(?<![.>:\w])\w+", re.sub(r'//.*|"(?:\\.|[^"\\\n])*"', "", text)))
     directives = set(re.findall(r"^using namespace (?!std::\w+_literals)(.*);", text, re.M))
-    return Group([path], len(text), directives, private, (words & public) - private.keys())
+    opened = re.findall(r"^namespace (\S*) ?\{$", text, re.M)
+    is_known = opened and opened[0] and not any(opened[1:]) and not directives
+    return Source(path, len(text), opened[0] + "::" if is_known else "", directives, private,
+                  (words & public) - private.keys())
+
+
+def leaves_macro(text: str) -> bool:
+    last = {name: verb for verb, name in re.findall(r"^\s*#(define|undef) (\w+)", text, re.M)}
+    return "define" in last.values()
 
 
 def groups_of(paths: list[str], public: set[str]) -> list[list[str]]:
-    groups: list[Group] = []
+    groups: list[list[Source]] = []
     for path in paths:
         text = Path(path).read_text("utf-8")
-        if re.search(r"^\s*#define ", text, re.M):
+        if leaves_macro(text):
             continue
-        alone = group_of(path, text, public)
-        if group := next((each for each in groups if each.accepts(alone)), None):
-            group.add(alone)
+        source = source_of(path, text, public)
+        for group in groups:
+            has_room = sum(each.size for each in group) + source.size <= SIZE_MAX
+            if has_room and all(source.fits(each) for each in group):
+                group.append(source)
+                break
         else:
-            groups.append(alone)
-    return [group.paths for group in groups if len(group.paths) > 1]
+            groups.append([source])
+    return [[each.path for each in group] for group in groups if len(group) > 1]
 
 
 def main() -> None:
