@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/time/attempts.hpp"
+#include "base/time/backoff.hpp"
 #include "broker/protocol/messages/describe_cluster_request.hpp"
 #include "broker/protocol/messages/describe_cluster_response.hpp"
 #include "broker/protocol/messages/find_coordinator_request.hpp"
@@ -24,7 +25,6 @@ using broker::rpc::rpc_errc;
 
 constexpr auto first_pause = 50ms;  // reconnect.backoff.ms
 constexpr auto longest_pause = 1000ms;
-constexpr auto retry_pause = 100ms;                       // retry.backoff.ms
 constexpr std::chrono::milliseconds setup_timeout = 10s;  // socket.connection.setup.timeout.ms
 constexpr std::int8_t controller_endpoints = 2;
 // How Kafka's client calls the question that finds the nodes.
@@ -65,6 +65,26 @@ tool_result<broker::protocol::api_versions_response> admin_client::served_by(nod
 
 void admin_client::pause(std::chrono::milliseconds time) {
     wait(sleep(time));
+}
+
+tool_result<void> admin_client::exchange(destination to, question ask) {
+    return wait(attempt(to, std::move(ask)));
+}
+
+task<tool_result<void>> admin_client::attempt(destination to, question ask) {
+    const auto deadline = shard_.now() + options_.api_timeout;
+    for (;;) {
+        const auto opened = co_await reach(to, deadline);
+        if (!opened) co_return std::unexpected(opened.error());
+        const broker::rpc::call_options limits{
+            .deadline = std::min(deadline, shard_.now() + options_.request_timeout),
+            .versions = to.versions};
+        const auto done = co_await ask(**opened, limits);
+        if (done) co_return tool_result<void>();
+        if (!worth_trying_again(done.error()) || shard_.now() >= deadline) {
+            co_return std::unexpected(error_of(done.error()));
+        }
+    }
 }
 
 task<bool> admin_client::sleep(std::chrono::milliseconds time) {
@@ -121,11 +141,11 @@ task<tool_result<channel*>> admin_client::reach(destination to, time_point deadl
             auto opened = co_await connect_to(place, limit);
             if (opened || shard_.now() >= deadline) co_return opened;
         }
-        setup = std::min(setup * 2, options_.request_timeout);
+        setup = base::next_backoff(setup, 0ms, options_.request_timeout);
         if (!options_.patient) break;
         const auto until = std::min(deadline, shard_.now() + pause);
         co_await broker::io::sleep_until(shard_, until);
-        pause = std::min(longest_pause, pause * 2);
+        pause = base::next_backoff(pause, first_pause, longest_pause);
         if (shard_.now() >= deadline) break;
     }
     co_return std::unexpected(client_error(
@@ -158,7 +178,7 @@ task<tool_result<channel*>> admin_client::connect_to(candidate to, time_point de
             "not be available.",
             options_.log_name, options_.client_id, to.number,
             to.name == to.where.host ? "" : to.name, to.where.host, to.where.port);
-        log_line("WARN", text, "org.apache.kafka.clients.NetworkClient");
+        log_line("WARN", text, network_client);
     }
     co_return std::unexpected(error_of(opened.error()));
 }
@@ -170,11 +190,12 @@ task<tool_result<cluster_view>> admin_client::ask_cluster() {
     request.topics.emplace();  // none of them
     request.allow_auto_topic_creation = false;
     destination to{.call_name = "listNodes"};
-    auto reply = co_await attempt<broker::protocol::metadata_response>(request, to);
-    if (!reply) co_return std::unexpected(reply.error());
-    cluster_view view{.cluster_id = (*reply)->cluster_id.value_or(""),
-                      .controller_id = (*reply)->controller_id};
-    for (const auto& each : (*reply)->brokers)
+    broker::rpc::answer<broker::protocol::metadata_response> reply;
+    const auto done = co_await attempt(to, question_of(request, reply));
+    if (!done) co_return std::unexpected(done.error());
+    cluster_view view{.cluster_id = reply->cluster_id.value_or(""),
+                      .controller_id = reply->controller_id};
+    for (const auto& each : reply->brokers)
         view.nodes.push_back({each.node_id, each.host, each.port, each.rack});
     std::ranges::sort(view.nodes, {}, &cluster_node::id);
     cluster_ = std::move(view);
@@ -186,13 +207,14 @@ task<tool_result<cluster_view>> admin_client::ask_controllers() {
     broker::protocol::describe_cluster_request request;
     request.endpoint_type = controller_endpoints;
     destination to{.call_name = cluster_call, .versions = {.min = 1}};
-    auto reply = co_await attempt<broker::protocol::describe_cluster_response>(request, to);
-    if (!reply) co_return std::unexpected(reply.error());
-    if ((*reply)->error_code != error_code::none) {
-        co_return std::unexpected(error_of((*reply)->error_code, (*reply)->error_message));
+    broker::rpc::answer<broker::protocol::describe_cluster_response> reply;
+    const auto done = co_await attempt(to, question_of(request, reply));
+    if (!done) co_return std::unexpected(done.error());
+    if (reply->error_code != error_code::none) {
+        co_return std::unexpected(error_of(reply->error_code, reply->error_message));
     }
-    cluster_view view{.cluster_id = (*reply)->cluster_id, .controller_id = (*reply)->controller_id};
-    for (const auto& each : (*reply)->brokers)
+    cluster_view view{.cluster_id = reply->cluster_id, .controller_id = reply->controller_id};
+    for (const auto& each : reply->brokers)
         view.nodes.push_back({each.broker_id, each.host, each.port, each.rack});
     std::ranges::sort(view.nodes, {}, &cluster_node::id);
     cluster_ = std::move(view);
@@ -207,13 +229,14 @@ task<tool_result<node_id>> admin_client::ask_coordinator(std::string key, coordi
     const auto deadline = shard_.now() + options_.api_timeout;
     for (;;) {
         destination to{.call_name = "findCoordinator"};
-        auto reply = co_await attempt<broker::protocol::find_coordinator_response>(request, to);
-        if (!reply) co_return std::unexpected(reply.error());
-        auto code = (*reply)->error_code;
-        auto message = (*reply)->error_message;
-        auto node = (*reply)->node_id;
-        if (!(*reply)->coordinators.empty()) {
-            const auto& first = (*reply)->coordinators.front();
+        broker::rpc::answer<broker::protocol::find_coordinator_response> reply;
+        const auto done = co_await attempt(to, question_of(request, reply));
+        if (!done) co_return std::unexpected(done.error());
+        auto code = reply->error_code;
+        auto message = reply->error_message;
+        auto node = reply->node_id;
+        if (!reply->coordinators.empty()) {
+            const auto& first = reply->coordinators.front();
             code = first.error_code;
             message = first.error_message;
             node = first.node_id;

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -22,6 +23,8 @@
 #include "cli/tools/errors.hpp"
 
 namespace weir::cli::tools {
+
+inline constexpr std::chrono::milliseconds retry_pause{100};  // retry.backoff.ms
 
 // An address that was given to begin with; `name` is how it was written.
 struct bootstrap_server {
@@ -71,7 +74,10 @@ class admin_client {
     // meant for the controller, so `any` node will do for that.
     template <class Response, class Request>
     tool_result<broker::rpc::answer<Response>> call(const Request& request, destination to) {
-        return wait(attempt<Response>(request, to));
+        broker::rpc::answer<Response> reply;
+        auto done = exchange(to, question_of(request, reply));
+        if (!done) return std::unexpected(std::move(done.error()));
+        return reply;
     }
 
     // The nodes of the cluster; asked for once.
@@ -87,7 +93,34 @@ class admin_client {
 
     const admin_options& options() const { return options_; }
 
-    // Runs a coroutine on the client's shard; for what needs several requests at once.
+  private:
+    using time_point = broker::io::time_point;
+    // Sends one request and stores its response. It hides their types, so that the coroutines that
+    // connect and retry are compiled once.
+    using question = std::function<broker::io::task<broker::rpc::rpc_result<void>>(
+        broker::rpc::channel&, broker::rpc::call_options)>;
+
+    // `request` and `reply` outlive the question.
+    template <class Response, class Request>
+    static question question_of(const Request& request, broker::rpc::answer<Response>& reply) {
+        return [&](broker::rpc::channel& channel, broker::rpc::call_options limits) {
+            return store(channel.call<Response>(request, limits), reply);
+        };
+    }
+    template <class Answer>
+    static broker::io::task<broker::rpc::rpc_result<void>> store(
+        broker::io::task<broker::rpc::rpc_result<Answer>> asked, Answer& reply) {
+        auto received = co_await std::move(asked);
+        if (!received) co_return std::unexpected(std::move(received.error()));
+        reply = std::move(*received);
+        co_return broker::rpc::rpc_result<void>();
+    }
+    // Blocks until attempt() has finished.
+    tool_result<void> exchange(destination to, question ask);
+    // Asks until there is a response, an error that is final, or a timeout.
+    broker::io::task<tool_result<void>> attempt(destination to, question ask);
+
+    // Runs a coroutine on the client's shard.
     template <class T>
     T wait(broker::io::task<T> work) {
         std::optional<T> result;
@@ -96,14 +129,6 @@ class admin_client {
         done.acquire();
         return std::move(*result);
     }
-    // The coroutine behind call(), on the client's shard. `request` outlives it.
-    template <class Response, class Request>
-    broker::io::task<tool_result<broker::rpc::answer<Response>>> attempt(const Request& request,
-                                                                         destination to);
-
-  private:
-    using time_point = broker::io::time_point;
-
     template <class T>
     static broker::io::task<void> finish(broker::io::task<T> work, std::optional<T>& result,
                                          std::binary_semaphore& done) {
@@ -141,24 +166,5 @@ class admin_client {
     std::vector<std::unique_ptr<broker::rpc::channel>> closed_;
     std::optional<cluster_view> cluster_;
 };
-
-template <class Response, class Request>
-broker::io::task<tool_result<broker::rpc::answer<Response>>> admin_client::attempt(
-    const Request& request, destination to) {
-    const auto deadline = shard_.now() + options_.api_timeout;
-    for (;;) {
-        auto channel = co_await reach(to, deadline);
-        if (!channel) co_return std::unexpected(channel.error());
-        const broker::rpc::call_options limits{
-            .deadline = std::min(deadline, shard_.now() + options_.request_timeout),
-            .versions = to.versions};
-        auto asked = (*channel)->template call<Response>(request, limits);
-        auto reply = co_await std::move(asked);
-        if (reply) co_return std::move(*reply);
-        if (!worth_trying_again(reply.error()) || shard_.now() >= deadline) {
-            co_return std::unexpected(error_of(reply.error()));
-        }
-    }
-}
 
 }  // namespace weir::cli::tools

@@ -7,9 +7,10 @@
 
 #include "cli/tools/admin_client.hpp"
 #include "cli/tools/connection.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::broker_api_versions_tool {
 namespace {
 
 using broker::protocol::api_versions_response;
@@ -72,12 +73,12 @@ std::string unreachable(const admin_options& options) {
         nodes.push_back(fmt::format("{}:{} (id: -{} rack: null isFenced: false)", each.name,
                                     each.port, nodes.size() + 1));
     }
-    return fmt::format("Request METADATA failed on brokers [{}]", fmt::join(nodes, ", "));
+    return fmt::format("Request METADATA failed on brokers [{}]", join(nodes, ", "));
 }
 
 }  // namespace
 
-int broker_api_versions(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return fail_with(line.error());
     const auto helped =
@@ -104,4 +105,4 @@ int broker_api_versions(const arguments& given) {
     return exit_ok;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::broker_api_versions_tool

@@ -8,7 +8,7 @@
 #include "cli/tools/connection.hpp"
 #include "cli/tools/subcommands.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::cluster_tool {
 namespace {
 
 constexpr std::string_view cluster_program = "kafka-cluster";
@@ -54,7 +54,7 @@ int unregister(admin_client& client, broker::node_id id) {
 
 }  // namespace
 
-int cluster(const arguments& given) {
+int main(const arguments& given) {
     if (given.empty()) return misused_command(cluster_program, cluster_usage, "too few arguments");
     if (given.front() == "--help" || given.front() == "-h") {
         print_command_help(cluster_usage, {&help_option, 1});
@@ -82,4 +82,4 @@ int cluster(const arguments& given) {
     return unregister(**client, broker::node_id(std::stoi(line->value("id").value_or(""))));
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::cluster_tool

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text/ascii.hpp"
 #include "broker/protocol/messages/describe_configs_request.hpp"
 #include "broker/protocol/messages/describe_topic_partitions_request.hpp"
 #include "broker/protocol/messages/describe_topic_partitions_response.hpp"
@@ -26,7 +27,7 @@ using broker::protocol::list_groups_response;
 using broker::protocol::metadata_request;
 using broker::protocol::metadata_response;
 
-topic_description described(const metadata_response::metadata_response_topic& topic) {
+topic_description description_of(const metadata_response::metadata_response_topic& topic) {
     topic_description result{
         .name = topic.name.value_or(""), .id = topic.topic_id, .is_internal = topic.is_internal};
     for (const auto& each : topic.partitions) {
@@ -60,7 +61,7 @@ tool_result<std::vector<topic_description>> describe_by_metadata(
         if (each.error_code != error_code::none) {
             return std::unexpected(error_of(each.error_code));
         }
-        found.push_back(described(each));
+        found.push_back(description_of(each));
     }
     return found;
 }
@@ -98,7 +99,7 @@ std::optional<broker::node_id> owner_of(const config_resource& resource) {
 
 std::string_view group_type(std::string_view name) {
     constexpr std::string_view types[] = {"Classic", "Consumer", "Share", "Streams"};
-    const auto same = [&](std::string_view type) { return java::equals_ignoring_case(type, name); };
+    const auto same = [&](std::string_view type) { return base::equals_ignoring_case(type, name); };
     const auto* found = std::ranges::find_if(types, same);
     return found == std::end(types) ? std::string_view{} : *found;
 }
@@ -167,7 +168,7 @@ tool_result<topic_description> describe_topic(admin_client& client, broker::topi
     if (reply->topics.empty()) return std::unexpected(error_of(error_code::unknown_topic_id));
     const auto& topic = reply->topics.front();
     if (topic.error_code != error_code::none) return std::unexpected(error_of(topic.error_code));
-    return described(topic);
+    return description_of(topic);
 }
 
 tool_result<std::vector<listed_group>> list_groups(admin_client& client) {

@@ -43,9 +43,9 @@ bool is_internal_topic(std::string_view name);
 tool_result<std::vector<topic_listing>> list_topics(admin_client& client);
 
 // In the order of `names`; the error is that of the first topic that has one.
-tool_result<std::vector<topic_description>> describe_topics(admin_client& client,
-                                                            const std::vector<std::string>& names,
-                                                            std::int32_t partitions_per_response);
+tool_result<std::vector<topic_description>> describe_topics(
+    admin_client& client, const std::vector<std::string>& names,
+    std::int32_t partitions_per_response = 2000);
 tool_result<topic_description> describe_topic(admin_client& client, broker::topic_id id);
 
 // The numbers of Kafka's ConfigResource types.

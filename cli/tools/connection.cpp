@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <netdb.h>
 
+#include "base/text/ascii.hpp"
 #include "cli/tools/input_file.hpp"
 #include "cli/tools/java/text.hpp"
 #include "config/settings.hpp"
@@ -50,7 +51,7 @@ tool_result<std::map<std::string, std::string>> read_properties_file(const std::
 tool_result<std::vector<broker::io::endpoint>> parse_bootstrap(std::string_view text) {
     std::vector<broker::io::endpoint> endpoints;
     for (const auto& each : java::split(text, ",")) {
-        const auto whole = java::trim(each);
+        const auto whole = base::java_trim(each);
         std::string_view one = whole;
         if (one.empty()) continue;
         if (const auto scheme = one.find("://"); scheme != std::string_view::npos) {

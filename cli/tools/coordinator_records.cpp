@@ -8,11 +8,10 @@ namespace weir::cli::tools {
 namespace {
 
 using broker::protocol::json_writer;
-using broker::protocol::reader;
 
 template <class Record>
 std::expected<Record, std::string> read_message(base::bytes& data, std::int16_t version) {
-    reader in(data);
+    broker::protocol::reader in(data);
     auto record = Record::decode(in, version);
     if (!record) return std::unexpected(std::string(to_text(record.error())));
     return std::move(*record);

@@ -12,7 +12,7 @@
 #include "cli/tools/offset_json.hpp"
 #include "cli/tools/options.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::delete_records_tool {
 namespace {
 
 using broker::error_code;
@@ -120,7 +120,7 @@ tool_result<void> remove(const command_line& line) {
 
 }  // namespace
 
-int delete_records(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return fail_with(line.error());
     if (const auto stop = line->help_or_version(purpose)) return *stop;
@@ -129,4 +129,4 @@ int delete_records(const arguments& given) {
     return done ? exit_ok : fail_with(done.error());
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::delete_records_tool

@@ -1,29 +1,30 @@
 #include "cli/tools/errors.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdio>
 #include <ctime>
 
+#include "base/time/clock.hpp"
+#include "base/time/time_text.hpp"
 #include "cli/verb.hpp"
 
 namespace weir::cli::tools {
 namespace {
 
 using broker::error_code;
+using broker::rpc::rpc_errc;
 
 constexpr std::string_view errors_package = "org.apache.kafka.common.errors.";
 
-struct row {
+struct exception_row {
     error_code code;
     std::string_view exception;
     std::string_view message;
 };
 
-constexpr row rows[] = {
+constexpr exception_row exception_rows[] = {
 #define X(code, exception, message) {error_code::code, exception, message},
 #include "cli/tools/exceptions.tbl"
 #undef X
@@ -32,15 +33,14 @@ constexpr row rows[] = {
 }  // namespace
 
 tool_error error_of(error_code code, const std::optional<std::string>& message) {
-    const auto* found = std::ranges::find(rows, code, &row::code);
-    if (found == std::end(rows)) found = std::begin(rows);
+    const auto* found = std::ranges::find(exception_rows, code, &exception_row::code);
+    if (found == std::end(exception_rows)) found = std::begin(exception_rows);
     const bool elsewhere = found->exception.contains('.');
     return {.exception = fmt::format("{}{}", elsewhere ? "" : errors_package, found->exception),
             .message = message.value_or(std::string(found->message))};
 }
 
 tool_error error_of(const broker::rpc::rpc_error& error) {
-    using broker::rpc::rpc_errc;
     switch (error.code) {
         case rpc_errc::unsupported_version:
             return error_of(error_code::unsupported_version, error.message);
@@ -63,6 +63,15 @@ tool_error client_error(std::string_view short_class, std::string message) {
 
 tool_error illegal_argument(std::string message) {
     return {.exception = "java.lang.IllegalArgumentException", .message = std::move(message)};
+}
+
+tool_error invalid_record(std::string message) {
+    return {.exception = "org.apache.kafka.common.InvalidRecordException",
+            .message = std::move(message)};
+}
+
+tool_error terse_error(std::string message) {
+    return {.exception = "org.apache.kafka.tools.TerseException", .message = std::move(message)};
 }
 
 tool_error in_future(const tool_error& error) {
@@ -98,13 +107,13 @@ int fail_with(const tool_error& error) {
 }
 
 void log_line(std::string_view level, std::string_view message, std::string_view logger) {
-    using std::chrono::system_clock;
-    const auto now = system_clock::now();
-    const auto seconds = system_clock::to_time_t(now);
-    const auto since = std::chrono::duration_cast<std::chrono::milliseconds>(
-        now - system_clock::from_time_t(seconds));
-    complain(fmt::format("[{:%Y-%m-%d %H:%M:%S},{:03}] {} {} ({})\n", fmt::localtime(seconds),
-                         since.count(), level, message, logger));
+    const auto now_ms = base::wall_ms();
+    const std::time_t seconds = now_ms / 1000;
+    std::tm local{};
+    ::localtime_r(&seconds, &local);
+    std::string time;
+    base::append_strftime(time, "%F %H:%M:%S", now_ms + local.tm_gmtoff * 1000);
+    complain(fmt::format("[{},{:03}] {} {} ({})\n", time, now_ms % 1000, level, message, logger));
 }
 
 }  // namespace weir::cli::tools

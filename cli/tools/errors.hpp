@@ -28,6 +28,9 @@ tool_error error_of(const broker::rpc::rpc_error& error);
 // Classes of Kafka's client ("TopicExistsException") and of Java.
 tool_error client_error(std::string_view short_class, std::string message);
 tool_error illegal_argument(std::string message);
+tool_error invalid_record(std::string message);
+// The tools print only its message.
+tool_error terse_error(std::string message);
 
 // The exception that Java's futures wrap around what went wrong in them.
 tool_error in_future(const tool_error& error);
@@ -44,6 +47,8 @@ void complain(std::string_view text);
 // How most tools end: the message on standard error, exit code 1.
 int fail_with(std::string_view message);
 int fail_with(const tool_error& error);
+
+inline constexpr std::string_view network_client = "org.apache.kafka.clients.NetworkClient";
 
 // One line on standard error: [2026-01-31 12:00:00,000] ERROR message (logger).
 void log_line(std::string_view level, std::string_view message, std::string_view logger);

@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 
+#include "base/text/ascii.hpp"
 #include "broker/protocol/messages/api_versions_request.hpp"
 #include "broker/protocol/messages/api_versions_response.hpp"
 #include "broker/protocol/messages/update_features_request.hpp"
@@ -13,9 +14,10 @@
 #include "broker/protocol/metadata_versions.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/subcommands.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::features_tool {
 namespace {
 
 using broker::error_code;
@@ -96,10 +98,6 @@ constexpr feature_level known_levels[] = {
 #undef X
 };
 
-tool_error terse(std::string message) {
-    return {.exception = "org.apache.kafka.tools.TerseException", .message = std::move(message)};
-}
-
 std::string_view metadata_name(std::int16_t level) {
     const auto found =
         std::ranges::find(metadata_versions(), level, &broker::protocol::metadata_version::level);
@@ -124,8 +122,8 @@ tool_result<std::int16_t> metadata_level(const std::string& text) {
     }
     if (found > 0) return found;
     return std::unexpected(
-        terse(fmt::format("Unknown metadata.version '{}'. Supported metadata.version are: {}", text,
-                          fmt::join(names, ", "))));
+        terse_error(fmt::format("Unknown metadata.version '{}'. Supported metadata.version are: {}",
+                                text, join(names, ", "))));
 }
 
 // The features with the levels that a cluster begins with at this metadata.version, in the order
@@ -146,15 +144,15 @@ using feature_levels = std::map<std::string, std::int16_t>;
 tool_result<std::pair<std::string, std::int16_t>> parse_level(const std::string& text) {
     const auto equals = text.find('=');
     if (equals == std::string::npos) {
-        return std::unexpected(terse(
+        return std::unexpected(terse_error(
             fmt::format("Can't parse feature=level string {}: equals sign not found.", text)));
     }
-    const auto name = java::trim(std::string_view(text).substr(0, equals));
-    const auto level = java::trim(std::string_view(text).substr(equals + 1));
+    const auto name = base::java_trim(std::string_view(text).substr(0, equals));
+    const auto level = base::java_trim(std::string_view(text).substr(equals + 1));
     const auto number = java::parse_int(level);
     using shorts = std::numeric_limits<std::int16_t>;
     if (!number || *number < shorts::min() || *number > shorts::max()) {
-        return std::unexpected(terse(fmt::format(
+        return std::unexpected(terse_error(fmt::format(
             "Can't parse feature=level string {}: unable to parse {} as a short.", text, level)));
     }
     return std::pair(std::string(name), static_cast<std::int16_t>(*number));
@@ -230,8 +228,8 @@ tool_result<void> update(admin_client& client, std::string_view verb, const feat
         }
     }
     if (failed.empty()) return {};
-    return std::unexpected(
-        terse(fmt::format("{} out of {} operation(s) failed.", failed.size(), levels.size())));
+    return std::unexpected(terse_error(
+        fmt::format("{} out of {} operation(s) failed.", failed.size(), levels.size())));
 }
 
 // The levels that --feature, --metadata and --release-version ask for.
@@ -242,7 +240,7 @@ tool_result<feature_levels> wanted_levels(const command_line& line, std::string_
     if (const auto release = line.value("release-version")) {
         if (metadata || !named.empty()) {
             return std::unexpected(
-                terse("Can not specify `release-version` with other feature flags."));
+                terse_error("Can not specify `release-version` with other feature flags."));
         }
         const auto level = metadata_level(*release);
         if (!level) return std::unexpected(level.error());
@@ -262,10 +260,11 @@ tool_result<feature_levels> wanted_levels(const command_line& line, std::string_
         if (!parsed) return std::unexpected(parsed.error());
         if (levels.insert(*parsed).second) continue;
         return std::unexpected(
-            terse(fmt::format("Feature {} was specified more than once.", parsed->first)));
+            terse_error(fmt::format("Feature {} was specified more than once.", parsed->first)));
     }
     if (!levels.empty()) return levels;
-    return std::unexpected(terse(fmt::format("You must specify at least one feature to {}", verb)));
+    return std::unexpected(
+        terse_error(fmt::format("You must specify at least one feature to {}", verb)));
 }
 
 tool_result<feature_levels> disabled_levels(const command_line& line) {
@@ -273,10 +272,10 @@ tool_result<feature_levels> disabled_levels(const command_line& line) {
     for (const auto& each : line.values("feature")) {
         if (levels.emplace(each, std::int16_t{0}).second) continue;
         return std::unexpected(
-            terse(fmt::format("Feature {} was specified more than once.", each)));
+            terse_error(fmt::format("Feature {} was specified more than once.", each)));
     }
     if (!levels.empty()) return levels;
-    return std::unexpected(terse("You must specify at least one feature to disable"));
+    return std::unexpected(terse_error("You must specify at least one feature to disable"));
 }
 
 tool_result<void> map_versions(const command_line& line) {
@@ -292,20 +291,20 @@ tool_result<void> map_versions(const command_line& line) {
 tool_result<void> tell_dependencies(const std::string& name, std::int16_t level) {
     if (name == metadata_feature) {
         if (metadata_name(level).empty()) {
-            return std::unexpected(terse(fmt::format("Unknown metadata.version {}", level)));
+            return std::unexpected(terse_error(fmt::format("Unknown metadata.version {}", level)));
         }
         fmt::print("{}={} ({}) has no dependencies.\n", name, level, metadata_name(level));
         return {};
     }
     if (std::ranges::find(known_levels, name, &feature_level::feature) == std::end(known_levels)) {
-        return std::unexpected(terse("Unknown feature: " + name));
+        return std::unexpected(terse_error("Unknown feature: " + name));
     }
     const auto found = std::ranges::find_if(known_levels, [&](const auto& each) {
         return each.feature == name && each.level == level;
     });
     if (found == std::end(known_levels) && level != 0) {
         return std::unexpected(
-            terse(fmt::format("No feature:{} with feature level {}", name, level)));
+            terse_error(fmt::format("No feature:{} with feature level {}", name, level)));
     }
     if (level == 0 || found->needs == 0) {
         fmt::print("{}={} has no dependencies.\n", name, level);
@@ -355,7 +354,7 @@ int wrong_line(std::string_view problem) {
 
 }  // namespace
 
-int features(const arguments& given) {
+int main(const arguments& given) {
     const auto split = split_options(quorum_options, given);
     const auto general = command_line::parse(quorum_options, split.options);
     if (!general) return wrong_line(split.problem.empty() ? general.error() : split.problem);
@@ -377,4 +376,4 @@ int features(const arguments& given) {
     return done ? exit_ok : fail_with(done.error());
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::features_tool

@@ -13,7 +13,7 @@
 #include "cli/tools/options.hpp"
 #include "cli/tools/pattern.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::get_offsets_tool {
 namespace {
 
 constexpr std::string_view purpose = "An interactive shell for getting topic-partition offsets.";
@@ -53,10 +53,6 @@ struct rule {
     }
 };
 
-tool_error plain(std::string message) {
-    return {.exception = "org.apache.kafka.tools.TerseException", .message = std::move(message)};
-}
-
 // "topic:3", "topic:1-3", "topic:2-", "topic:-2", "topic", ":2".
 tool_result<rule> parse_rule(const std::string& text) {
     const auto colon = text.find(':');
@@ -68,7 +64,7 @@ tool_result<rule> parse_rule(const std::string& text) {
     const auto wanted = text.substr(colon + 1);
     if (wanted.find_first_not_of("0123456789-") != std::string::npos ||
         wanted.find('-') != wanted.rfind('-')) {
-        auto error = plain("Invalid rule specification: " + text);
+        auto error = terse_error("Invalid rule specification: " + text);
         error.message = described(error);
         return std::unexpected(std::move(error));
     }
@@ -103,7 +99,7 @@ tool_result<std::vector<rule>> parse_rules(const command_line& line) {
         for (const auto& each : java::split(partitions, ",")) {
             const auto number = java::parse_int(each);
             if (!number) {
-                return std::unexpected(plain(
+                return std::unexpected(terse_error(
                     "--partitions expects a comma separated list of numeric partition ids, but "
                     "received: " +
                     partitions));
@@ -125,7 +121,7 @@ tool_result<std::int64_t> parse_time(const std::string& text) {
         {"earliest-pending-upload", earliest_pending_upload_offset}};
     if (const auto found = names.find(text); found != names.end()) return found->second;
     if (const auto number = java::parse_long(text)) return *number;
-    return std::unexpected(plain(
+    return std::unexpected(terse_error(
         fmt::format("Malformed time argument {}. Please use -1 or latest / -2 or earliest / -3 or "
                     "max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or "
                     "earliest-pending-upload, or a specified long format timestamp",
@@ -170,7 +166,7 @@ tool_result<void> print_offsets(const command_line& line) {
     if (auto read = line.readable(); !read) return read;
     if (line.has("topic-partitions") && (line.has("topic") || line.has("partitions"))) {
         return std::unexpected(
-            plain("--topic-partitions cannot be used with --topic or --partitions"));
+            terse_error("--topic-partitions cannot be used with --topic or --partitions"));
     }
     const auto time = parse_time(line.value_or("time", "latest"));
     if (!time) return std::unexpected(time.error());
@@ -182,7 +178,7 @@ tool_result<void> print_offsets(const command_line& line) {
     if (!wanted) return std::unexpected(wanted.error());
     if (wanted->empty()) {
         return std::unexpected(
-            plain("Could not match any topic-partitions with the specified filters"));
+            terse_error("Could not match any topic-partitions with the specified filters"));
     }
     // In the order of their names as texts: t-10 before t-2.
     std::map<std::string, std::string> lines;
@@ -202,7 +198,7 @@ tool_result<void> print_offsets(const command_line& line) {
 
 }  // namespace
 
-int get_offsets(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return fail_with("Error occurred: " + line.error());
     if (const auto stop = line->help_or_version(purpose)) return *stop;
@@ -215,4 +211,4 @@ int get_offsets(const arguments& given) {
     return fail_with("Error occurred: " + done.error().message);
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::get_offsets_tool

@@ -7,7 +7,7 @@
 #include "cli/tools/connection.hpp"
 #include "cli/tools/options.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::groups_tool {
 namespace {
 
 constexpr std::string_view purpose = "This tool helps to list groups of all types.";
@@ -73,7 +73,7 @@ tool_result<void> list(admin_client& client, const command_line& line) {
 
 }  // namespace
 
-int groups(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return usage_error(options, line.error());
     if (const auto stop = check(*line)) return *stop;
@@ -88,4 +88,4 @@ int groups(const arguments& given) {
     return exit_failed;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::groups_tool

@@ -22,8 +22,6 @@ using broker::protocol::list_offsets_response;
 using broker::protocol::metadata_request;
 using broker::protocol::metadata_response;
 
-constexpr auto retry_pause = std::chrono::milliseconds(100);  // retry.backoff.ms
-
 using leaders = std::map<topic_partition, std::expected<node_id, error_code>>;
 
 tool_result<leaders> find_leaders(admin_client& client, const std::set<topic_partition>& wanted) {

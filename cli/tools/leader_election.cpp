@@ -3,16 +3,18 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "broker/protocol/messages/elect_leaders_request.hpp"
 #include "broker/protocol/messages/elect_leaders_response.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/input_file.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/offset_json.hpp"
 #include "cli/tools/options.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::leader_election_tool {
 namespace {
 
 using broker::error_code;
@@ -52,8 +54,8 @@ tool_result<void> check(const command_line& line) {
         if (!line.has(name)) missing.emplace_back(name);
     }
     if (!missing.empty()) {
-        return std::unexpected(command_failed(
-            fmt::format("Missing required option(s): {}", fmt::join(missing, ", "))));
+        return std::unexpected(
+            command_failed(fmt::format("Missing required option(s): {}", join(missing, ", "))));
     }
     int ways = 0;
     for (const auto* name : {"topic", "all-topic-partitions", "path-to-json-file"})
@@ -149,7 +151,7 @@ tool_result<void> tell(const election_results& results, std::string_view type) {
 tool_result<void> elect(const command_line& line) {
     if (auto checked = check(line); !checked) return checked;
     const auto given = line.value_or("election-type", "");
-    const auto type = java::to_upper(given);
+    const auto type = base::upper(given);
     if (type != "PREFERRED" && type != "UNCLEAN") {
         return std::unexpected(tool_error{
             .exception = "joptsimple.OptionArgumentConversionException",
@@ -192,7 +194,7 @@ tool_result<void> elect(const command_line& line) {
 
 }  // namespace
 
-int leader_election(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return usage_error(options, line.error());
     if (const auto stop = line->help_or_version(purpose)) return *stop;
@@ -204,4 +206,4 @@ int leader_election(const arguments& given) {
     return exit_failed;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::leader_election_tool

@@ -4,15 +4,17 @@
 #include <algorithm>
 #include <set>
 
+#include "base/json/escape.hpp"
 #include "broker/protocol/messages/describe_log_dirs_request.hpp"
 #include "broker/protocol/messages/describe_log_dirs_response.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/leader_calls.hpp"
 #include "cli/tools/options.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::log_dirs_tool {
 namespace {
 
 using broker::error_code;
@@ -56,15 +58,6 @@ tool_result<std::set<std::int32_t>> brokers_of(const command_line& line) {
     return brokers;
 }
 
-std::string in_quotes(std::string_view text) {
-    std::string out = "\"";
-    for (const char letter : text) {
-        if (letter == '"' || letter == '\\') out += '\\';
-        out += letter;
-    }
-    return out + '"';
-}
-
 // The members in the order of Kafka's tool.
 std::string partitions_json(const log_dir& of, const std::set<std::string>& topics) {
     std::vector<std::pair<topic_partition, replica>> replicas;
@@ -82,8 +75,8 @@ std::string partitions_json(const log_dir& of, const std::set<std::string>& topi
     std::string text;
     for (const auto& [which, each] : replicas) {
         text += fmt::format(R"({}{{"partition":{},"size":{},"offsetLag":{},"isFuture":{}}})",
-                            text.empty() ? "" : ",", in_quotes(to_text(which)), each.partition_size,
-                            each.offset_lag, each.is_future_key);
+                            text.empty() ? "" : ",", base::json::quoted(to_text(which)),
+                            each.partition_size, each.offset_lag, each.is_future_key);
     }
     return text;
 }
@@ -96,10 +89,10 @@ std::string log_dirs_json(std::vector<log_dir> dirs, const std::set<std::string>
     for (const auto& each : dirs) {
         const auto error = each.error_code == error_code::none
                                ? "null"
-                               : in_quotes(error_of(each.error_code).exception);
+                               : base::json::quoted(error_of(each.error_code).exception);
         text += fmt::format(R"({}{{"partitions":[{}],"error":{},"logDir":{}}})",
                             text.empty() ? "" : ",", partitions_json(each, topics), error,
-                            in_quotes(each.log_dir));
+                            base::json::quoted(each.log_dir));
     }
     return text;
 }
@@ -139,10 +132,10 @@ tool_result<void> describe(const command_line& line) {
     if (!absent.empty()) {
         return std::unexpected(tool_error{
             .exception = "org.apache.kafka.tools.TerseException",
-            .message = fmt::format("ERROR: The given brokers do not exist from --broker-list: {}. "
-                                   "Current existent brokers: {}",
-                                   fmt::join(as_java_set(absent), ","),
-                                   fmt::join(as_java_set(existing), ","))});
+            .message =
+                fmt::format("ERROR: The given brokers do not exist from --broker-list: {}. "
+                            "Current existent brokers: {}",
+                            join(as_java_set(absent), ","), join(as_java_set(existing), ","))});
     }
     fmt::print("Querying brokers for log directories information\n");
     const auto brokers = as_java_set(*asked);
@@ -152,15 +145,15 @@ tool_result<void> describe(const command_line& line) {
         if (!part) return std::unexpected(part.error());
         parts.push_back(std::move(*part));
     }
-    fmt::print("Received log directory information from brokers {}\n", fmt::join(brokers, ","));
-    fmt::print(R"({{"brokers":[{}],"version":1}})", fmt::join(parts, ","));
+    fmt::print("Received log directory information from brokers {}\n", join(brokers, ","));
+    fmt::print(R"({{"brokers":[{}],"version":1}})", join(parts, ","));
     fmt::print("\n");
     return {};
 }
 
 }  // namespace
 
-int log_dirs(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return fail_with(line.error());
     if (const auto stop = line->help_or_version(purpose)) return *stop;
@@ -169,4 +162,4 @@ int log_dirs(const arguments& given) {
     return done ? exit_ok : fail_with(done.error());
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::log_dirs_tool

@@ -2,16 +2,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 
+#include "base/time/clock.hpp"
 #include "broker/protocol/messages/describe_quorum_request.hpp"
 #include "broker/protocol/messages/describe_quorum_response.hpp"
 #include "cli/tools/connection.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/subcommands.hpp"
 #include "cli/tools/table.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::metadata_quorum_tool {
 namespace {
 
 using broker::error_code;
@@ -38,10 +39,6 @@ constexpr std::string_view describe_usage =
     "                             --bootstrap-controller BOOTSTRAP_CONTROLLER)\n"
     "                             describe [-h] [--status] [--replication]\n"
     "                             [--human-readable]\n";
-
-tool_error plain(std::string message) {
-    return {.exception = "org.apache.kafka.tools.TerseException", .message = std::move(message)};
-}
 
 int misused(std::string_view usage, std::string_view message) {
     return misused_command("kafka-metadata-quorum", usage, message);
@@ -103,7 +100,7 @@ std::string replicas_text(const quorum& of, const std::vector<replica_state>& re
                 endpoints.push_back(
                     fmt::format("\"{}://{}:{}\"", listener.name, listener.host, listener.port));
             }
-            text += fmt::format(", \"endpoints\": [{}]", fmt::join(endpoints, ", "));
+            text += fmt::format(", \"endpoints\": [{}]", join(endpoints, ", "));
         }
         text += '}';
     }
@@ -140,8 +137,7 @@ tool_result<void> print_status(admin_client& client) {
 tool_result<std::string> time_text(std::int64_t time, bool human_readable, std::string_view what) {
     if (time < 0) return "-1";
     if (!human_readable) return std::to_string(time);
-    const auto since = std::chrono::system_clock::now().time_since_epoch();
-    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
+    const auto now = base::wall_ms();
     if (time > 0 && time <= now) return fmt::format("{} ms ago", now - time);
     return std::unexpected(tool_error{
         .exception = "org.apache.kafka.common.KafkaException",
@@ -186,17 +182,17 @@ tool_result<void> describe(admin_client& client, const command_line& wanted) {
     const bool replication = wanted.has("replication");
     const bool human_readable = wanted.has("human-readable");
     if (status && replication) {
-        return std::unexpected(plain(
+        return std::unexpected(terse_error(
             "Only one of --status or --replication should be specified with describe sub-command"));
     }
     if (replication) return print_replication(client, human_readable);
     if (!status) {
-        return std::unexpected(
-            plain("One of --status or --replication must be specified with describe sub-command"));
+        return std::unexpected(terse_error(
+            "One of --status or --replication must be specified with describe sub-command"));
     }
     if (human_readable) {
         return std::unexpected(
-            plain("The option --human-readable is only supported along with --replication"));
+            terse_error("The option --human-readable is only supported along with --replication"));
     }
     return print_status(client);
 }
@@ -218,7 +214,7 @@ std::string check(const option_split& line, const command_line& general) {
 
 }  // namespace
 
-int metadata_quorum(const arguments& given) {
+int main(const arguments& given) {
     const auto line = split_options(quorum_options, given);
     const auto general = command_line::parse(quorum_options, line.options);
     if (!general) return misused(general_usage, general.error());
@@ -253,4 +249,4 @@ int metadata_quorum(const arguments& given) {
     return done ? exit_ok : fail_with(done.error());
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::metadata_quorum_tool

@@ -1,6 +1,6 @@
 // The files of kafka-delete-records: {"partitions": [{"topic": "t", "partition": 0, "offset": 1}],
 // "version": 1}, and of kafka-leader-election: the same without offsets and version. Also the two
-// files of kafka-reassign-partitions. Gateway to nlohmann-json.
+// files of kafka-reassign-partitions.
 #pragma once
 
 #include <cstdint>

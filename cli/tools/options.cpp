@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/usage.hpp"
 
 namespace weir::cli::tools {
@@ -24,8 +25,8 @@ bool has_type(const option& of, std::string_view text) {
 }
 
 // Names of several options, as the parser lists them: [a, b].
-std::string listed(const std::vector<std::string_view>& names) {
-    return fmt::format("[{}]", fmt::join(names, ", "));
+std::string in_brackets(const std::vector<std::string_view>& names) {
+    return fmt::format("[{}]", join(names, ", "));
 }
 
 }  // namespace
@@ -76,7 +77,7 @@ std::expected<command_line, std::string> command_line::parse(std::span<const opt
         if (each.required && !asks && !line.has(each.name)) missing.push_back(each.name);
     }
     if (missing.empty()) return line;
-    return std::unexpected("Missing required option(s) " + listed(missing));
+    return std::unexpected("Missing required option(s) " + in_brackets(missing));
 }
 
 tool_result<void> command_line::readable() const {

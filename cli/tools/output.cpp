@@ -6,6 +6,10 @@
 
 namespace weir::cli::tools {
 
+void output::print_formatted(fmt::string_view text, fmt::format_args args) {
+    put(fmt::vformat(text, args));
+}
+
 bool output::flush() {
     std::size_t done = 0;
     while (done < buffer_.size() && !failed_) {

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
+#include <string>
 #include <string_view>
 
 namespace weir::cli::tools {
@@ -17,9 +17,8 @@ class output {
     output& operator=(const output&) = delete;
 
     template <class... Args>
-    void print(fmt::format_string<Args...> text, Args&&... args) {
-        fmt::format_to(std::back_inserter(buffer_), text, std::forward<Args>(args)...);
-        if (buffer_.size() >= piece) flush();
+    void print(fmt::format_string<const Args&...> text, const Args&... args) {
+        print_formatted(text, fmt::make_format_args(args...));
     }
     void put(std::string_view text) {
         buffer_.append(text);
@@ -29,14 +28,17 @@ class output {
     // Writes what was collected; false from the first failure on.
     bool flush();
     bool failed() const { return failed_; }
-    bool empty() const { return buffer_.size() == 0; }
+    bool empty() const { return buffer_.empty(); }
 
   private:
     static constexpr std::size_t piece = 64 * 1024;
 
+    // Not a template, because fmt::format_to takes seconds to compile in each unit.
+    void print_formatted(fmt::string_view text, fmt::format_args args);
+
     int descriptor_;
     bool failed_ = false;
-    fmt::memory_buffer buffer_;
+    std::string buffer_;
 };
 
 }  // namespace weir::cli::tools

@@ -6,13 +6,16 @@
 
 namespace weir::cli::tools {
 
-#define X(name, function) int function(const arguments&);
+#define X(name, space)          \
+    namespace space {           \
+    int main(const arguments&); \
+    }
 #include "cli/tools/tools.tbl"
 #undef X
 
 std::span<const tool> all_tools() {
     static constexpr tool tools[] = {
-#define X(name, function) {name, function},
+#define X(name, space) {name, space::main},
 #include "cli/tools/tools.tbl"
 #undef X
     };

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools {
 namespace {
@@ -45,8 +46,8 @@ option_split split_options(std::span<const option> options, const arguments& giv
             return line;
         }
         if (found.size() > 1) {
-            line.problem = fmt::format("ambiguous option: {} could match --{}", name,
-                                       fmt::join(found, ", --"));
+            line.problem =
+                fmt::format("ambiguous option: {} could match --{}", name, join(found, ", --"));
             return line;
         }
         line.options.push_back("--" + found.front());
@@ -133,7 +134,7 @@ std::string wrapped(std::string_view text) {
         words.push_back(word);
         text.remove_prefix(std::min(end + 1, text.size()));
     }
-    return out + fmt::format("{}", fmt::join(words, " "));
+    return out + join(words, " ");
 }
 
 }  // namespace
@@ -158,7 +159,7 @@ std::string invalid_choice(std::string_view given, std::span<const subcommand> c
     std::vector<std::string> names;
     for (const auto& each : commands)
         names.push_back(fmt::format("'{}'", each.name));
-    return fmt::format("invalid choice: '{}' (choose from {})", given, fmt::join(names, ", "));
+    return fmt::format("invalid choice: '{}' (choose from {})", given, join(names, ", "));
 }
 
 void print_command_help(std::string_view usage, std::span<const option> options) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text/ascii.hpp"
 #include "broker/protocol/messages/create_partitions_request.hpp"
 #include "broker/protocol/messages/create_partitions_response.hpp"
 #include "broker/protocol/messages/create_topics_request.hpp"
@@ -13,12 +14,13 @@
 #include "cli/tools/cluster_queries.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/tools/pattern.hpp"
 #include "cli/tools/topics_describe.hpp"
 #include "config/topic_config.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::topics_tool {
 namespace {
 
 using broker::error_code;
@@ -161,8 +163,8 @@ tool_result<assignment> parse_assignment(std::string_view text) {
         std::set<node_id> seen;
         std::vector<node_id> repeated;
         for (const auto& each : java::split(one, ":")) {
-            const auto id = java::parse_int(java::trim(each));
-            if (!id) return std::unexpected(java::number_format(java::trim(each)));
+            const auto id = java::parse_int(base::java_trim(each));
+            if (!id) return std::unexpected(java::number_format(base::java_trim(each)));
             replicas.emplace_back(*id);
             if (!seen.insert(node_id(*id)).second) repeated.emplace_back(*id);
         }
@@ -171,13 +173,13 @@ tool_result<assignment> parse_assignment(std::string_view text) {
                 .exception = "org.apache.kafka.tools.AdminCommandFailedException",
                 .message =
                     fmt::format("Partition replica lists may not contain duplicate entries: {}",
-                                fmt::join(repeated, ","))});
+                                join(repeated, ","))});
         }
         if (replicas.size() != partitions.front().size()) {
             return std::unexpected(tool_error{
                 .exception = "org.apache.kafka.tools.AdminOperationException",
                 .message = fmt::format("Partition {} has different replication factor: [{}]",
-                                       partitions.size() - 1, fmt::join(replicas, ", "))});
+                                       partitions.size() - 1, join(replicas, ", "))});
         }
     }
     return partitions;
@@ -197,8 +199,8 @@ tool_result<configs> parse_configs(const command_line& line) {
                 "requirement failed: Invalid topic config: all configs to be added must be in the "
                 "format \"key=val\"."));
         }
-        parsed[std::string(java::trim(each.substr(0, equals)))] =
-            java::trim(each.substr(equals + 1));
+        parsed[std::string(base::java_trim(each.substr(0, equals)))] =
+            base::java_trim(each.substr(equals + 1));
     }
     for (const auto& [name, value] : parsed) {
         if (config::find_option(config::topic_options(), name) == nullptr) {
@@ -317,7 +319,7 @@ tool_result<std::vector<std::string>> existing_topics(admin_client& client,
 tool_result<void> list(admin_client& client, const command_line& line) {
     const auto names = topics_named(client, line);
     if (!names) return std::unexpected(names.error());
-    fmt::print("{}\n", fmt::join(*names, "\n"));
+    fmt::print("{}\n", join(*names, "\n"));
     return {};
 }
 
@@ -391,7 +393,7 @@ tool_result<void> act(admin_client& client, const command_line& line) {
 
 }  // namespace
 
-int topics(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return fail_with(line.error());
     if (const auto stop = check(*line)) return *stop;
@@ -405,4 +407,4 @@ int topics(const arguments& given) {
     return exit_failed;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::topics_tool

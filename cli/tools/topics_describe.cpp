@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 
+#include "base/text/base64.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_request.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_response.hpp"
 #include "cli/tools/cluster_queries.hpp"
 #include "cli/tools/java/hash_order.hpp"
+#include "cli/tools/join.hpp"
 #include "config/topic_config.hpp"
 
 namespace weir::cli::tools {
@@ -23,7 +24,7 @@ using reassignment = list_partition_reassignments_response::ongoing_partition_re
 using reassignments = std::map<std::pair<std::string, std::int32_t>, reassignment>;
 
 std::string listed(const std::vector<node_id>& nodes) {
-    return fmt::format("{}", fmt::join(nodes, ","));
+    return join(nodes, ",");
 }
 
 std::string listed(const std::optional<std::vector<node_id>>& nodes) {
@@ -35,8 +36,8 @@ bool is_in(const std::vector<node_id>& nodes, node_id node) {
 }
 
 // Of some partitions only those that a report is about.
-struct report {
-    explicit report(const command_line& line)
+struct partition_report {
+    explicit partition_report(const command_line& line)
         : under_replicated(line.has("under-replicated-partitions")),
           unavailable(line.has("unavailable-partitions")),
           under_min_isr(line.has("under-min-isr-partitions")),
@@ -64,7 +65,8 @@ std::size_t replication_factor(const partition_description& partition, const rea
 
 class description {
   public:
-    description(const report& wanted, const cluster_view& cluster, const reassignments& moving)
+    description(const partition_report& wanted, const cluster_view& cluster,
+                const reassignments& moving)
         : wanted_(wanted), cluster_(cluster), moving_(moving) {}
 
     void print(const topic_description& topic, const described_configs& configs) const {
@@ -140,7 +142,7 @@ class description {
         return known ? static_cast<std::size_t>(config::to_integer(*found->value)) : 1;
     }
 
-    const report& wanted_;
+    const partition_report& wanted_;
     const cluster_view& cluster_;
     const reassignments& moving_;
 };
@@ -185,7 +187,7 @@ tool_result<void> print_all(admin_client& client, const command_line& line,
     if (!cluster) return std::unexpected(cluster.error());
     const auto moving = ask_reassignments(client, topics);
     if (!moving) return std::unexpected(moving.error());
-    const report wanted(line);
+    const partition_report wanted(line);
     const description printer(wanted, *cluster, *moving);
     std::map<std::string_view, const described_configs*> by_name;
     for (const auto& each : *configs)
@@ -211,9 +213,7 @@ tool_result<broker::topic_id> parse_topic_id(std::string_view text) {
                         text.substr(0, longest))));
     }
     for (const char letter : text) {
-        const bool known =
-            std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '-' || letter == '_';
-        if (!known) {
+        if (base::base64_value(letter, base::base64_alphabet::url) < 0) {
             return std::unexpected(
                 illegal_argument(fmt::format("Illegal base64 character {:x}", letter)));
         }

@@ -8,7 +8,7 @@
 namespace weir::cli::tools {
 namespace {
 
-constexpr std::size_t line_width = 80;
+constexpr std::size_t usage_width = 80;
 constexpr std::size_t gap = 2;
 constexpr std::string_view continued = "  ";  // before what did not fit into the first line
 
@@ -27,7 +27,7 @@ std::string_view next_word(std::string_view text) {
     return text.substr(0, end);
 }
 
-std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
+std::vector<std::string> wrapped_lines(std::string_view text, std::size_t width) {
     std::vector<std::string> lines;
     std::string line;
     while (!text.empty()) {
@@ -59,7 +59,7 @@ std::string right_column(const option& of) {
     return text;
 }
 
-struct row {
+struct usage_row {
     std::string left;
     std::string right;
 };
@@ -71,8 +71,8 @@ std::string usage_text(std::span<const option> options) {
     std::ranges::sort(sorted, {}, &option::name);
     const bool some_required = std::ranges::any_of(sorted, &option::required);
     const std::string title = some_required ? "Option (* = required)" : "Option";
-    std::vector<row> rows = {{title, "Description"},
-                             {std::string(title.size(), '-'), "-----------"}};
+    std::vector<usage_row> rows = {{title, "Description"},
+                                   {std::string(title.size(), '-'), "-----------"}};
     for (const auto& each : sorted)
         rows.push_back({left_column(each), right_column(each)});
     std::size_t left_width = 0;
@@ -81,12 +81,12 @@ std::string usage_text(std::span<const option> options) {
         left_width = std::max(left_width, each.left.size());
         right_width = std::max(right_width, each.right.size());
     }
-    left_width = std::min(left_width, (line_width - gap) / 2);
-    right_width = std::min(right_width, line_width - gap - left_width);
+    left_width = std::min(left_width, (usage_width - gap) / 2);
+    right_width = std::min(right_width, usage_width - gap - left_width);
     std::string text;
     for (const auto& each : rows) {
-        const auto left = wrapped(each.left, left_width);
-        const auto right = wrapped(each.right, right_width);
+        const auto left = wrapped_lines(each.left, left_width);
+        const auto right = wrapped_lines(each.right, right_width);
         for (std::size_t line = 0; line < std::max(left.size(), right.size()); ++line) {
             const auto at = [line](const std::vector<std::string>& lines) {
                 return line < lines.size() ? lines[line] : std::string();

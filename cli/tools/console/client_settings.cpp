@@ -4,9 +4,11 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "broker/protocol/compression/codec.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::console {
 namespace {
@@ -15,8 +17,6 @@ namespace compression = broker::protocol::compression;
 using connect::kafka::client_errc;
 using connect::kafka::client_role;
 using connect::kafka::log_event;
-
-constexpr std::string_view network_client = "org.apache.kafka.clients.NetworkClient";
 
 // Between two marks of a text; nothing where one is missing.
 std::optional<std::string_view> between(std::string_view text, std::string_view begin,
@@ -108,7 +108,7 @@ void merge_option(properties& into, std::string_view name, const command_line& l
 }
 
 tool_result<void> check_bootstrap(const std::optional<std::string>& servers) {
-    if (!servers || java::trim(*servers).empty()) {
+    if (!servers || base::java_trim(*servers).empty()) {
         return std::unexpected(illegal_argument("Error while validating the bootstrap address\n"));
     }
     for (const auto& each : java::split(*servers, ",")) {
@@ -132,7 +132,7 @@ tool_result<void> check_client(const properties& settings, std::string_view who)
             tool_error{.exception = "org.apache.kafka.common.config.ConfigException",
                        .message = fmt::format("Invalid value {} for configuration "
                                               "compression.type: String must be one of: {}",
-                                              *codec, fmt::join(codecs, ", "))});
+                                              *codec, join(codecs, ", "))});
     }
     const auto servers = parse_bootstrap(settings.get("bootstrap.servers").value_or(""));
     if (servers && resolve(*servers)) return {};
@@ -151,7 +151,7 @@ connect::kafka::client_options make_client_options(client_role role, const prope
     if (!translated.unknown.empty()) {
         log_line("WARN",
                  fmt::format("These configurations '[{}]' were supplied but are not used yet.",
-                             fmt::join(translated.unknown, ", ")),
+                             join(translated.unknown, ", ")),
                  config);
     }
     connect::kafka::client_options options;

@@ -2,6 +2,7 @@
 // Kafka's Java clients, as the gateway wants them.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,10 @@
 #include "connect/kafka/java_settings.hpp"
 
 namespace weir::cli::tools::console {
+
+// Kafka's error codes in a topic's metadata.
+inline constexpr std::int16_t invalid_topic = 17;
+inline constexpr std::int16_t topic_not_authorized = 29;
 
 // Java's Properties: one value a name; set() replaces it.
 class properties {

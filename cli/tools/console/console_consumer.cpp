@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "base/prng.hpp"
+#include "base/text/ascii.hpp"
 #include "cli/tools/console/client_settings.hpp"
 #include "cli/tools/console/message_formatter.hpp"
 #include "cli/tools/console/message_source.hpp"
@@ -18,10 +19,9 @@
 #include "cli/tools/output.hpp"
 #include "cli/verb.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::console::consumer_tool {
 namespace {
 
-using namespace console;
 using connect::kafka::from_beginning;
 using connect::kafka::from_end;
 
@@ -207,7 +207,7 @@ void set_own_group(properties& settings) {
 or_exit<std::int64_t> parse_offset(const command_line& line) {
     if (!line.has("offset")) return line.has("from-beginning") ? from_beginning : from_end;
     const auto text = line.value_or("offset", "");
-    const auto lower = java::to_lower(text);
+    const auto lower = base::lower(text);
     if (lower == "earliest") return from_beginning;
     if (lower == "latest") return from_end;
     const auto offset = java::parse_long(text);
@@ -347,7 +347,7 @@ int consume(const command_line& line, const properties& settings, message_source
 
 }  // namespace
 
-int console_consumer(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return usage_error(options, line.error());
     const auto helped = line->help_or_version(
@@ -387,4 +387,4 @@ int console_consumer(const arguments& given) {
     return consume(*line, *settings, std::move(plan), **formatter);
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::console::consumer_tool

@@ -12,10 +12,8 @@
 #include "cli/tools/java/text.hpp"
 #include "cli/verb.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::console::producer_tool {
 namespace {
-
-using namespace console;
 
 constexpr std::string_view line_reader_class = "org.apache.kafka.tools.LineMessageReader";
 
@@ -198,7 +196,7 @@ int send_lines(line_reader& reader, record_sender& sender) {
 
 }  // namespace
 
-int console_producer(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return usage_error(options, line.error());
     const auto helped = line->help_or_version(
@@ -228,4 +226,4 @@ int console_producer(const arguments& given) {
     return exit_code_after(code);
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::console::producer_tool

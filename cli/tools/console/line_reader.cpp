@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/tools/java/text.hpp"
+#include "base/text/ascii.hpp"
 
 namespace weir::cli::tools::console {
 namespace {
@@ -12,7 +12,7 @@ tool_error kafka_exception(std::string message) {
 }
 
 bool is_true(const std::string& text) {
-    return java::equals_ignoring_case(java::trim(text), "true");
+    return base::equals_ignoring_case(base::java_trim(text), "true");
 }
 
 }  // namespace

@@ -5,27 +5,26 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "base/text/ascii.hpp"
 #include "cli/tools/console/deserializer.hpp"
 #include "cli/tools/coordinator_records.hpp"
-#include "cli/tools/java/text.hpp"
 
 namespace weir::cli::tools::console {
 namespace {
 
-using connect::kafka::message;
 using connect::kafka::timestamp_kind;
 
 // DefaultMessageFormatter: the columns that were asked for, in a fixed order.
 class columns_formatter : public message_formatter {
   public:
     explicit columns_formatter(const properties& settings);
-    tool_result<void> write(const message& what, output& to) override;
+    tool_result<void> write(const connect::kafka::message& what, output& to) override;
 
   private:
     deserializer deserializer_of(const properties& settings, std::string_view name);
     tool_result<void> put(const std::optional<base::bytes_view>& data, deserializer with,
                           output& to);
-    tool_result<void> put_headers(const message& what, output& to);
+    tool_result<void> put_headers(const connect::kafka::message& what, output& to);
     // Behind a column: the separator of columns, or the end of the line behind the last one.
     void separate(std::initializer_list<bool> more, output& to) const {
         to.put(std::ranges::any_of(more, std::identity()) ? key_separator_ : line_separator_);
@@ -52,7 +51,7 @@ class columns_formatter : public message_formatter {
 columns_formatter::columns_formatter(const properties& settings) {
     const auto flag = [&](std::string_view name, bool& into) {
         if (const auto text = settings.get(name)) {
-            into = java::equals_ignoring_case(java::trim(*text), "true");
+            into = base::equals_ignoring_case(base::java_trim(*text), "true");
         }
     };
     const auto text = [&](std::string_view name, std::string& into) {
@@ -102,7 +101,7 @@ tool_result<void> columns_formatter::put(const std::optional<base::bytes_view>& 
     return {};
 }
 
-tool_result<void> columns_formatter::put_headers(const message& what, output& to) {
+tool_result<void> columns_formatter::put_headers(const connect::kafka::message& what, output& to) {
     const auto headers = what.headers();
     if (headers.empty()) to.put("NO_HEADERS");
     bool first = true;
@@ -118,7 +117,7 @@ tool_result<void> columns_formatter::put_headers(const message& what, output& to
     return {};
 }
 
-tool_result<void> columns_formatter::write(const message& what, output& to) {
+tool_result<void> columns_formatter::write(const connect::kafka::message& what, output& to) {
     if (timestamp_) {
         if (what.kind == timestamp_kind::none) {
             to.put("NO_TIMESTAMP");
@@ -161,7 +160,7 @@ tool_result<void> columns_formatter::write(const message& what, output& to) {
 
 class nothing_formatter : public message_formatter {
   public:
-    tool_result<void> write(const message&, output&) override { return {}; }
+    tool_result<void> write(const connect::kafka::message&, output&) override { return {}; }
 };
 
 // Records of a coordinator's topic as JSON, those of some types; one behind the other, as Kafka's
@@ -171,7 +170,7 @@ class coordinator_formatter : public message_formatter {
     coordinator_formatter(coordinator of, std::vector<std::int16_t> types)
         : options_{.of = of, .open_members = false}, types_(std::move(types)) {}
 
-    tool_result<void> write(const message& what, output& to) override {
+    tool_result<void> write(const connect::kafka::message& what, output& to) override {
         if (!what.key) return {};
         const auto record = read_coordinator_record(options_, *what.key, what.value);
         if (!record && record.error().unknown_type) return {};

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/time/backoff.hpp"
+
 namespace weir::cli::tools::console {
 namespace {
 
@@ -17,10 +19,6 @@ using connect::kafka::topic_info;
 constexpr auto ask_timeout = 1000ms;
 // Topics are looked for more often than by Kafka's consumer (five minutes): it costs one request.
 constexpr std::int64_t refresh_ms_max = 5000;
-constexpr std::int16_t invalid_topic = 17;
-constexpr std::int16_t topic_not_authorized = 29;
-
-constexpr std::string_view network_client = "org.apache.kafka.clients.NetworkClient";
 
 // A pattern does not match these, as exclude.internal.topics says.
 bool is_internal(std::string_view topic) {
@@ -157,7 +155,7 @@ tool_result<void> message_source::look_for_topics() {
     }
     const bool missing = taken_.empty() && subscribed_.empty();
     next_look_ = clock::now() + (missing ? pause_ : std::chrono::milliseconds(refresh_ms_));
-    if (missing) pause_ = std::min(pause_ * 2, 1000ms);
+    if (missing) pause_ = base::next_backoff(pause_, 0ms, 1000ms);
     return taken;
 }
 

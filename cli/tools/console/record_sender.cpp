@@ -5,15 +5,14 @@
 #include <chrono>
 #include <thread>
 
+#include "base/time/backoff.hpp"
+
 namespace weir::cli::tools::console {
 namespace {
 
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 using connect::kafka::client_errc;
-
-constexpr std::int16_t invalid_topic = 17;
-constexpr std::int16_t topic_not_authorized = 29;
 
 // A record's sizes as one number, so that a report can name them: null is 0, else size + 1.
 std::uint64_t tag_of(const read_record& record) {
@@ -140,7 +139,7 @@ tool_result<void> record_sender::wait_for_topic() {
                              fmt::format("Not authorized to access topics: [{}]", to_.topic)));
         } else {
             std::this_thread::sleep_for(std::min(left, pause));
-            pause = std::min(pause * 2, std::chrono::milliseconds(retry_backoff_ms_));
+            pause = base::next_backoff(pause, 0ms, std::chrono::milliseconds(retry_backoff_ms_));
         }
     }
     return {};

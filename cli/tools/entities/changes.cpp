@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/text.hpp"
 
@@ -31,13 +32,12 @@ std::string without_brackets(std::string_view text) {
     for (const char letter : text) {
         if (letter != '[' && letter != ']') plain += letter;
     }
-    return std::string(java::trim(plain));
+    return std::string(base::java_trim(plain));
 }
 
 bool is_key(std::string_view key) {
     return std::ranges::all_of(key, [](char letter) {
-        return std::isalnum(static_cast<unsigned char>(letter)) != 0 ||
-               std::string_view("$._-").contains(letter);
+        return base::is_alphanumeric(letter) || std::string_view("$._-").contains(letter);
     });
 }
 
@@ -56,7 +56,7 @@ tool_result<std::map<std::string, std::string>> parse_pairs(std::string_view tex
                 "format \"key=val\" or  \"key=[val1,val2]\" to group values which contain "
                 "commas."));
         }
-        pairs[std::string(java::trim(parts[0]))] = without_brackets(parts[1]);
+        pairs[std::string(base::java_trim(parts[0]))] = without_brackets(parts[1]);
     }
     return pairs;
 }
@@ -79,7 +79,7 @@ tool_result<changes> changes_of(const command_line& line) {
     }
     for (const auto& list : line.values("delete-config")) {
         for (const auto& key : java::split(list, ",")) {
-            if (!key.empty()) wanted.remove.emplace_back(java::trim(key));
+            if (!key.empty()) wanted.remove.emplace_back(base::java_trim(key));
         }
     }
     return wanted;

@@ -8,9 +8,10 @@
 #include "cli/tools/entities/entity.hpp"
 #include "cli/tools/entities/quotas.hpp"
 #include "cli/tools/entities/resources.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::entities::configs_tool {
 namespace {
 
 constexpr std::string_view purpose =
@@ -78,21 +79,20 @@ early_exit check_actions(const command_line& line) {
     return line.exclude("describe", {"alter", "add-config", "delete-config"});
 }
 
-bool has_quotas(const entities::entities& named) {
+bool has_quotas(const entities& named) {
     const auto& type = named.type();
     return type == "users" || type == "clients" || type == "ips";
 }
 
-tool_result<void> alter(admin_client& client, const command_line& line,
-                        const entities::entities& named) {
+tool_result<void> alter(admin_client& client, const command_line& line, const entities& named) {
     if (named.types.size() != named.names.size()) {
         return std::unexpected(
             illegal_argument("An entity name must be specified for every entity type"));
     }
-    const auto wanted = entities::changes_of(line);
+    const auto wanted = changes_of(line);
     if (!wanted) return std::unexpected(wanted.error());
-    const auto done = has_quotas(named) ? entities::alter_quotas(client, named, *wanted)
-                                        : entities::alter_resource(client, named, *wanted);
+    const auto done = has_quotas(named) ? alter_quotas(client, named, *wanted)
+                                        : alter_resource(client, named, *wanted);
     if (!done) return done;
     const auto& name = named.names.front();
     if (name.empty()) {
@@ -105,13 +105,13 @@ tool_result<void> alter(admin_client& client, const command_line& line,
 
 tool_result<void> act(const command_line& line) {
     if (auto read = line.readable(); !read) return read;
-    const auto named = entities::entities_of(line);
-    if (auto checked = entities::check(line, named); !checked) return checked;
+    const auto named = entities_of(line);
+    if (auto checked = check(line, named); !checked) return checked;
     const auto client = admin_of(line);
     if (!client) return std::unexpected(client.error());
     if (line.has("alter")) return alter(**client, line, named);
-    if (has_quotas(named)) return entities::describe_quotas(**client, named);
-    return entities::describe_resources(**client, named, line.has("all"));
+    if (has_quotas(named)) return describe_quotas(**client, named);
+    return describe_resources(**client, named, line.has("all"));
 }
 
 // What the caller did wrong is told in a line; what else goes wrong, with the command line.
@@ -124,8 +124,8 @@ int fail(const arguments& given, const tool_error& error) {
     };
     const bool is_told = std::ranges::find(told, error.exception) != std::end(told);
     if (is_told || error.exception.starts_with("joptsimple.")) return fail_with(error.message);
-    complain(fmt::format("Error while executing config command with args '{}'\n",
-                         fmt::join(given, " ")));
+    complain(
+        fmt::format("Error while executing config command with args '{}'\n", join(given, " ")));
     complain(fmt::format("{}\n", described(error)));
     if (!error.cause.empty()) complain(fmt::format("Caused by: {}\n", error.cause));
     return exit_failed;
@@ -133,7 +133,7 @@ int fail(const arguments& given, const tool_error& error) {
 
 }  // namespace
 
-int configs(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return fail_with(line.error());
     if (const auto stop = line->help_or_version(purpose)) return *stop;
@@ -142,4 +142,4 @@ int configs(const arguments& given) {
     return done ? exit_ok : fail(given, done.error());
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::entities::configs_tool

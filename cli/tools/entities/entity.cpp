@@ -7,6 +7,7 @@
 
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::entities {
 namespace {
@@ -57,8 +58,7 @@ tool_result<void> check_types(const command_line& line, const entities& named) {
         if (!seen.insert(type).second) repeated.push_back(type);
     }
     if (!repeated.empty()) {
-        return refuse(
-            fmt::format("Duplicate entity type(s) specified: {}", fmt::join(repeated, ",")));
+        return refuse(fmt::format("Duplicate entity type(s) specified: {}", join(repeated, ",")));
     }
     if (!line.has("bootstrap-server") && !line.has("bootstrap-controller")) {
         return refuse("Either --bootstrap-server or --bootstrap-controller must be specified.");
@@ -68,7 +68,7 @@ tool_result<void> check_types(const command_line& line, const entities& named) {
         return refuse(
             fmt::format("Invalid entity type {}, the entity type must be one of {} with a "
                         "--bootstrap-server or --bootstrap-controller argument",
-                        type, fmt::join(all_types, ", ")));
+                        type, join(all_types, ", ")));
     }
     if (named.types.empty()) return refuse("At least one entity type must be specified");
     const bool user_and_client =
@@ -112,7 +112,7 @@ tool_result<void> check_names(const command_line& line, const entities& named) {
 }
 
 tool_result<void> check_describe(const command_line& line, const entities& named, bool has_name) {
-    const auto types = fmt::format("{}", fmt::join(named.types, ","));
+    const auto types = join(named.types, ",");
     if (line.has("entity-default") && !has_type(named, {"users", "clients", "brokers", "ips"})) {
         return refuse("--entity-default must not be specified with --describe of " + types);
     }
@@ -131,7 +131,7 @@ tool_result<void> check_alter(const command_line& line, const entities& named, b
         }
     } else if (!has_name) {
         return refuse(fmt::format("An entity name must be specified with --alter of {}",
-                                  fmt::join(named.types, ",")));
+                                  join(named.types, ",")));
     }
     if (line.has("add-config") && line.has("add-config-file")) {
         return refuse("Only one of --add-config or --add-config-file must be specified");

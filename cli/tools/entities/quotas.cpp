@@ -13,6 +13,7 @@
 #include "broker/protocol/messages/describe_user_scram_credentials_response.hpp"
 #include "cli/tools/entities/scram.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::entities {
 namespace {
@@ -89,7 +90,7 @@ void print_quota(const quota_entry& entry) {
     std::vector<std::string> values;
     for (const auto& each : entry.values)
         values.push_back(fmt::format("{}={}", each.key, java::double_text(each.value)));
-    fmt::print("Quota configs for {} are {}\n", fmt::join(who, ", "), fmt::join(values, ", "));
+    fmt::print("Quota configs for {} are {}\n", join(who, ", "), join(values, ", "));
 }
 
 tool_result<void> describe_credentials(admin_client& client, const entities& named) {
@@ -114,7 +115,7 @@ tool_result<void> describe_credentials(admin_client& client, const entities& nam
                 fmt::format("{}=iterations={}", mechanism_name(each.mechanism), each.iterations));
         }
         fmt::print("SCRAM credential configs for user-principal '{}' are {}\n", user.user,
-                   fmt::join(credentials, ", "));
+                   join(credentials, ", "));
     }
     return {};
 }
@@ -127,7 +128,7 @@ std::unexpected<tool_error> unexpected_names(std::string_view kinds, std::string
     return std::unexpected(illegal_argument(fmt::format(
         "Only {} configs can be {} for '{}' using --bootstrap-server. Unexpected config names: "
         "{}({})",
-        kinds, change, type, collection, fmt::join(names, ", "))));
+        kinds, change, type, collection, join(names, ", "))));
 }
 
 struct sorted_names {
@@ -187,7 +188,7 @@ tool_result<void> check_address_changes(const changes& wanted) {
     return std::unexpected(
         illegal_argument(fmt::format("Only connection quota configs can be added for 'ips' using "
                                      "--bootstrap-server. Unexpected config names: {}",
-                                     fmt::join(unknown, ","))));
+                                     join(unknown, ","))));
 }
 
 tool_result<void> send_quotas(admin_client& client, const entities& named, const changes& wanted) {
@@ -204,7 +205,7 @@ tool_result<void> send_quotas(admin_client& client, const entities& named, const
     if (!absent.empty()) {
         return std::unexpected(
             client_error("InvalidConfigurationException",
-                         fmt::format("Invalid config(s): {}", fmt::join(absent, ","))));
+                         fmt::format("Invalid config(s): {}", join(absent, ","))));
     }
     alter_client_quotas_request request;
     auto& entry = request.entries.emplace_back();

@@ -13,6 +13,7 @@
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/scala_set.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::entities {
 namespace {
@@ -190,7 +191,7 @@ tool_result<void> print(admin_client& client, const entities& named, const std::
                                            synonym.value.value_or("null")));
         }
         fmt::print("  {}={} sensitive={} synonyms={{{}}}\n", each.name, each.value.value_or("null"),
-                   each.is_sensitive, fmt::join(synonyms, ", "));
+                   each.is_sensitive, join(synonyms, ", "));
     }
     return {};
 }
@@ -215,7 +216,7 @@ tool_result<void> check_loggers(admin_client& client, const std::string& broker,
     if (absent.empty()) return {};
     return std::unexpected(
         client_error("InvalidConfigurationException",
-                     fmt::format("Invalid broker logger(s): {}", fmt::join(absent, ","))));
+                     fmt::format("Invalid broker logger(s): {}", join(absent, ","))));
 }
 
 }  // namespace

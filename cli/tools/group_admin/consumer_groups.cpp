@@ -15,13 +15,12 @@
 #include "cli/tools/group_admin/regex_check.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/uncaught.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/verb.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::group_admin::consumer_groups_tool {
 namespace {
-
-using namespace group_admin;
 
 constexpr option options[] = {
     {"bootstrap-server", "The brokers to connect to first. Required except with --validate-regex.",
@@ -102,7 +101,7 @@ std::optional<std::string> unavailable(const command_line& line) {
     }
     if (found.empty()) return std::nullopt;
     return fmt::format("Option(s) [{}] are unavailable given other options on the command line",
-                       fmt::join(found, ", "));
+                       join(found, ", "));
 }
 
 early_exit needs_groups(const command_line& line, std::string_view action) {
@@ -323,7 +322,7 @@ tool_result<void> run(const command_line& line) {
 
 }  // namespace
 
-int consumer_groups(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return java::die_of(java::option_exception(line.error()));
     if (const auto problem = unavailable(*line)) {
@@ -344,4 +343,4 @@ int consumer_groups(const arguments& given) {
     return exit_ok;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::group_admin::consumer_groups_tool

@@ -26,10 +26,23 @@
 namespace weir::cli::tools::group_admin {
 namespace {
 
-using namespace broker::protocol;
 using broker::error_code;
+using broker::protocol::consumer_group_describe_request;
+using broker::protocol::consumer_group_describe_response;
+using broker::protocol::consumer_protocol_assignment;
+using broker::protocol::delete_groups_request;
+using broker::protocol::delete_groups_response;
+using broker::protocol::describe_groups_request;
+using broker::protocol::describe_groups_response;
+using broker::protocol::list_groups_request;
+using broker::protocol::list_groups_response;
+using broker::protocol::offset_commit_request;
+using broker::protocol::offset_commit_response;
+using broker::protocol::offset_delete_request;
+using broker::protocol::offset_delete_response;
+using broker::protocol::offset_fetch_request;
+using broker::protocol::offset_fetch_response;
 
-constexpr auto retry_pause = std::chrono::milliseconds(100);  // retry.backoff.ms
 // From these versions on topics are named by their ids.
 constexpr std::int16_t commit_by_name_max = 9;
 constexpr std::int16_t fetch_by_name_max = 9;
@@ -65,13 +78,13 @@ tool_result<cluster_node> find_node(admin_client& client, broker::node_id id) {
 }
 
 // What a member of a classic group was given, in the consumers' own protocol.
-std::vector<topic_partition> assignment_of(const base::bytes& data) {
+std::vector<topic_partition> classic_assignment(const base::bytes& data) {
     std::vector<topic_partition> out;
     if (data.size() < sizeof(std::int16_t)) return out;
     const auto version = std::min(base::load_be<std::int16_t>(data.data()),
                                   consumer_protocol_assignment::max_version);
     base::bytes rest(data.begin() + sizeof(std::int16_t), data.end());
-    reader in(rest);
+    broker::protocol::reader in(rest);
     const auto assignment = consumer_protocol_assignment::decode(in, version);
     if (!assignment) return out;
     for (const auto& topic : assignment->assigned_partitions) {
@@ -82,7 +95,7 @@ std::vector<topic_partition> assignment_of(const base::bytes& data) {
 }
 
 template <class Assignment>
-std::vector<topic_partition> partitions_of(const Assignment& assignment) {
+std::vector<topic_partition> assigned_partitions(const Assignment& assignment) {
     std::vector<topic_partition> out;
     for (const auto& topic : assignment.topic_partitions) {
         for (const auto partition : topic.partitions)
@@ -119,7 +132,7 @@ tool_result<group_description> describe_classic(admin_client& client, const std:
                                .instance_id = each.group_instance_id,
                                .client_id = each.client_id,
                                .host = each.client_host,
-                               .assignment = assignment_of(each.member_assignment)});
+                               .assignment = classic_assignment(each.member_assignment)});
     }
     return out;
 }
@@ -157,8 +170,8 @@ tool_result<std::optional<group_description>> describe_consumer(
                             .instance_id = each.instance_id,
                             .client_id = each.client_id,
                             .host = each.client_host,
-                            .assignment = partitions_of(each.assignment),
-                            .target = partitions_of(each.target_assignment),
+                            .assignment = assigned_partitions(each.assignment),
+                            .target = assigned_partitions(each.target_assignment),
                             .epoch = each.member_epoch,
                             .upgraded = std::nullopt};
         if (each.member_type != -1) member.upgraded = each.member_type == 1;

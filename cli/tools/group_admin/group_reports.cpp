@@ -7,6 +7,7 @@
 #include "cli/tools/group_admin/group_states.hpp"
 #include "cli/tools/group_admin/offset_planner.hpp"
 #include "cli/tools/java/text.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::group_admin {
 namespace {
@@ -21,7 +22,7 @@ tool_result<std::vector<std::string>> parse_names(std::span<const std::string_vi
         if (name == "Unknown") {
             return std::unexpected(illegal_argument(
                 fmt::format("{} '{}'. Valid {} are: {}", fmt::format("Invalid {} list", complaint),
-                            text, complaint, fmt::join(names, ", "))));
+                            text, complaint, join(names, ", "))));
         }
         if (std::ranges::count(out, name) == 0) out.push_back(name);
     }

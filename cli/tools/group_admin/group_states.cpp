@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/text/ascii.hpp"
 #include "cli/tools/group_admin/offset_planner.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/text.hpp"
@@ -26,7 +27,7 @@ std::span<const std::string_view> type_names() {
 
 std::string named(std::span<const std::string_view> names, std::string_view text) {
     for (const auto each : names) {
-        if (java::equals_ignoring_case(each, java::trim(text))) return std::string(each);
+        if (base::equals_ignoring_case(each, base::java_trim(text))) return std::string(each);
     }
     return "Unknown";
 }

@@ -7,6 +7,7 @@
 
 #include "cli/tools/group_admin/group_reports.hpp"
 #include "cli/tools/group_admin/group_states.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::group_admin {
 namespace {
@@ -19,9 +20,9 @@ std::string assignment_text(const std::vector<topic_partition>& assignment) {
         by_topic[each.topic].insert(each.partition);
     std::vector<std::string> topics;
     for (const auto& [topic, partitions] : by_topic)
-        topics.push_back(fmt::format("{}:{}", topic, fmt::join(partitions, ",")));
+        topics.push_back(fmt::format("{}:{}", topic, join(partitions, ",")));
     std::ranges::sort(topics);
-    return fmt::format("{}", fmt::join(topics, ";"));
+    return join(topics, ";");
 }
 
 struct member_widths {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/text.hpp"
 
@@ -56,8 +57,8 @@ tool_result<csv_line> parse_line(std::string_view line, bool with_group) {
     auto fields = fields_of(line);
     const std::size_t skipped = with_group ? 1 : 0;
     if (fields.size() != 3 + skipped) return std::unexpected(bad_line(line));
-    const auto partition = java::parse_int(java::trim(fields[1 + skipped]));
-    const auto offset = java::parse_long(java::trim(fields[2 + skipped]));
+    const auto partition = java::parse_int(base::java_trim(fields[1 + skipped]));
+    const auto offset = java::parse_long(base::java_trim(fields[2 + skipped]));
     if (!partition || !offset) return std::unexpected(bad_line(line));
     return csv_line{.group = with_group ? fields[0] : std::string(),
                     .which = {.topic = fields[skipped], .partition = *partition},

@@ -15,8 +15,6 @@ namespace {
 
 using broker::error_code;
 
-constexpr std::int32_t partitions_per_response = 2000;
-
 // What became of each partition; -1 stands for a topic that could not be described.
 using outcomes = std::map<topic_partition, std::optional<tool_error>>;
 
@@ -71,7 +69,7 @@ tool_result<std::set<topic_partition>> partitions_of(admin_client& client,
             out.insert(named->begin(), named->end());
             continue;
         }
-        const auto found = describe_topics(client, {each}, partitions_per_response);
+        const auto found = describe_topics(client, {each});
         if (!found) {
             failed.emplace(topic_partition{each, -1}, found.error());
             continue;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/time/clock.hpp"
 #include "cli/tools/cluster_queries.hpp"
 #include "cli/tools/group_admin/offset_csv.hpp"
 #include "cli/tools/java/hash_order.hpp"
@@ -16,7 +17,6 @@ namespace weir::cli::tools::group_admin {
 namespace {
 
 // partitions.per.describe of Kafka's Admin client.
-constexpr std::int32_t partitions_per_response = 2000;
 constexpr std::string_view logger = "org.apache.kafka.tools.OffsetsUtils";
 
 std::vector<std::string> topics_of(const std::vector<topic_partition>& partitions) {
@@ -97,7 +97,7 @@ tool_result<std::vector<topic_partition>> offset_planner::partitions_to_reset(
         out.insert(out.end(), named->begin(), named->end());
     }
     if (whole.empty()) return out;
-    auto topics = describe_topics(client_, whole, partitions_per_response);
+    auto topics = describe_topics(client_, whole);
     if (!topics) return std::unexpected(topics.error());
     java::sort_as_hash_map(*topics, [](const auto& each) { return java::hash_of(each.name); });
     for (const auto& topic : *topics) {
@@ -110,7 +110,7 @@ tool_result<std::vector<topic_partition>> offset_planner::partitions_to_reset(
 // OffsetsUtils.checkAllTopicPartitionsValid.
 tool_result<void> offset_planner::check(const partitions& which) {
     if (which.empty()) return {};
-    const auto topics = describe_topics(client_, topics_of(which), partitions_per_response);
+    const auto topics = describe_topics(client_, topics_of(which));
     if (!topics) return std::unexpected(in_runtime(in_execution(topics.error())));
     std::map<topic_partition, broker::node_id> leaders;
     for (const auto& topic : *topics) {
@@ -207,9 +207,7 @@ tool_result<offset_list> offset_planner::to_time(const partitions& which,
 tool_result<offset_list> offset_planner::by_duration(const partitions& which) {
     const auto duration = java::parse_duration(line_.value_or("by-duration", ""));
     if (!duration) return std::unexpected(duration.error());
-    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::system_clock::now().time_since_epoch());
-    return to_time(which, now - *duration);
+    return to_time(which, std::chrono::milliseconds(base::wall_ms()) - *duration);
 }
 
 tool_result<offset_list> offset_planner::shifted(const std::string& group,

@@ -13,8 +13,6 @@
 namespace weir::cli::tools::group_admin {
 namespace {
 
-constexpr std::int32_t partitions_per_response = 2000;
-
 struct offset_row {
     topic_partition which;
     std::string leader_epoch = "-";
@@ -32,8 +30,7 @@ tool_result<std::map<topic_partition, std::int64_t>> log_ends(
     std::set<std::string> topics;
     for (const auto& each : partitions)
         topics.insert(each.topic);
-    const auto described =
-        describe_topics(client, {topics.begin(), topics.end()}, partitions_per_response);
+    const auto described = describe_topics(client, {topics.begin(), topics.end()});
     if (!described) return std::unexpected(in_runtime(in_execution(described.error())));
     std::set<topic_partition> leaderless;
     for (const auto& topic : *described) {

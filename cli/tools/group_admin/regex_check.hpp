@@ -1,5 +1,5 @@
 // regex_check: is a text a regular expression in the syntax of RE2, which groups of the consumer
-// protocol subscribe with? Gateway to RE2.
+// protocol subscribe with?
 #pragma once
 
 #include <optional>

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <filesystem>
@@ -13,16 +12,8 @@
 namespace weir::cli::tools::java {
 namespace {
 
-char lower(char letter) {
-    return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter + 32) : letter;
-}
-
-char upper(char letter) {
-    return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 32) : letter;
-}
-
 template <std::signed_integral Int>
-std::optional<Int> parse(std::string_view text) {
+std::optional<Int> parse_signed(std::string_view text) {
     if (text.starts_with('+')) {
         text.remove_prefix(1);
         if (text.starts_with('-')) return std::nullopt;
@@ -50,30 +41,6 @@ std::vector<std::string> split(std::string_view text, std::string_view separator
     return pieces;
 }
 
-std::string_view trim(std::string_view text) {
-    while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ')
-        text.remove_prefix(1);
-    while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ')
-        text.remove_suffix(1);
-    return text;
-}
-
-bool equals_ignoring_case(std::string_view one, std::string_view other) {
-    return std::ranges::equal(one, other, {}, lower, lower);
-}
-
-std::string to_lower(std::string_view text) {
-    std::string out(text);
-    std::ranges::transform(out, out.begin(), lower);
-    return out;
-}
-
-std::string to_upper(std::string_view text) {
-    std::string out(text);
-    std::ranges::transform(out, out.begin(), upper);
-    return out;
-}
-
 std::vector<std::uint16_t> utf16_units(std::string_view text) {
     const auto valid = base::to_valid_utf8(text);
     std::vector<std::uint16_t> units;
@@ -97,11 +64,11 @@ std::vector<std::uint16_t> utf16_units(std::string_view text) {
 }
 
 std::optional<std::int64_t> parse_long(std::string_view text) {
-    return parse<std::int64_t>(text);
+    return parse_signed<std::int64_t>(text);
 }
 
 std::optional<std::int32_t> parse_int(std::string_view text) {
-    return parse<std::int32_t>(text);
+    return parse_signed<std::int32_t>(text);
 }
 
 std::string double_text(double value) {

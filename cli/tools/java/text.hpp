@@ -15,12 +15,6 @@ namespace weir::cli::tools::java {
 
 // String.split(separator): without the empty pieces at the end; one piece when nothing splits.
 std::vector<std::string> split(std::string_view text, std::string_view separator);
-// String.trim: without what is at or below the blank at both ends.
-std::string_view trim(std::string_view text);
-// equalsIgnoreCase, for ASCII.
-bool equals_ignoring_case(std::string_view one, std::string_view other);
-std::string to_lower(std::string_view text);
-std::string to_upper(std::string_view text);
 
 // The UTF-16 units of UTF-8 text; what is not UTF-8 becomes U+FFFD.
 std::vector<std::uint16_t> utf16_units(std::string_view text);

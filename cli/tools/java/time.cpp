@@ -7,7 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "cli/tools/java/text.hpp"
+#include "base/text/ascii.hpp"
+#include "base/time/calendar.hpp"
 
 namespace weir::cli::tools::java {
 namespace {
@@ -23,7 +24,7 @@ bool take(std::string_view& text, char letter) {
 
 std::optional<std::int64_t> take_digits(std::string_view& text) {
     std::int64_t value = 0;
-    if (text.empty() || text.front() < '0' || text.front() > '9') return std::nullopt;
+    if (text.empty() || !base::is_digit(text.front())) return std::nullopt;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (error != std::errc()) return std::nullopt;
     text.remove_prefix(static_cast<std::size_t>(end - text.data()));
@@ -70,13 +71,10 @@ std::optional<milliseconds> read_datetime(std::string_view text) {
     if (!millisecond) return std::nullopt;
     const auto zone = take_zone(text);
     if (!zone) return std::nullopt;
-    const chrono::year_month_day date(chrono::year(static_cast<int>(*year)),
-                                      chrono::month(static_cast<unsigned>(*month)),
-                                      chrono::day(static_cast<unsigned>(*day)));
-    const bool sound =
-        date.ok() && *hour < 24 && *minute < 60 && *second < 60 && *millisecond < 1000;
-    if (!sound) return std::nullopt;
-    const auto time = chrono::sys_days(date).time_since_epoch() + chrono::hours(*hour) +
+    constexpr std::int64_t year_max = 32'767;
+    if (*year > year_max || !base::is_date(*year, *month, *day)) return std::nullopt;
+    if (*hour >= 24 || *minute >= 60 || *second >= 60 || *millisecond >= 1000) return std::nullopt;
+    const auto time = chrono::days(base::days_of_date(*year, *month, *day)) + chrono::hours(*hour) +
                       chrono::minutes(*minute) + chrono::seconds(*second) - *zone;
     return time + milliseconds(*millisecond);
 }
@@ -102,7 +100,7 @@ bool take_part(std::string_view& text, char unit, std::int64_t milliseconds_each
     if (unit == 'S' && (rest.starts_with('.') || rest.starts_with(','))) {
         rest.remove_prefix(1);
         std::string digits;
-        while (!rest.empty() && rest.front() >= '0' && rest.front() <= '9' && digits.size() < 9) {
+        while (!rest.empty() && base::is_digit(rest.front()) && digits.size() < 9) {
             digits += rest.front();
             rest.remove_prefix(1);
         }
@@ -156,7 +154,7 @@ tool_result<milliseconds> parse_datetime(std::string_view text) {
 }
 
 tool_result<milliseconds> parse_duration(std::string_view text) {
-    const auto duration = read_duration(to_upper(text));
+    const auto duration = read_duration(base::upper(text));
     if (duration) return *duration;
     return std::unexpected(tool_error{.exception = "java.time.format.DateTimeParseException",
                                       .message = "Text cannot be parsed to a Duration"});

@@ -1,14 +1,14 @@
 // kafka-reassign-partitions: proposes, starts, follows and cancels moves of replicas.
-#include <fmt/ranges.h>
 
 #include "broker/controller/core/placement.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/input_file.hpp"
+#include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/tools/reassignment/reassignment_calls.hpp"
 #include "config/option_values.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::reassign_partitions_tool {
 namespace {
 
 using broker::node_id;
@@ -116,9 +116,9 @@ tool_result<void> end_throttles(admin_client& client, const command_line& line, 
     for (const auto& each : cluster->nodes)
         of.brokers.insert(each.id);
     fmt::print("Clearing broker-level throttles on broker{} {}\n", plural(of.brokers),
-               fmt::join(of.brokers, ","));
+               join(of.brokers, ","));
     fmt::print("Clearing topic-level throttles on topic{} {}\n", plural(of.topics),
-               fmt::join(of.topics, ","));
+               join(of.topics, ","));
     return clear_throttles(client, of.brokers, of.topics);
 }
 
@@ -171,7 +171,7 @@ tool_result<void> execute(admin_client& client, const command_line& line) {
                                              !line.has("disallow-replication-factor-change"));
     if (!refused) return std::unexpected(refused.error());
     if (!refused->empty()) {
-        return terse(fmt::format("Error reassigning partition(s):\n{}", fmt::join(*refused, "\n")));
+        return terse(fmt::format("Error reassigning partition(s):\n{}", join(*refused, "\n")));
     }
     fmt::print("Successfully started partition reassignment{} for {}\n", plural(wanted->replicas),
                names_of(wanted->replicas));
@@ -195,7 +195,7 @@ tool_result<void> verify(admin_client& client, const command_line& line) {
         fmt::print(
             "There is no active reassignment of partition {}, but replica set is {} rather than "
             "{}.\n",
-            to_text(which), fmt::join((*current)[which], ","), fmt::join(replicas, ","));
+            to_text(which), join((*current)[which], ","), join(replicas, ","));
     }
     fmt::print("\n");
     return running->empty() ? end_throttles(client, line, *wanted) : tool_result<void>();
@@ -217,7 +217,7 @@ tool_result<void> cancel(admin_client& client, const command_line& line) {
         if (!refused) return std::unexpected(refused.error());
         if (!refused->empty()) {
             return terse(fmt::format("Error cancelling partition reassignment{} for:\n{}",
-                                     plural(*refused), fmt::join(*refused, "\n")));
+                                     plural(*refused), join(*refused, "\n")));
         }
         fmt::print("Successfully cancelled partition reassignment{} for: {}\n", plural(active),
                    names_of(active));
@@ -233,7 +233,7 @@ tool_result<void> list(admin_client& client, const command_line& /*line*/) {
     fmt::print("{}\n", running->empty() ? "No partition reassignments found."
                                         : "Current partition reassignments:");
     const auto part = [](const char* name, const std::vector<node_id>& nodes) {
-        return nodes.empty() ? "" : fmt::format(" {}: {}.", name, fmt::join(nodes, ","));
+        return nodes.empty() ? "" : fmt::format(" {}: {}.", name, join(nodes, ","));
     };
     for (const auto& [which, each] : *running) {
         fmt::print("{}:{}{}{}\n", to_text(which), part("replicas", each.replicas),
@@ -329,7 +329,7 @@ early_exit check_options(const command_line& line, const reassign_action& action
 
 }  // namespace
 
-int reassign_partitions(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(reassign_options, given);
     if (!line) return usage_error(reassign_options, line.error());
     constexpr std::string_view about = "This tool helps to move topic partitions between replicas.";
@@ -363,4 +363,4 @@ int reassign_partitions(const arguments& given) {
     return exit_failed;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::reassign_partitions_tool

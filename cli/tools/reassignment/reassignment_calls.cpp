@@ -1,7 +1,5 @@
 #include "cli/tools/reassignment/reassignment_calls.hpp"
 
-#include <fmt/ranges.h>
-
 #include "broker/controller/core/partition_change.hpp"
 #include "broker/protocol/messages/alter_partition_reassignments_request.hpp"
 #include "broker/protocol/messages/alter_partition_reassignments_response.hpp"
@@ -12,14 +10,13 @@
 #include "broker/protocol/messages/list_partition_reassignments_request.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_response.hpp"
 #include "cli/tools/cluster_queries.hpp"
+#include "cli/tools/join.hpp"
 
 namespace weir::cli::tools {
 namespace {
 
-namespace protocol = broker::protocol;
 using broker::error_code;
 using broker::node_id;
-using broker::controller::without;
 
 constexpr std::int32_t partitions_per_description = 2000;
 
@@ -33,7 +30,7 @@ struct throttle_change {
 
 tool_result<void> change_throttle(admin_client& client, const throttle_change& change) {
     const bool is_topic = change.kind == resource_kind::topic;
-    protocol::incremental_alter_configs_request request;
+    broker::protocol::incremental_alter_configs_request request;
     request.resources.push_back(
         {.resource_type = std::to_underlying(change.kind), .resource_name = change.name});
     for (const auto& [side, value] :
@@ -46,7 +43,8 @@ tool_result<void> change_throttle(admin_client& client, const throttle_change& c
     }
     destination to{.call_name = "incrementalAlterConfigs"};
     if (!is_topic) to.node = node_id(std::stoi(change.name));
-    const auto reply = client.call<protocol::incremental_alter_configs_response>(request, to);
+    const auto reply =
+        client.call<broker::protocol::incremental_alter_configs_response>(request, to);
     if (!reply) return std::unexpected(in_future(reply.error()));
     for (const auto& each : (*reply)->responses) {
         const bool is_gone = each.error_code == error_code::unknown_topic_or_partition;
@@ -75,9 +73,9 @@ tool_result<void> change_rates(admin_client& client, const std::set<node_id>& br
 }  // namespace
 
 tool_result<running_reassignments> list_reassignments(admin_client& client) {
-    protocol::list_partition_reassignments_request request;
+    broker::protocol::list_partition_reassignments_request request;
     request.topics.reset();
-    const auto reply = client.call<protocol::list_partition_reassignments_response>(
+    const auto reply = client.call<broker::protocol::list_partition_reassignments_response>(
         request, {.call_name = "listPartitionReassignments"});
     if (!reply) return std::unexpected(in_future(reply.error()));
     if ((*reply)->error_code != error_code::none) {
@@ -116,10 +114,10 @@ tool_result<std::vector<assignment>> with_log_dirs(admin_client& client, const r
     const auto cluster = client.cluster();
     if (!cluster) return std::unexpected(cluster.error());
     std::map<std::pair<node_id, topic_partition>, std::string> found;
-    protocol::describe_log_dirs_request request;
+    broker::protocol::describe_log_dirs_request request;
     request.topics.reset();
     for (const auto& node : cluster->nodes) {
-        const auto reply = client.call<protocol::describe_log_dirs_response>(
+        const auto reply = client.call<broker::protocol::describe_log_dirs_response>(
             request, {.call_name = "describeReplicaLogDirs", .node = node.id});
         if (!reply) return std::unexpected(in_future(reply.error()));
         for (const auto& dir : (*reply)->results) {
@@ -141,7 +139,7 @@ tool_result<std::vector<assignment>> with_log_dirs(admin_client& client, const r
 tool_result<std::vector<std::string>> alter_reassignments(admin_client& client,
                                                           const replica_map& wanted,
                                                           bool may_change_factor) {
-    protocol::alter_partition_reassignments_request request;
+    broker::protocol::alter_partition_reassignments_request request;
     request.allow_replication_factor_change = may_change_factor;
     for (const auto& [which, replicas] : wanted) {
         if (request.topics.empty() || request.topics.back().name != which.topic) {
@@ -151,7 +149,7 @@ tool_result<std::vector<std::string>> alter_reassignments(admin_client& client,
             {.partition_index = broker::partition_index(which.partition),
              .replicas = replicas.empty() ? std::nullopt : std::optional(replicas)});
     }
-    const auto reply = client.call<protocol::alter_partition_reassignments_response>(
+    const auto reply = client.call<broker::protocol::alter_partition_reassignments_response>(
         request, {.call_name = "alterPartitionReassignments",
                   .versions = {.min = static_cast<std::int16_t>(may_change_factor ? 0 : 1)}});
     if (!reply) return std::unexpected(in_future(reply.error()));
@@ -174,11 +172,11 @@ tool_result<void> set_throttles(admin_client& client, const running_reassignment
                                 std::int64_t bytes_per_second) {
     std::map<topic_partition, std::pair<std::vector<node_id>, std::vector<node_id>>> moves;
     for (const auto& [which, each] : running)
-        moves[which] = {without(each.replicas, each.adding), each.adding};
+        moves[which] = {broker::controller::without(each.replicas, each.adding), each.adding};
     for (const auto& [which, replicas] : wanted) {
         auto& [sources, targets] =
             moves.try_emplace(which, current.at(which), replicas).first->second;
-        targets = without(replicas, sources);
+        targets = broker::controller::without(replicas, sources);
     }
     std::set<node_id> brokers;
     std::map<std::string, std::pair<std::set<std::string>, std::set<std::string>>> lists;
@@ -192,9 +190,8 @@ tool_result<void> set_throttles(admin_client& client, const running_reassignment
         add(move.second, lists[which.topic].second);
     }
     for (const auto& [topic, each] : lists) {
-        const throttle_change change{.name = topic,
-                                     .leaders = fmt::to_string(fmt::join(each.first, ",")),
-                                     .followers = fmt::to_string(fmt::join(each.second, ","))};
+        const throttle_change change{
+            .name = topic, .leaders = join(each.first, ","), .followers = join(each.second, ",")};
         if (auto done = change_throttle(client, change); !done) return done;
     }
     return change_rates(client, brokers, std::to_string(bytes_per_second));

@@ -9,15 +9,9 @@ namespace {
 
 using broker::protocol::batch_view;
 using broker::protocol::record_view;
-using broker::protocol::compression::codec;
 
 // A batch of ours inflates to 128 MiB at most; a tool may look at what others wrote.
 constexpr std::size_t inflated_max = std::size_t{2} * 1024 * 1024 * 1024;
-
-tool_error invalid_record(std::string message) {
-    return {.exception = "org.apache.kafka.common.InvalidRecordException",
-            .message = std::move(message)};
-}
 
 tool_error bad_structure() {
     return invalid_record("Found invalid record structure");
@@ -121,7 +115,8 @@ tool_result<void> walk(const batch_view& batch, base::bytes_view records,
         const auto before = reader.rest();
         const auto record = reader.next();
         if (!record) {
-            return std::unexpected(describe(before, batch.codec() != codec::none));
+            return std::unexpected(
+                describe(before, batch.codec() != broker::protocol::compression::codec::none));
         }
         if (index + 1 == batch.count() && !reader.rest().empty()) {
             return std::unexpected(
@@ -155,7 +150,7 @@ tool_result<void> visit_records(const batch_view& batch, const record_visitor& v
         return std::unexpected(tool_error{.exception = "org.apache.kafka.common.KafkaException",
                                           .message = "Failed to decompress record stream"});
     }
-    if (batch.codec() != codec::none) {
+    if (batch.codec() != broker::protocol::compression::codec::none) {
         const record_visitor nothing = [](const record_view&) { return tool_result<void>(); };
         if (auto sound = walk(batch, *records, nothing); !sound) return sound;
     }

@@ -8,10 +8,8 @@
 #include "cli/tools/segments/dumps.hpp"
 #include "cli/verb.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::segments::dump_log_tool {
 namespace {
-
-using namespace segments;
 
 constexpr option options[] = {
     {"files",
@@ -94,7 +92,7 @@ tool_result<void> dump_one(const command_line& line, const target& of) {
 
 }  // namespace
 
-int dump_log(const arguments& given) {
+int main(const arguments& given) {
     const auto line = command_line::parse(options, given);
     if (!line) return java::die_of(java::option_exception(line.error()));
     const auto helped = line->help_or_version(
@@ -123,4 +121,4 @@ int dump_log(const arguments& given) {
     return exit_ok;
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::segments::dump_log_tool

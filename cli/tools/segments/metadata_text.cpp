@@ -5,14 +5,13 @@
 #include <limits>
 
 #include "base/endian.hpp"
+#include "base/text/ascii.hpp"
 #include "broker/protocol/records/json.hpp"
-#include "cli/tools/java/text.hpp"
 
 namespace weir::cli::tools::segments {
 namespace {
 
 using broker::protocol::json_writer;
-using broker::protocol::reader;
 
 using json_or_reason = std::expected<std::string, std::string>;
 
@@ -20,14 +19,14 @@ using json_or_reason = std::expected<std::string, std::string>;
 std::string constant_name(std::string_view message_name) {
     std::string out;
     for (const char letter : message_name) {
-        if (letter >= 'A' && letter <= 'Z' && !out.empty()) out += '_';
+        if (base::is_upper(letter) && !out.empty()) out += '_';
         out += letter;
     }
-    return java::to_upper(out);
+    return base::upper(out);
 }
 
 template <class Record>
-json_or_reason read_metadata(reader& in, std::int16_t version) {
+json_or_reason read_metadata(broker::protocol::reader& in, std::int16_t version) {
     const auto record = Record::decode(in, version);
     if (!record && record.error() == broker::protocol::decode_errc::trailing) {
         return std::unexpected(
@@ -51,7 +50,7 @@ json_or_reason read_metadata(reader& in, std::int16_t version) {
 
 struct metadata_type {
     std::int16_t type;
-    json_or_reason (*read)(reader& in, std::int16_t version);
+    json_or_reason (*read)(broker::protocol::reader& in, std::int16_t version);
 };
 
 #define WEIR_RECORD(name)                                                           \
@@ -89,7 +88,8 @@ constexpr metadata_type metadata_types[] = {
 #undef WEIR_RECORD
 
 // The frame in front of a metadata record is three of these.
-std::expected<std::int16_t, std::string> take_number(reader& in, std::string_view what) {
+std::expected<std::int16_t, std::string> take_number(broker::protocol::reader& in,
+                                                     std::string_view what) {
     const auto value = in.get_unsigned_varint();
     if (in.failed()) return std::unexpected(fmt::format("Error while reading {}", what));
     if (value > static_cast<std::uint32_t>(std::numeric_limits<std::int16_t>::max())) {
@@ -107,11 +107,6 @@ enum control_type : std::int16_t {
     kraft_version = 5,
     kraft_voters = 6,
 };
-
-tool_error invalid_record(std::string message) {
-    return {.exception = "org.apache.kafka.common.InvalidRecordException",
-            .message = std::move(message)};
-}
 
 // The type in the key of a control record, behind its version (ControlRecordType.parseTypeId).
 tool_result<std::int16_t> type_of(base::bytes_view key) {
@@ -149,7 +144,7 @@ tool_result<std::string> marker_text(std::string_view name, base::bytes_view val
 template <class Message>
 tool_result<std::string> message_text(std::string_view name, base::bytes_view value) {
     auto copy = base::to_bytes(value);
-    reader in(copy);
+    broker::protocol::reader in(copy);
     const auto message = Message::decode(in, 0);
     if (!message) {
         return std::unexpected(tool_error{.exception = "java.lang.RuntimeException",
@@ -164,7 +159,7 @@ tool_result<std::string> message_text(std::string_view name, base::bytes_view va
 
 json_or_reason metadata_json(base::bytes_view value) {
     auto copy = base::to_bytes(value);
-    reader in(copy);
+    broker::protocol::reader in(copy);
     const auto frame = take_number(in, "frame version");
     if (!frame) return std::unexpected(frame.error());
     if (*frame == 0) {

@@ -12,7 +12,6 @@ namespace weir::cli::tools {
 namespace {
 
 constexpr std::size_t batch_size = 500;  // topics or partitions a request
-constexpr std::int32_t partitions_per_response = 2000;
 
 tool_result<std::vector<topic_partition>> collect_partitions(admin_client& client,
                                                              const hanging_search& search) {
@@ -33,7 +32,7 @@ tool_result<std::vector<topic_partition>> collect_partitions(admin_client& clien
         const auto end = std::min(topics.size(), at + batch_size);
         const std::vector<std::string> some(topics.begin() + static_cast<std::ptrdiff_t>(at),
                                             topics.begin() + static_cast<std::ptrdiff_t>(end));
-        const auto described = describe_topics(client, some, partitions_per_response);
+        const auto described = describe_topics(client, some);
         if (!described) {
             return std::unexpected(failed_to(
                 fmt::format("Failed to describe {} topics", some.size()), described.error()));

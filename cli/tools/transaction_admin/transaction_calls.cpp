@@ -28,7 +28,6 @@ using broker::protocol::list_transactions_response;
 using broker::protocol::write_txn_markers_request;
 using broker::protocol::write_txn_markers_response;
 
-constexpr auto retry_pause = std::chrono::milliseconds(100);  // retry.backoff.ms
 constexpr std::string_view handlers = "org.apache.kafka.clients.admin.internals.";
 
 // What Kafka's client logs when a request failed for a reason that it does not know.

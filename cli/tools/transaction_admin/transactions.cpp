@@ -3,16 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 
+#include "base/time/clock.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/subcommands.hpp"
 #include "cli/tools/table.hpp"
 #include "cli/tools/transaction_admin/hanging.hpp"
 #include "cli/tools/transaction_admin/transaction_calls.hpp"
 
-namespace weir::cli::tools {
+namespace weir::cli::tools::transactions_tool {
 namespace {
 
 constexpr std::string_view program = "kafka-transactions.sh";
@@ -110,11 +110,6 @@ tool_error plain(std::string message) {
     return {.exception = "", .message = std::move(message)};
 }
 
-std::int64_t wall_ms() {
-    const auto since = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
-}
-
 topic_partition place_of(const command_line& line) {
     return {.topic = line.value_or("topic", ""),
             .partition = static_cast<std::int32_t>(line.number("partition").value_or(0))};
@@ -163,7 +158,7 @@ tool_result<void> describe(admin_client& client, const command_line& line) {
         {{fmt::format("{}", found->coordinator), id, fmt::format("{}", state.producer_id),
           fmt::format("{}", state.producer_epoch), state.transaction_state,
           std::to_string(state.transaction_timeout_ms), begun < 0 ? "None" : std::to_string(begun),
-          begun < 0 ? "None" : std::to_string(wall_ms() - begun), partitions}});
+          begun < 0 ? "None" : std::to_string(base::wall_ms() - begun), partitions}});
     return {};
 }
 
@@ -263,7 +258,7 @@ tool_result<void> show_hanging(admin_client& client, const command_line& line) {
         .node = node_of(line),
         .older_than_ms = line.number("max-transaction-timeout").value_or(0) * minute_ms};
     if (line.has("partition")) search.partition = place_of(line).partition;
-    const auto now = wall_ms();
+    const auto now = base::wall_ms();
     const auto hanging = find_hanging(client, search, now);
     if (!hanging) return std::unexpected(hanging.error());
     std::vector<row> rows;
@@ -311,7 +306,7 @@ int misused(std::string_view usage, std::string_view message) {
 
 }  // namespace
 
-int transactions(const arguments& given) {
+int main(const arguments& given) {
     arguments long_names = given;
     std::ranges::replace(long_names, std::string("-v"), std::string("--version"));
     const auto split = split_options(general_options, long_names);
@@ -346,4 +341,4 @@ int transactions(const arguments& given) {
     return done ? exit_ok : fail_with(done.error().message);
 }
 
-}  // namespace weir::cli::tools
+}  // namespace weir::cli::tools::transactions_tool
