@@ -8,6 +8,7 @@
 
 #include "base/text/nearest_name.hpp"
 #include "cli/help.hpp"
+#include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"
 #include "connect/plugin/library.hpp"
@@ -88,10 +89,10 @@ constexpr verb verbs[] = {
     {"test", "Run the test cases of a pipeline", test_pipeline},
     {"plugins", "List connectors and their options", list_plugins, plugins_help},
     {"broker", "Run a broker without a pipeline", run_broker, broker_help},
-    {"tap", "Print the records of topics", run_tap},
-    {"sql", "Query a topic with SQL", run_sql},
-    {"top", "Show the state, rates and lag of a running pipeline", run_top},
-    {"dlq", "List, show and replay dead letters", run_dlq},
+    {"tap", "Print the records of topics", pipeline_tools::run_tap},
+    {"sql", "Query a topic with SQL", pipeline_tools::run_sql},
+    {"top", "Show the state, rates and lag of a running pipeline", pipeline_tools::run_top},
+    {"dlq", "List, show and replay dead letters", pipeline_tools::run_dlq},
     {"tool", "Run one of Kafka's command line tools", run_tool_verb},
     {"help", "Print the arguments and options of a verb", run_help_verb, help_help},
 };

@@ -6,7 +6,7 @@
 #include "base/log.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline/test_run.hpp"
-#include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/option_table.hpp"
 #include "transforms/sql/json_value.hpp"
 
 namespace weir::cli {
@@ -91,14 +91,14 @@ bool is_of_connection(const weir::config::problem& what) {
 int test_pipeline(const arguments& given) {
     std::string path = "weir.toml";
     bool json = false;
-    CLI::App command("Runs the [[test]] cases of a pipeline, without a broker.", "weir test");
-    command
-        .add_option("file", path,
-                    "A pipeline file, or a directory whose *.toml files form one pipeline")
-        ->type_name("FILE|DIR")
-        ->capture_default_str();
-    command.add_flag("--json", json, "Print one JSON object per case");
-    if (const auto ended = pipeline_tools::parse(command, given)) return *ended;
+    const pipeline_tools::verb_title title{
+        "weir test", "Runs the [[test]] cases of a pipeline, without a broker."};
+    const std::initializer_list<pipeline_tools::verb_option> table = {
+        {"file", &path, "A pipeline file, or a directory whose *.toml files form one pipeline",
+         "FILE|DIR", path},
+        {"--json", &json, "Print one JSON object per case"},
+    };
+    if (const auto ended = pipeline_tools::parse_options(given, title, table)) return *ended;
     auto read = pipeline_loader(path).load(false);
     std::erase_if(read.errors, is_of_connection);
     const auto& tests = read.result.tests;

@@ -7,11 +7,10 @@
 #include <cstdio>
 
 #include "cli/help.hpp"
+#include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 
-namespace weir::cli {
-
-namespace pipeline_tools {
+namespace weir::cli::pipeline_tools {
 
 dead_letter letter_of(const connect::kafka::message& record) {
     dead_letter out;
@@ -19,8 +18,6 @@ dead_letter letter_of(const connect::kafka::message& record) {
         add_header(out, each.key, each.value);
     return out;
 }
-
-}  // namespace pipeline_tools
 
 namespace {
 
@@ -30,9 +27,9 @@ struct part {
     int (*run)(const arguments&);
 };
 constexpr part parts[] = {
-    {"list", "Count dead letters by topic and cause", pipeline_tools::dlq_list},
-    {"show", "Print dead letters with their errors", pipeline_tools::dlq_show},
-    {"replay", "Send dead letters back to their original topics", pipeline_tools::dlq_replay},
+    {"list", "Count dead letters by topic and cause", dlq_list},
+    {"show", "Print dead letters with their errors", dlq_show},
+    {"replay", "Send dead letters back to their original topics", dlq_replay},
 };
 
 int usage(std::FILE* to) {
@@ -61,4 +58,4 @@ int run_dlq(const arguments& given) {
     return usage(stderr);
 }
 
-}  // namespace weir::cli
+}  // namespace weir::cli::pipeline_tools

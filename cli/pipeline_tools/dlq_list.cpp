@@ -32,7 +32,7 @@ struct count {
 };
 using counts = std::map<reason, count>;
 
-void add(counts& into, const message& record) {
+void count_letter(counts& into, const message& record) {
     const auto letter = letter_of(record);
     auto& of = into[{.topic = std::string(record.topic),
                      .connector = std::string(letter.field("connector.name")),
@@ -67,7 +67,7 @@ void print_table(const counts& all, const topic_reader::ranges& parts, tools::ou
     }
 }
 
-void print_json(const counts& all, const topic_reader::ranges& parts, tools::output& to) {
+void print_counts_json(const counts& all, const topic_reader::ranges& parts, tools::output& to) {
     std::map<std::string, std::string> topics;
     std::map<std::string, std::int64_t> totals;
     for (const auto& [place, part] : parts)
@@ -94,17 +94,19 @@ void print_json(const counts& all, const topic_reader::ranges& parts, tools::out
 }  // namespace
 
 int dlq_list(const arguments& given) {
-    CLI::App command("Counts the records of dead letter topics by connector, stage and exception.",
-                     "weir dlq list");
     broker_choice broker;
     std::vector<std::string> topics;
     bool json = false;
-    add_broker_options(command, broker);
-    command.add_option("--topic", topics, "Topics to read, in which * and ? are wildcards")
-        ->type_name("TOPIC...")
-        ->default_str("*.dlq");
-    command.add_flag("--json", json, "Print the result as JSON");
-    if (const auto ended = parse(command, given)) return *ended;
+    const verb_title title{
+        "weir dlq list",
+        "Counts the records of dead letter topics by connector, stage and exception."};
+    const std::initializer_list<verb_option> table = {
+        bootstrap_option(broker),
+        file_option(broker),
+        {"--topic", &topics, "Topics to read, in which * and ? are wildcards", "TOPIC...", "*.dlq"},
+        {"--json", &json, "Print the result as JSON"},
+    };
+    if (const auto ended = parse_options(given, title, table)) return *ended;
     auto cluster = cluster_of(broker);
     if (!cluster) return exit_usage;
     if (topics.empty()) topics.emplace_back("*.dlq");
@@ -116,14 +118,14 @@ int dlq_list(const arguments& given) {
     counts all;
     do {
         constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
-        const auto came =
-            (*reader)->poll(interval, 10'000, [&](const message& record) { add(all, record); });
+        const auto came = (*reader)->poll(
+            interval, 10'000, [&](const message& record) { count_letter(all, record); });
         if (!came) return fail("dlq list", came.error());
         if (tools::console::stop_requested()) return exit_failed;
     } while (!(*reader)->at_end());
     tools::output to(STDOUT_FILENO);
     if (json) {
-        print_json(all, (*reader)->parts(), to);
+        print_counts_json(all, (*reader)->parts(), to);
     } else if ((*reader)->parts().empty()) {
         to.put("no dead letter topics\n");
     } else {

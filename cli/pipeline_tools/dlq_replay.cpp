@@ -28,7 +28,6 @@ using connect::kafka::group_offset;
 using connect::kafka::header;
 using connect::kafka::message;
 using connect::kafka::producer;
-using connect::kafka::record;
 
 constexpr auto broker_timeout = 30'000ms;
 constexpr std::size_t transaction_records_max = 5000;
@@ -237,11 +236,11 @@ void replay::send(const message& what, const dead_letter& letter, const std::str
     }
     auto headers = what.headers();
     std::erase_if(headers, [](const header& each) { return is_error_header(each.key); });
-    record out{.topic = target,
-               .partition = partition_of(letter),
-               .key = what.key,
-               .value = what.value,
-               .headers = headers};
+    connect::kafka::record out{.topic = target,
+                               .partition = partition_of(letter),
+                               .key = what.key,
+                               .value = what.value,
+                               .headers = headers};
     if (what.kind == connect::kafka::timestamp_kind::create_time) {
         out.timestamp_ms = what.timestamp_ms;
     }
@@ -344,37 +343,26 @@ void print_text(const replay& of, const replay_options& how, tools::output& to) 
 }
 
 std::optional<int> parse_replay(const arguments& given, replay_options& into) {
-    CLI::App command("Sends dead letters back to their original topics, each exactly once.",
-                     "weir dlq replay");
-    command.add_option("topic", into.topic, "The dead letter topic")
-        ->type_name("TOPIC")
-        ->required();
-    add_broker_options(command, into.broker);
-    command.add_option("--to", into.to, "Send the records to this topic")
-        ->type_name("TOPIC")
-        ->default_str("the original topic of each record");
-    command
-        .add_option("--filter", into.filter_texts,
-                    "Select records by an error header, as in connector.name=hook. * and ? are "
-                    "wildcards. If repeated, all filters must match")
-        ->type_name("FIELD=VALUE")
-        ->default_str("all records");
-    command.add_option("--partition", into.partition, "Read only this partition")
-        ->type_name("N")
-        ->default_str("all")
-        ->check(CLI::NonNegativeNumber);
-    command.add_option("--from", into.from, "Start at this offset")
-        ->type_name("OFFSET")
-        ->default_str("the oldest")
-        ->check(CLI::NonNegativeNumber);
-    command.add_option("--until", into.until, "Stop before this offset")
-        ->type_name("OFFSET")
-        ->default_str("the end")
-        ->check(CLI::NonNegativeNumber);
-    command.add_flag("--dry-run", into.dry_run, "Count the records without sending them");
-    command.add_flag("--again", into.again, "Include records that were already replayed");
-    command.add_flag("--json", into.json, "Print the result as JSON");
-    if (const auto ended = parse(command, given)) return ended;
+    const verb_title title{"weir dlq replay",
+                           "Sends dead letters back to their original topics, each exactly once."};
+    const std::initializer_list<verb_option> table = {
+        {"topic", &into.topic, "The dead letter topic", "TOPIC"},
+        bootstrap_option(into.broker),
+        file_option(into.broker),
+        {"--to", &into.to, "Send the records to this topic", "TOPIC",
+         "the original topic of each record"},
+        {"--filter", &into.filter_texts,
+         "Select records by an error header, as in connector.name=hook. * and ? are "
+         "wildcards. If repeated, all filters must match",
+         "FIELD=VALUE", "all records"},
+        {"--partition", &into.partition, "Read only this partition", "N", "all"},
+        {"--from", &into.from, "Start at this offset", "OFFSET", "the oldest"},
+        {"--until", &into.until, "Stop before this offset", "OFFSET", "the end"},
+        {"--dry-run", &into.dry_run, "Count the records without sending them"},
+        {"--again", &into.again, "Include records that were already replayed"},
+        {"--json", &into.json, "Print the result as JSON"},
+    };
+    if (const auto ended = parse_options(given, title, table)) return ended;
     for (const auto& each : into.filter_texts) {
         const auto parsed = parse_filter(each);
         if (!parsed) {

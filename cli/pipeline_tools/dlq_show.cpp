@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
@@ -30,7 +32,7 @@ struct show_options {
 std::string bytes_form(const std::optional<base::bytes_view>& bytes) {
     if (!bytes) return "null";
     const auto data = base::as_text(*bytes);
-    return is_text(data) ? escaped(data) : "0x" + hexadecimal(data);
+    return base::is_utf8(data) ? escaped(data) : "0x" + base::to_hex(data);
 }
 
 void show(const message& record, const dead_letter& letter, const show_options& how,
@@ -82,32 +84,25 @@ void show_json(const message& record, const dead_letter& letter, tools::output& 
 }  // namespace
 
 int dlq_show(const arguments& given) {
-    CLI::App command("Prints each dead letter of a topic with its origin, error, key and value.",
-                     "weir dlq show");
     show_options how;
-    command.add_option("topic", how.topic, "The dead letter topic")->type_name("TOPIC")->required();
-    add_broker_options(command, how.broker);
-    command.add_option("--count", how.count, "Exit after N records")
-        ->type_name("N")
-        ->default_str("no limit")
-        ->check(CLI::NonNegativeNumber);
-    command.add_option("--partition", how.partition, "Read only this partition")
-        ->type_name("N")
-        ->default_str("all")
-        ->check(CLI::NonNegativeNumber);
-    command.add_option("--from", how.from, "Start at this offset")
-        ->type_name("OFFSET")
-        ->default_str("the oldest")
-        ->check(CLI::NonNegativeNumber);
-    command
-        .add_option("--filter", how.filters,
-                    "Select records by an error header, as in connector.name=hook. * and ? are "
-                    "wildcards. If repeated, all filters must match")
-        ->type_name("FIELD=VALUE")
-        ->default_str("all records");
-    command.add_flag("--trace", how.trace, "Also print the stack trace");
-    command.add_flag("--json", how.json, "Print one JSON object per record");
-    if (const auto ended = parse(command, given)) return *ended;
+    const verb_title title{
+        "weir dlq show",
+        "Prints each dead letter of a topic with its origin, error, key and value."};
+    const std::initializer_list<verb_option> table = {
+        {"topic", &how.topic, "The dead letter topic", "TOPIC"},
+        bootstrap_option(how.broker),
+        file_option(how.broker),
+        {"--count", &how.count, "Exit after N records", "N", "no limit"},
+        {"--partition", &how.partition, "Read only this partition", "N", "all"},
+        {"--from", &how.from, "Start at this offset", "OFFSET", "the oldest"},
+        {"--filter", &how.filters,
+         "Select records by an error header, as in connector.name=hook. * and ? are "
+         "wildcards. If repeated, all filters must match",
+         "FIELD=VALUE", "all records"},
+        {"--trace", &how.trace, "Also print the stack trace"},
+        {"--json", &how.json, "Print one JSON object per record"},
+    };
+    if (const auto ended = parse_options(given, title, table)) return *ended;
     std::vector<letter_filter> filters;
     for (const auto& each : how.filters) {
         const auto parsed = parse_filter(each);

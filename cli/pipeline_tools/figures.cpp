@@ -5,6 +5,8 @@
 #include <functional>
 #include <map>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::cli::pipeline_tools {
 namespace {
 
@@ -76,11 +78,7 @@ void each_of(const reading& now, std::string_view name,
 
 // "running" in metrics is RUNNING in Connect's words.
 std::string state_of(const metric_sample& each) {
-    std::string out(each.label("status"));
-    std::ranges::transform(out, out.begin(), [](char letter) {
-        return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
-    });
-    return out;
+    return base::upper(each.label("status"));
 }
 
 void read_states(const reading& now, by_name& into) {

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/figures.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 
@@ -34,10 +35,7 @@ constexpr std::size_t name_width_min = 16;
 
 // At most `width` bytes, without splitting a character.
 std::string_view head_of(std::string_view text, std::size_t width) {
-    if (text.size() <= width) return text;
-    while (width > 1 && (static_cast<unsigned char>(text[width]) & 0xc0) == 0x80)
-        --width;
-    return text.substr(0, width);
+    return text.size() <= width ? text : base::first_characters(text, width);
 }
 
 std::string screen_line(std::string_view text, const table_options& how, std::string_view color) {

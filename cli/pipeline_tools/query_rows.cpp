@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/json_value.hpp"
@@ -41,7 +42,7 @@ std::string csv_cell(const std::optional<std::string>& text) {
 // A line break would tear a row of a table.
 std::string in_one_line(std::string text) {
     for (auto& each : text) {
-        if (static_cast<unsigned char>(each) < ' ' || each == '\x7f') each = ' ';
+        if (base::is_control(each)) each = ' ';
     }
     return text;
 }

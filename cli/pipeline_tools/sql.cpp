@@ -10,22 +10,23 @@
 #include <sstream>
 
 #include "base/text/glob.hpp"
+#include "base/time/clock.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/query_rows.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
+#include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "transforms/sql/parser.hpp"
 
-namespace weir::cli {
+namespace weir::cli::pipeline_tools {
 namespace {
 
-using namespace pipeline_tools;
 using connect::kafka::message;
+using std::chrono::steady_clock;
 using transforms::sql::query;
-using clock = std::chrono::steady_clock;
 
 struct sql_options {
     broker_choice broker;
@@ -39,26 +40,25 @@ struct sql_options {
 };
 
 std::optional<int> parse_sql(const arguments& given, sql_options& into) {
-    CLI::App command(
+    const verb_title title{
+        "weir sql",
         "Queries a topic in PostgreSQL's dialect of SQL. For example: weir sql 'SELECT status, "
-        "count(*) FROM \"shop.orders\" GROUP BY status'",
-        "weir sql");
-    command.add_option("query", into.text, "The query, or - to read it from standard input")
-        ->type_name("QUERY")
-        ->required();
-    add_broker_options(command, into.broker);
-    command.add_option("--format", into.format, "Output format, where json is one object per line")
-        ->type_name("table|csv|json")
-        ->default_str("table")
-        ->check(CLI::IsMember({"table", "csv", "json"}));
-    command.add_flag("--csv", into.csv, "Same as --format csv");
-    command.add_flag("--json", into.json, "Same as --format json");
-    command.add_flag("--follow,-f", into.follow,
-                     "Wait for new records, starting at the end unless the query sets a lower "
-                     "bound on _timestamp");
-    command.add_flag("--skip-errors", into.skip_errors, "Skip records for which the query fails");
-    command.add_flag("--quiet,-q", into.quiet, "Do not print progress to standard error");
-    return parse(command, given);
+        "count(*) FROM \"shop.orders\" GROUP BY status'"};
+    const std::initializer_list<verb_option> table = {
+        {"query", &into.text, "The query, or - to read it from standard input", "QUERY"},
+        bootstrap_option(into.broker),
+        file_option(into.broker),
+        {"--format", &into.format, "Output format, where json is one object per line",
+         "table|csv|json", "table"},
+        {"--csv", &into.csv, "Same as --format csv"},
+        {"--json", &into.json, "Same as --format json"},
+        {"--follow,-f", &into.follow,
+         "Wait for new records, starting at the end unless the query sets a lower "
+         "bound on _timestamp"},
+        {"--skip-errors", &into.skip_errors, "Skip records for which the query fails"},
+        {"--quiet,-q", &into.quiet, "Do not print progress to standard error"},
+    };
+    return parse_options(given, title, table);
 }
 
 // The line of the query with a mark under the place.
@@ -70,7 +70,7 @@ std::string shown_problem(const std::string& text, const transforms::sql::proble
     const auto end = std::min(text.find('\n', at), text.size());
     const auto line = 1 + std::ranges::count(text.substr(0, at), '\n');
     return fmt::format("{}\nLINE {}: {}\n{}^", what.text, line, text.substr(begin, end - begin),
-                       std::string(at - begin + fmt::formatted_size("LINE {}: ", line), ' '));
+                       std::string(at - begin + fmt::format("LINE {}: ", line).size(), ' '));
 }
 
 // Reads, asks, prints.
@@ -98,8 +98,8 @@ class sql_run {
     std::int64_t skipped_ = 0;
     bool wants_more_ = true;
     bool has_progress_ = false;
-    clock::time_point began_ = clock::now();
-    clock::time_point shown_at_ = began_;
+    steady_clock::time_point began_ = steady_clock::now();
+    steady_clock::time_point shown_at_ = began_;
 };
 
 bool sql_run::give(std::span<const transforms::sql::datum> row) {
@@ -124,7 +124,7 @@ void sql_run::take(const message& record) {
 }
 
 void sql_run::show_progress(const topic_reader& reader) {
-    const auto now = clock::now();
+    const auto now = steady_clock::now();
     if (options_.quiet || options_.follow || now - shown_at_ < std::chrono::seconds(1)) return;
     if (::isatty(STDERR_FILENO) != 1) return;
     shown_at_ = now;
@@ -203,7 +203,7 @@ text_result<transforms::sql::schema_pointer> latest_schema(read_plan plan) {
     return nullptr;
 }
 
-std::string text_of(const std::string& given) {
+std::string query_text(const std::string& given) {
     if (given != "-") return given;
     std::ostringstream out;
     out << std::ifstream("/dev/stdin").rdbuf();
@@ -215,7 +215,7 @@ std::string text_of(const std::string& given) {
 int run_sql(const arguments& given) {
     sql_options options;
     if (const auto ended = parse_sql(given, options)) return *ended;
-    const auto text = text_of(options.text);
+    const auto text = query_text(options.text);
     const auto refuse = [&](const transforms::sql::problem& what) {
         fmt::print(stderr, "weir sql: {}\n", shown_problem(text, what));
         return exit_usage;
@@ -223,10 +223,9 @@ int run_sql(const arguments& given) {
     const auto parsed = transforms::sql::parse(text);
     if (!parsed) return refuse(parsed.error());
     if (parsed->size() != 1) return refuse({.at = -1, .text = "one query at a time"});
-    const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
-        std::chrono::system_clock::now().time_since_epoch());
+    const auto now_us = base::wall_us();
     const auto& statement = parsed->front();
-    auto asked = query::prepare(statement, now.count());
+    auto asked = query::prepare(statement, now_us);
     if (!asked && !asked.error().depends_on_columns) return refuse(asked.error());
     auto cluster = cluster_of(options.broker);
     if (!cluster) return exit_usage;
@@ -235,7 +234,7 @@ int run_sql(const arguments& given) {
                    .to_end = !options.follow};
     const auto schema = latest_schema(plan);
     if (!schema) return fail("sql", schema.error());
-    if (*schema) asked = query::prepare(statement, now.count(), {.schema = *schema});
+    if (*schema) asked = query::prepare(statement, now_us, {.schema = *schema});
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
         return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});
@@ -254,4 +253,4 @@ int run_sql(const arguments& given) {
     return sql_run(options, **asked, format).run(**reader);
 }
 
-}  // namespace weir::cli
+}  // namespace weir::cli::pipeline_tools

@@ -6,23 +6,23 @@
 #include <csignal>
 #include <limits>
 
+#include "base/text/regex.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/last_records.hpp"
 #include "cli/pipeline_tools/record_form.hpp"
-#include "cli/pipeline_tools/text_filter.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
+#include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
 #include "connect/data/column_types.hpp"
 
-namespace weir::cli {
+namespace weir::cli::pipeline_tools {
 namespace {
 
-using namespace pipeline_tools;
 using connect::kafka::message;
+using std::chrono::steady_clock;
 using tools::output;
-using clock = std::chrono::steady_clock;
 
 struct tap_options {
     broker_choice broker;
@@ -43,51 +43,39 @@ struct tap_options {
 };
 
 std::optional<int> parse_tap(const arguments& given, tap_options& into) {
-    CLI::App command("Prints the records of topics as they arrive. Press Ctrl-C to stop.",
-                     "weir tap");
-    command.add_option("topics", into.topics, "Topic names, in which * and ? are wildcards")
-        ->type_name("TOPIC...")
-        ->required();
-    add_broker_options(command, into.broker);
-    auto* beginning =
-        command.add_flag("--from-beginning", into.from_beginning, "Start at the oldest record");
-    auto* from = command.add_option("--from", into.from, "Start at this offset in each partition")
-                     ->type_name("OFFSET")
-                     ->default_str("the end")
-                     ->check(CLI::NonNegativeNumber);
-    auto* last =
-        command.add_option("--last", into.last, "Start with the last N records of each partition")
-            ->type_name("N")
-            ->default_str("0")
-            ->check(CLI::NonNegativeNumber);
-    beginning->excludes(from)->excludes(last);
-    from->excludes(last);
-    command.add_option("--count", into.count, "Exit after N records")
-        ->type_name("N")
-        ->default_str("no limit")
-        ->check(CLI::NonNegativeNumber);
-    command.add_flag("--to-end", into.to_end, "Exit at the current end of the topics");
-    command
-        .add_option("--filter", into.filter,
-                    "Print only records whose key or value matches this RE2 regular expression")
-        ->type_name("REGEX")
-        ->default_str("all records");
-    command.add_option("--partition", into.partition, "Read only this partition")
-        ->type_name("N")
-        ->default_str("all")
-        ->check(CLI::NonNegativeNumber);
-    command.add_flag("--key", into.key_only, "Print the key without the value");
-    command.add_flag("--headers", into.headers, "Also print the headers");
-    command.add_option("--format", into.format, "Output format")
-        ->type_name("line|json|pretty")
-        ->default_str("line")
-        ->check(CLI::IsMember({"line", "json", "pretty"}));
-    command.add_flag("--json", into.json, "Same as --format json");
-    command.add_flag("--rate", into.rate,
-                     "Print records and bytes per second instead of the records");
-    command.add_flag("--uncommitted", into.uncommitted,
-                     "Include records of open and aborted transactions");
-    return parse(command, given);
+    const verb_title title{"weir tap",
+                           "Prints the records of topics as they arrive. Press Ctrl-C to stop."};
+    const std::initializer_list<verb_option> table = {
+        {"topics", &into.topics, "Topic names, in which * and ? are wildcards", "TOPIC..."},
+        bootstrap_option(into.broker),
+        file_option(into.broker),
+        {"--from-beginning", &into.from_beginning, "Start at the oldest record"},
+        {"--from",
+         &into.from,
+         "Start at this offset in each partition",
+         "OFFSET",
+         "the end",
+         {"--from-beginning"}},
+        {"--last",
+         &into.last,
+         "Start with the last N records of each partition",
+         "N",
+         "0",
+         {"--from-beginning", "--from"}},
+        {"--count", &into.count, "Exit after N records", "N", "no limit"},
+        {"--to-end", &into.to_end, "Exit at the current end of the topics"},
+        {"--filter", &into.filter,
+         "Print only records whose key or value matches this RE2 regular expression", "REGEX",
+         "all records"},
+        {"--partition", &into.partition, "Read only this partition", "N", "all"},
+        {"--key", &into.key_only, "Print the key without the value"},
+        {"--headers", &into.headers, "Also print the headers"},
+        {"--format", &into.format, "Output format", "line|json|pretty", "line"},
+        {"--json", &into.json, "Same as --format json"},
+        {"--rate", &into.rate, "Print records and bytes per second instead of the records"},
+        {"--uncommitted", &into.uncommitted, "Include records of open and aborted transactions"},
+    };
+    return parse_options(given, title, table);
 }
 
 read_plan plan_of(const tap_options& options, cluster_access cluster) {
@@ -104,14 +92,14 @@ read_plan plan_of(const tap_options& options, cluster_access cluster) {
     return plan;
 }
 
-shown_as form_of(const tap_options& options) {
+shown_as shown_as_of(const tap_options& options) {
     shown_as how{.headers = options.headers, .escapes = ::isatty(STDOUT_FILENO) == 1};
     if (options.format == "pretty") how.format = record_format::pretty;
     if (options.format == "json" || options.json) how.format = record_format::json;
     return how;
 }
 
-std::optional<std::string_view> text_of(const std::optional<base::bytes_view>& bytes) {
+std::optional<std::string_view> optional_text(const std::optional<base::bytes_view>& bytes) {
     if (!bytes) return std::nullopt;
     return base::as_text(*bytes);
 }
@@ -119,8 +107,8 @@ std::optional<std::string_view> text_of(const std::optional<base::bytes_view>& b
 // Prints what is read: records, or once a second how many there were.
 class tap {
   public:
-    tap(const tap_options& options, std::optional<text_filter> filter)
-        : options_(options), how_(form_of(options)), filter_(std::move(filter)) {}
+    tap(const tap_options& options, std::optional<base::regex> filter)
+        : options_(options), how_(shown_as_of(options)), filter_(std::move(filter)) {}
 
     int run(topic_reader& reader);
 
@@ -132,18 +120,18 @@ class tap {
 
     const tap_options& options_;
     shown_as how_;
-    std::optional<text_filter> filter_;
+    std::optional<base::regex> filter_;
     output to_{STDOUT_FILENO};
     std::int64_t shown_ = 0;
     std::int64_t shown_before_ = 0;
     std::size_t bytes_ = 0;
-    clock::time_point since_ = clock::now();
+    steady_clock::time_point since_ = steady_clock::now();
 };
 
 bool tap::is_wanted(const message& record) const {
     if (!filter_) return true;
-    const bool in_key = record.key && filter_->matches(base::as_text(*record.key));
-    return in_key || (record.value && filter_->matches(base::as_text(*record.value)));
+    const bool in_key = record.key && filter_->matches_part(base::as_text(*record.key));
+    return in_key || (record.value && filter_->matches_part(base::as_text(*record.value)));
 }
 
 void tap::show(const message& record) {
@@ -156,23 +144,23 @@ void tap::show(const message& record) {
                        .partition = record.partition,
                        .offset = record.offset,
                        .timestamp_ms = record.timestamp_ms,
-                       .key = text_of(record.key),
-                       .value = options_.key_only ? std::nullopt : text_of(record.value)};
+                       .key = optional_text(record.key),
+                       .value = options_.key_only ? std::nullopt : optional_text(record.value)};
     const bool wants_headers = options_.headers || how_.format == record_format::json;
     for (const auto& each :
          wants_headers ? record.headers() : std::vector<connect::kafka::header>()) {
         if (each.key == connect::data::types_header) continue;
-        shown.headers.push_back({.key = each.key, .value = text_of(each.value)});
+        shown.headers.push_back({.key = each.key, .value = optional_text(each.value)});
     }
     if (options_.key_only && how_.format == record_format::line) {
         to_.put(value_form(shown.key, how_.escapes) + '\n');
         return;
     }
-    to_.put(pipeline_tools::form_of(shown, how_));
+    to_.put(form_of(shown, how_));
 }
 
 void tap::show_rate() {
-    const auto now = clock::now();
+    const auto now = steady_clock::now();
     const auto seconds = std::chrono::duration<double>(now - since_).count();
     if (seconds < 1 && !tools::console::stop_requested()) return;
     const auto records = static_cast<double>(shown_ - shown_before_) / seconds;
@@ -218,11 +206,12 @@ int tap::run(topic_reader& reader) {
 int run_tap(const arguments& given) {
     tap_options options;
     if (const auto ended = parse_tap(given, options)) return *ended;
-    std::optional<text_filter> filter;
+    std::optional<base::regex> filter;
     if (!options.filter.empty()) {
-        auto compiled = text_filter::compile(options.filter);
+        auto compiled = base::regex::compile(options.filter);
         if (!compiled) {
-            fmt::print(stderr, "weir tap: {}\n", compiled.error());
+            fmt::print(stderr, "weir tap: '{}' is not a valid regular expression: {}\n",
+                       options.filter, compiled.error().message);
             return exit_usage;
         }
         filter = std::move(*compiled);
@@ -241,4 +230,4 @@ int run_tap(const arguments& given) {
     return tap(options, std::move(filter)).run(**reader);
 }
 
-}  // namespace weir::cli
+}  // namespace weir::cli::pipeline_tools

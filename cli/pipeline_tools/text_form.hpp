@@ -9,12 +9,9 @@
 
 namespace weir::cli::pipeline_tools {
 
-// Whether it is UTF-8.
-bool is_text(std::string_view data);
 // As it may stand on a terminal: control characters and bytes that are no UTF-8 as \x1b and the
 // like, so that a record cannot move the cursor.
 std::string escaped(std::string_view data);
-std::string hexadecimal(std::string_view data);
 // A JSON string with its quotes; what is not UTF-8 as U+FFFD.
 std::string json_string(std::string_view text);
 // "name":"text", or "name_hex":"00ff" when it is no UTF-8.

@@ -9,17 +9,17 @@
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/figures.hpp"
 #include "cli/pipeline_tools/terminal.hpp"
+#include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
-#include "connect/http/client.hpp"
+#include "connect/http/client/get.hpp"
 #include "connect/http/rest_json.hpp"
 
-namespace weir::cli {
+namespace weir::cli::pipeline_tools {
 namespace {
 
-using namespace pipeline_tools;
-using clock = std::chrono::steady_clock;
-using milliseconds = std::chrono::milliseconds;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
 
 struct top_options {
     std::string http = "127.0.0.1:8083";
@@ -29,19 +29,18 @@ struct top_options {
 };
 
 std::optional<int> parse_top(const arguments& given, top_options& into) {
-    CLI::App command(
-        "Shows the state, rates, lag and errors of a running pipeline. Press q to quit.",
-        "weir top");
     std::string interval = "1s";
-    command.add_option("--http", into.http, "HOST:PORT of the pipeline's node.http")
-        ->type_name("ADDRESS")
-        ->capture_default_str();
-    command.add_option("--interval", interval, "Time between updates, such as 500ms or 2m")
-        ->type_name("DURATION")
-        ->capture_default_str();
-    command.add_flag("--once", into.once, "Print one update after the first interval and exit");
-    command.add_flag("--json", into.json, "Print one JSON object per update");
-    if (const auto ended = parse(command, given)) return ended;
+    const verb_title title{
+        "weir top",
+        "Shows the state, rates, lag and errors of a running pipeline. Press q to quit."};
+    const std::initializer_list<verb_option> table = {
+        {"--http", &into.http, "HOST:PORT of the pipeline's node.http", "ADDRESS", into.http},
+        {"--interval", &interval, "Time between updates, such as 500ms or 2m", "DURATION",
+         interval},
+        {"--once", &into.once, "Print one update after the first interval and exit"},
+        {"--json", &into.json, "Print one JSON object per update"},
+    };
+    if (const auto ended = parse_options(given, title, table)) return ended;
     std::int64_t number = 0;
     std::string unit;
     try {
@@ -63,7 +62,7 @@ std::optional<int> parse_top(const arguments& given, top_options& into) {
 }
 
 std::expected<reading, std::string> read(const top_options& options) {
-    auto page = connect::http::get({.address = options.http, .path = "/metrics"});
+    auto page = connect::http::client::get({.address = options.http, .path = "/metrics"});
     if (!page) {
         return std::unexpected(fmt::format(
             "{}; check that `weir run` is running, or give its address with --http", page.error()));
@@ -76,14 +75,14 @@ std::expected<reading, std::string> read(const top_options& options) {
     if (!samples) {
         return std::unexpected(fmt::format("{}/metrics: {}", options.http, samples.error()));
     }
-    const auto now = clock::now().time_since_epoch();
+    const auto now = steady_clock::now().time_since_epoch();
     return reading{.samples = std::move(*samples),
                    .seconds = std::chrono::duration<double>(now).count()};
 }
 
 // The page is optional: a broker alone lists no tasks there.
 std::vector<std::string> read_problems(const top_options& options) {
-    const auto page = connect::http::get({.address = options.http, .path = "/health"});
+    const auto page = connect::http::client::get({.address = options.http, .path = "/health"});
     return page ? connect::http::problems_in(page->body) : std::vector<std::string>();
 }
 
@@ -98,8 +97,8 @@ class screen {
 
     // Waits for one interval. Returns false after q or a signal.
     bool wait() {
-        const auto end = clock::now() + options_.interval;
-        while (!tools::console::stop_requested() && clock::now() < end) {
+        const auto end = steady_clock::now() + options_.interval;
+        while (!tools::console::stop_requested() && steady_clock::now() < end) {
             if (keys_.wait_for_quit(milliseconds(20))) return false;
         }
         return !tools::console::stop_requested();
@@ -164,7 +163,7 @@ int show_all(const top_options& options, reading before) {
 int run_top(const arguments& given) {
     top_options options;
     if (const auto ended = parse_top(given, options)) return *ended;
-    if (const auto where = connect::http::parse_address(options.http); !where) {
+    if (const auto where = connect::http::client::parse_address(options.http); !where) {
         fmt::print(stderr, "--http: {}\n", where.error());
         return exit_usage;
     }
@@ -175,4 +174,4 @@ int run_top(const arguments& given) {
     return show_all(options, std::move(*first));
 }
 
-}  // namespace weir::cli
+}  // namespace weir::cli::pipeline_tools

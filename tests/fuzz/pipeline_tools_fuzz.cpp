@@ -1,5 +1,6 @@
 // What weir tap, top and dlq read: pages of metrics, records, what is committed with a group's
 // offset. Whatever the text, there are values or a reason. Input: which of them, then the text.
+#include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/figures.hpp"
 #include "cli/pipeline_tools/record_form.hpp"
 #include "cli/pipeline_tools/replay_progress.hpp"
@@ -51,7 +52,7 @@ void try_record(std::string_view text) {
         const auto form = form_of(shown, {.format = format, .headers = true});
         require(!has_control(form));
         require(form.ends_with('\n'));
-        require(is_text(form));
+        require(weir::base::is_utf8(form));
     }
     const auto indented = indented_json(text);
     if (!indented.empty()) require(indented_json(indented) == indented);

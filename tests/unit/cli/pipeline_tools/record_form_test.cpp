@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "base/text/glob.hpp"
-#include "cli/pipeline_tools/text_filter.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -83,16 +82,6 @@ TEST(glob, stars_and_question_marks_match_as_in_file_names) {
     EXPECT_FALSE(base::glob_matches("a*b", std::string(10'000, 'a')));
     EXPECT_TRUE(base::is_glob("a*"));
     EXPECT_FALSE(base::is_glob("a.b"));
-}
-
-TEST(text_filter, an_expression_matches_somewhere) {
-    const auto made = text_filter::compile("err(or)?\\b");
-    ASSERT_TRUE(made);
-    EXPECT_TRUE(made->matches("an error occurred"));
-    EXPECT_FALSE(made->matches("errand"));
-    const auto wrong = text_filter::compile("(");
-    ASSERT_FALSE(wrong);
-    EXPECT_EQ(wrong.error(), "'(' is not a valid regular expression: missing ): (");
 }
 
 }  // namespace

@@ -1,0 +1,20 @@
+// The verbs of this folder, which cli/main.cpp lists.
+#pragma once
+
+#include "cli/verb.hpp"
+
+namespace weir::cli::pipeline_tools {
+
+// weir tap TOPIC...: the records of topics, as they come.
+int run_tap(const arguments& given);
+
+// weir sql QUERY: a question on the records of a topic.
+int run_sql(const arguments& given);
+
+// weir top: what a running pipeline does, out of its /metrics.
+int run_top(const arguments& given);
+
+// weir dlq list|show|replay: dead letters.
+int run_dlq(const arguments& given);
+
+}  // namespace weir::cli::pipeline_tools
