@@ -14,46 +14,35 @@
 namespace weir::connect::stores {
 namespace {
 
-using json = nlohmann::ordered_json;
+using json = base::json::value;
 // Files without one are of the first version.
 constexpr std::string_view version_key = "version";
 constexpr std::int64_t format_version = 1;
 constexpr json_bounds bounds = {.bytes_max = std::size_t{16} << 20, .depth_max = 8};
 
-std::string text_at(const json& of, const char* name) {
-    const auto found = of.find(name);
-    return found != of.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
-std::int64_t integer_at(const json& of, const char* name) {
-    const auto found = of.find(name);
-    return found != of.end() && found->is_number_integer() ? found->get<std::int64_t>() : 0;
-}
-
 json json_of(const plugin::component_setting& from) {
-    json out = {{"name", from.name},
-                {"type", static_cast<int>(from.type)},
-                {"written", from.written},
-                {"secret", from.secret}};
+    auto out = json::object({{"name", from.name},
+                             {"type", static_cast<int>(from.type)},
+                             {"written", from.written},
+                             {"secret", from.secret}});
     if (from.secret) return out;
-    out["integer"] = from.integer;
-    out["real"] = from.real;
-    out["text"] = from.text;
-    out["items"] = from.items;
+    out.set("integer", from.integer);
+    // The exponent keeps a whole number a real one: it is stored as 1.0, not as 1.
+    out.set("real", parse_json(fmt::format("{:.17e}", from.real), bounds));
+    out.set("text", from.text);
+    out.set("items", json::array_of(from.items));
     return out;
 }
 
 std::optional<plugin::component_setting> setting_of(const json& from,
                                                     const resolve_function& resolve) {
-    if (!from.is_object()) return std::nullopt;
     plugin::component_setting out;
-    out.name = text_at(from, "name");
-    const auto type = integer_at(from, "type");
+    out.name = from["name"].string();
+    const auto type = from["type"].integer().value_or(0);
     if (out.name.empty() || type < 0 || type > WEIR_OPTION_MAP) return std::nullopt;
     out.type = static_cast<weir_option_type>(type);
-    out.written = text_at(from, "written");
-    const auto secret = from.find("secret");
-    out.secret = secret != from.end() && secret->is_boolean() && secret->get<bool>();
+    out.written = from["written"].string();
+    out.secret = from["secret"].is_true();
     if (out.secret) {
         const bool literal = !out.written.contains("${");
         std::optional<std::string> value;
@@ -64,30 +53,26 @@ std::optional<plugin::component_setting> setting_of(const json& from,
         (void)std::from_chars(out.text.data(), out.text.data() + out.text.size(), out.integer);
         return out;
     }
-    out.integer = integer_at(from, "integer");
-    const auto real = from.find("real");
-    if (real != from.end() && real->is_number()) out.real = real->get<double>();
-    out.text = text_at(from, "text");
-    const auto items = from.find("items");
-    if (items == from.end() || !items->is_array()) return out;
-    for (const auto& each : *items) {
-        if (each.is_string()) out.items.push_back(each.get<std::string>());
+    out.integer = from["integer"].integer().value_or(0);
+    out.real = from["real"].real().value_or(0);
+    out.text = from["text"].string();
+    for (const auto& each : from["items"].items()) {
+        if (each.is_string()) out.items.emplace_back(each.string());
     }
     return out;
 }
 
 std::optional<seen_component> component_of(const json& from) {
-    if (!from.is_object()) return std::nullopt;
     seen_component out;
-    const auto kind = text_at(from, "kind");
+    const auto kind = from["kind"].string();
     if (kind != "source" && kind != "sink") return std::nullopt;
     out.kind = kind == "source" ? pipeline::component_kind::source : pipeline::component_kind::sink;
-    out.type = text_at(from, "type");
-    out.data_dir = text_at(from, "data_dir");
-    out.file = text_at(from, "file");
-    const auto settings = from.find("settings");
-    if (settings == from.end() || !settings->is_array()) return std::nullopt;
-    out.settings = dump_json(*settings);
+    out.type = from["type"].string();
+    out.data_dir = from["data_dir"].string();
+    out.file = from["file"].string();
+    const auto& settings = from["settings"];
+    if (!settings.is_array()) return std::nullopt;
+    out.settings = settings.dump();
     return out;
 }
 
@@ -101,17 +86,15 @@ std::string to_text(const plugin::component_settings& settings) {
     auto out = json::array();
     for (const auto& each : settings.all())
         out.push_back(json_of(each));
-    return dump_json(out);
+    return out.dump();
 }
 
 plugin::component_settings from_text(const seen_component& of, const std::string& name,
                                      const resolve_function& resolve) {
     std::vector<plugin::component_setting> out;
     const auto parsed = parse_json(of.settings, bounds);
-    if (parsed && parsed->is_array()) {
-        for (const auto& each : *parsed) {
-            if (auto setting = setting_of(each, resolve)) out.push_back(std::move(*setting));
-        }
+    for (const auto& each : parsed.items()) {
+        if (auto setting = setting_of(each, resolve)) out.push_back(std::move(*setting));
     }
     return {name, of.data_dir, std::move(out)};
 }
@@ -126,18 +109,18 @@ seen_component seen_of(const pipeline::component& what) {
 }
 
 std::string write_components(const seen_components& all) {
-    json out = {{version_key, format_version}};
+    auto out = json::object();
+    out.set(version_key, format_version);
     for (const auto& [key, of] : all) {
         const auto settings = parse_json(of.settings, bounds);
-        out[key] = {
-            {"kind", of.kind == pipeline::component_kind::source ? "source" : "sink"},
-            {"type", of.type},
-            {"data_dir", of.data_dir},
-            {"file", of.file},
-            {"settings", settings && settings->is_array() ? *settings : json::array()},
-        };
+        const auto* kind = of.kind == pipeline::component_kind::source ? "source" : "sink";
+        out.set(key, json::object({{"kind", kind},
+                                   {"type", of.type},
+                                   {"data_dir", of.data_dir},
+                                   {"file", of.file},
+                                   {"settings", settings.is_array() ? settings : json::array()}}));
     }
-    return dump_json(out, 1) + "\n";
+    return out.dump({.indent = 1}) + "\n";
 }
 
 std::expected<seen_components, std::string> read_components(std::string_view text,
@@ -149,16 +132,16 @@ std::expected<seen_components, std::string> read_components(std::string_view tex
                         file));
     };
     const auto parsed = parse_json(text, bounds);
-    if (!parsed || !parsed->is_object()) return damaged();
-    if (const auto version = parsed->find(version_key); version != parsed->end()) {
-        const auto found = version->is_number_integer() ? version->get<std::int64_t>() : 0;
+    if (!parsed.is_object()) return damaged();
+    if (const auto* version = parsed.find(version_key)) {
+        const auto found = version->integer().value_or(0);
         if (found < 1) return damaged();
         if (found > format_version) {
             return std::unexpected(base::unknown_format(file, found, format_version));
         }
     }
     seen_components out;
-    for (const auto& [key, of] : parsed->items()) {
+    for (const auto& [key, of] : parsed.members()) {
         if (key == version_key) continue;
         auto component = component_of(of);
         if (!component) return damaged();

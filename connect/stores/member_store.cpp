@@ -13,14 +13,9 @@
 namespace weir::connect::stores {
 namespace {
 
-using json = nlohmann::ordered_json;
+using json = base::json::value;
 constexpr json_bounds bounds = {.bytes_max = std::size_t{1} << 20, .depth_max = 4};
 constexpr int version = 1;
-
-std::string text_at(const json& of, const char* name) {
-    const auto found = of.find(name);
-    return found != of.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
 
 // 3 of "sink.hook-3"; -1 when it is of another component.
 std::int32_t task_of(std::string_view name, std::string_view component) {
@@ -36,24 +31,22 @@ std::int32_t task_of(std::string_view name, std::string_view component) {
 
 std::string write_members(const std::vector<group_member>& all) {
     auto members = json::array();
-    for (const auto& each : all)
-        members.push_back({{"task", each.task}, {"group", each.group}, {"id", each.id}});
-    return dump_json({{"version", version}, {"members", std::move(members)}}, 1) + "\n";
+    for (const auto& each : all) {
+        members.push_back(
+            json::object({{"task", each.task}, {"group", each.group}, {"id", each.id}}));
+    }
+    return json::object({{"version", version}, {"members", members}}).dump({.indent = 1}) + "\n";
 }
 
 std::optional<std::vector<group_member>> read_members(std::string_view text) {
     const auto parsed = parse_json(text, bounds);
-    if (!parsed || !parsed->is_object()) return std::nullopt;
-    const auto said = parsed->find("version");
-    const auto members = parsed->find("members");
-    const bool known = said != parsed->end() && *said == version;
-    if (!known || members == parsed->end() || !members->is_array()) return std::nullopt;
+    const auto& members = parsed["members"];
+    if (parsed["version"].real() != version || !members.is_array()) return std::nullopt;
     std::vector<group_member> out;
-    for (const auto& each : *members) {
-        if (!each.is_object()) return std::nullopt;
-        out.push_back({.task = text_at(each, "task"),
-                       .group = text_at(each, "group"),
-                       .id = text_at(each, "id")});
+    for (const auto& each : members.items()) {
+        out.push_back({.task = std::string(each["task"].string()),
+                       .group = std::string(each["group"].string()),
+                       .id = std::string(each["id"].string())});
         if (out.back().group.empty() || out.back().id.empty()) return std::nullopt;
     }
     return out;
@@ -65,8 +58,7 @@ member_store::member_store(const std::filesystem::path& directory)
     if (!file) return;
     const std::string text{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
     auto found = read_members(text);
-    const auto parsed = parse_json(text, bounds);
-    const bool is_whole = parsed && parsed->is_object() && parsed->contains("version");
+    const bool is_whole = parse_json(text, bounds).find("version") != nullptr;
     writes_ = found || !is_whole;
     if (!found) return;
     members_ = std::move(*found);

@@ -1,5 +1,5 @@
 // position_json: the records of the topic of source positions, as Kafka Connect writes them: key
-// ["NAME",{partition}], value {offset} or none. Gateway to nlohmann-json; pure.
+// ["NAME",{partition}], value {offset} or none. Pure.
 #pragma once
 
 #include <optional>
