@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/time/backoff.hpp"
 #include "connect/pipeline/pipeline.hpp"
 
 namespace weir::connect::errors {
@@ -26,7 +27,7 @@ class retry_schedule {
     // The operation failed at `now_ms`; the pause before the next try.
     std::int64_t failed(std::int64_t now_ms) {
         if (tries_++ == 0) since_ms_ = now_ms;
-        pause_ms_ = std::clamp(pause_ms_ * 2, min_ms_, max_ms_);
+        pause_ms_ = base::next_backoff(pause_ms_, min_ms_, max_ms_);
         return pause_ms_;
     }
     // Whether it has been tried for as long as the policy says; without a limit: never.

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <set>
 
+#include "base/text/ascii.hpp"
 #include "base/text/nearest_name.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 #include "connect/pipeline/reader.hpp"
@@ -24,8 +25,7 @@ constexpr std::string_view steps_key = "smt";
 bool is_component_name(std::string_view name) {
     constexpr std::size_t name_size_max = 100;
     const auto fits = [](char each) {
-        return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') ||
-               (each >= '0' && each <= '9') || each == '_' || each == '-' || each == '.';
+        return base::is_alphanumeric(each) || each == '_' || each == '-' || each == '.';
     };
     return !name.empty() && name.size() <= name_size_max && !name.starts_with('.') &&
            std::ranges::all_of(name, fits);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text/ascii.hpp"
 #include "config/units.hpp"
 
 namespace weir::connect::pipeline {
@@ -120,7 +121,7 @@ class refuser {
     std::vector<std::string> aliases() const {
         std::vector<std::string> out;
         const auto add = [&out](std::string_view alias) {
-            alias = config::trimmed(alias);
+            alias = base::java_trim(alias);
             const bool fits = !alias.empty() && std::ranges::find(out, alias) == out.end();
             if (fits) out.emplace_back(alias);
         };
@@ -206,7 +207,7 @@ bool is_of_listed(const std::vector<flat_entry>& keys, std::string_view name) {
         const auto listed = config::text_of(*each.value).value_or("");
         for (std::string_view rest = listed; !rest.empty();) {
             const auto comma = std::min(rest.find(','), rest.size());
-            if (config::trimmed(rest.substr(0, comma)) == owner) return owner != name;
+            if (base::java_trim(rest.substr(0, comma)) == owner) return owner != name;
             rest.remove_prefix(std::min(comma + 1, rest.size()));
         }
     }

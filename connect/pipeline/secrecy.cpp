@@ -3,6 +3,7 @@
 // and tell which word it is.
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "connect/pipeline/reader.hpp"
 
 namespace weir::connect::pipeline {
@@ -11,17 +12,9 @@ namespace {
 using config::document_value;
 using word_set = std::set<std::string, std::less<>>;
 
-bool is_digit(char each) {
-    return each >= '0' && each <= '9';
-}
-bool is_letter(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z');
-}
-
 void add_words(std::string_view text, word_set& into) {
-    const auto joins = [](char each) { return is_digit(each) || is_letter(each); };
     while (!text.empty()) {
-        const auto end = std::ranges::find_if_not(text, joins) - text.begin();
+        const auto end = std::ranges::find_if_not(text, base::is_alphanumeric) - text.begin();
         if (end > 0) into.emplace(text.substr(0, static_cast<std::size_t>(end)));
         text.remove_prefix(std::min(static_cast<std::size_t>(end) + 1, text.size()));
     }
@@ -40,7 +33,8 @@ void gather_words(const document_value& from, const reading& of, word_set& into)
     if (from.text.empty() || is_secret) return;
     // "password=shop dbname=shop": what names the secret goes with it.
     auto marked = from.secrets;
-    std::erase_if(marked, [](const auto& each) { return std::ranges::all_of(each, is_letter); });
+    std::erase_if(marked,
+                  [](const auto& each) { return std::ranges::all_of(each, base::is_letter); });
     add_words(config::without_secrets(from.text, marked), into);
 }
 
@@ -55,7 +49,7 @@ void gather_secrets(const document_value& from, std::vector<std::string>& into) 
 bool is_common(const std::string& secret, const word_set& words) {
     constexpr std::size_t longest = 12;
     const bool is_word =
-        std::ranges::all_of(secret, is_letter) || std::ranges::all_of(secret, is_digit);
+        std::ranges::all_of(secret, base::is_letter) || std::ranges::all_of(secret, base::is_digit);
     return secret.size() <= longest && is_word && words.contains(secret);
 }
 

@@ -14,6 +14,7 @@ namespace {
 constexpr shared_option rows[] = {
 #define X(name, type, initial, valid, use, same_as, text) \
     {{name, WEIR_OPTION_##type, initial, valid, false, false, text}, option_use::use, same_as},
+#include "base/text/ascii.hpp"
 #include "connect/pipeline/shared_options.tbl"
 #undef X
 };
@@ -222,13 +223,9 @@ class applier {
         for (std::string_view rest : texts) {
             while (!rest.empty()) {
                 const auto comma = rest.find(',');
-                auto part = rest.substr(0, comma);
+                const auto part = base::trim(rest.substr(0, comma), " ");
                 rest =
                     comma == std::string_view::npos ? std::string_view{} : rest.substr(comma + 1);
-                while (part.starts_with(' '))
-                    part.remove_prefix(1);
-                while (part.ends_with(' '))
-                    part.remove_suffix(1);
                 if (!part.empty()) out.emplace_back(part);
             }
         }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
 
 namespace weir::connect::pipeline {
@@ -11,22 +12,22 @@ namespace {
 
 constexpr std::size_t name_size_max = 249;
 
-bool is_letter(char each) {
-    return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') ||
-           (each >= '0' && each <= '9') || each == '.' || each == '_' || each == '-';
+bool is_topic_character(char each) {
+    return base::is_alphanumeric(each) || each == '.' || each == '_' || each == '-';
 }
 
 }  // namespace
 
 bool is_topic_name(std::string_view text) {
     return !text.empty() && text.size() <= name_size_max && text != "." && text != ".." &&
-           std::ranges::all_of(text, is_letter);
+           std::ranges::all_of(text, is_topic_character);
 }
 
 bool is_topic_pattern(std::string_view text) {
     return !text.empty() && text.size() <= name_size_max &&
-           std::ranges::all_of(
-               text, [](char each) { return is_letter(each) || each == '*' || each == '?'; });
+           std::ranges::all_of(text, [](char each) {
+               return is_topic_character(each) || each == '*' || each == '?';
+           });
 }
 
 std::string check_output_topic(std::string_view name) {
@@ -109,7 +110,7 @@ std::expected<std::vector<std::string>, std::string> patterns_of_regex(std::stri
             out.emplace_back();
         } else if ((each == '^' && out.back().empty()) || (each == '$' && next == '\0')) {
             continue;
-        } else if (is_letter(each)) {
+        } else if (is_topic_character(each)) {
             out.back() += each;
         } else {
             return refuse();

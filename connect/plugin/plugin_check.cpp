@@ -6,6 +6,7 @@
 #include <set>
 #include <string_view>
 
+#include "base/text/ascii.hpp"
 #include "connect/plugin/option_row.hpp"
 
 namespace weir::connect::plugin {
@@ -26,9 +27,8 @@ bool is_text(weir_text text, std::uint64_t most) {
 
 bool is_name(weir_text text) {
     if (!is_text(text, name_size_max) || text.size == 0) return false;
-    return std::ranges::all_of(view(text), [](unsigned char each) {
-        return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') ||
-               (each >= '0' && each <= '9') || each == '_' || each == '-' || each == '.';
+    return std::ranges::all_of(view(text), [](char each) {
+        return base::is_alphanumeric(each) || each == '_' || each == '-' || each == '.';
     });
 }
 

@@ -5,20 +5,14 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connect::worker {
 namespace {
 
 using base::metric_labels;
 using base::metric_type;
 using families = std::map<std::string, base::metric_family>;
-
-std::string lower(std::string_view text) {
-    std::string out(text);
-    std::ranges::transform(out, out.begin(), [](char c) {
-        return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    });
-    return out;
-}
 
 double ratio(double of, double to) {
     return to > 0 ? of / to : 0;
@@ -71,8 +65,9 @@ void add_connector(task_page& page, const metered_component& of) {
     // Kafka Connect destroys the tasks of a stopped connector.
     for (const std::string state :
          {"running", "paused", "failed", "restarting", "unassigned", "destroyed"}) {
-        const auto count = std::ranges::count(of.tasks, state == "destroyed" ? "stopped" : state,
-                                              [](const auto& task) { return lower(task.status); });
+        const auto count =
+            std::ranges::count(of.tasks, state == "destroyed" ? "stopped" : state,
+                               [](const auto& task) { return base::lower(task.status); });
         page.gauge("kafka_connect_worker_connector_" + state + "_task_count",
                    "Tasks of the connector in this state.", static_cast<double>(count));
     }
@@ -204,14 +199,14 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
     for (const auto& component : all) {
         task_page page(into, {{"connector", component.name}});
         page.labelled("kafka_connect_connector_status", "1 for the connector's current state.",
-                      {{"status", lower(component.status)}});
+                      {{"status", base::lower(component.status)}});
         add_connector(page, component);
         for (const auto& task : component.tasks) {
             const metric_labels labels = {{"connector", component.name},
                                           {"task", fmt::format("{}", task.task)}};
             task_page each(into, labels);
             each.labelled("kafka_connect_connector_task_status", "1 for the task's current state.",
-                          {{"status", lower(task.status)}});
+                          {{"status", base::lower(task.status)}});
             // A transform reads like a sink and writes like a source.
             if (component.kind != pipeline::component_kind::sink) add_source(each, *task.metrics);
             if (component.kind != pipeline::component_kind::source) add_sink(each, *task.metrics);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "connect/data/value.hpp"
 
 namespace weir::connect::worker {
@@ -11,11 +12,8 @@ constexpr std::size_t samples_max = 10000;
 constexpr std::uint32_t labels_max = 32;
 
 bool is_name(std::string_view name) {
-    const auto good = [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               c == '_' || c == ':';
-    };
-    return !name.empty() && name.size() < 256 && !(name[0] >= '0' && name[0] <= '9') &&
+    const auto good = [](char c) { return base::is_alphanumeric(c) || c == '_' || c == ':'; };
+    return !name.empty() && name.size() < 256 && !base::is_digit(name[0]) &&
            std::ranges::all_of(name, good);
 }
 

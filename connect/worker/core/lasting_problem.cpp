@@ -1,9 +1,10 @@
 #include "connect/worker/core/lasting_problem.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+
+#include "base/time/time_text.hpp"
 
 namespace weir::connect::worker::core {
 namespace {
@@ -47,9 +48,10 @@ lasting_problem::report lasting_problem::observe(bool has_problem, moment now) {
 std::string lasting_problem::describe(const std::string& reason, moment now,
                                       std::string_view backlog) const {
     const auto since = is_open_ ? since_ : now;
-    return fmt::format("{} (for {}, since {:%Y-%m-%dT%H:%M:%SZ}; {})", reason,
-                       elapsed_text(now.steady_ms - since.steady_ms),
-                       fmt::gmtime(since.wall_ms / 1000), backlog);
+    std::string since_text;
+    base::append_strftime(since_text, "%FT%H:%M:%SZ", since.wall_ms);
+    return fmt::format("{} (for {}, since {}; {})", reason,
+                       elapsed_text(now.steady_ms - since.steady_ms), since_text, backlog);
 }
 
 std::string lasting_problem::duration_text() const {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/time/backoff.hpp"
+
 namespace weir::connect::worker::core {
 
 std::string_view state_name(task_state state) {
@@ -119,7 +121,7 @@ supervision::effects supervision::on(const event::began& what) {
 void supervision::rest(time_ms now, const event::ended& what) {
     const bool lasted = began_at_ && now - *began_at_ >= options_.backoff_max_ms;
     if (lasted) backoff_ms_ = 0;
-    backoff_ms_ = std::clamp(backoff_ms_ * 2, options_.backoff_min_ms, options_.backoff_max_ms);
+    backoff_ms_ = base::next_backoff(backoff_ms_, options_.backoff_min_ms, options_.backoff_max_ms);
     launch_at_ = now + backoff_ms_;
     state_ = task_state::restarting;
     reason_ = what.reason;
