@@ -11,11 +11,9 @@ add_executable(weir main.cpp tool.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/run_signals.cpp
-  pipeline/component_placer.cpp pipeline/running.cpp pipeline/pages.cpp
-  ../connect/kafka/builtin/choice.cpp ../connect/kafka/builtin/producer.cpp ../connect/kafka/builtin/reader.cpp
-  ../connect/kafka/builtin/settings.cpp ../connect/kafka/builtin/group_leaver.cpp ../connect/kafka/builtin/topic_ids.cpp)
+  pipeline/component_placer.cpp pipeline/running.cpp pipeline/pages.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(weir PRIVATE weir_broker_verb weir_client
+target_link_libraries(weir PRIVATE weir_broker_verb
   weir_tools weir_pipeline_tools weir_pipeline
   weir_worker weir_http weir_smt)
 # The plugins are in a folder beside the program.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/endian.hpp"
+#include "base/time/clock.hpp"
 #include "broker/client/socket.hpp"
 
 namespace weir::broker::client {
@@ -61,11 +62,11 @@ struct connections::connection {
 };
 
 connections::connections(cluster_core& core, step_function on_step)
-    : core_(core), on_step_(std::move(on_step)), now_(now_us()) {}
+    : core_(core), on_step_(std::move(on_step)), now_(base::steady_us()) {}
 connections::~connections() = default;
 
 time_us connections::look_at_clock() {
-    now_ = now_us();
+    now_ = base::steady_us();
     return now_;
 }
 

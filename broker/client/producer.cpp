@@ -1,8 +1,8 @@
 #include "broker/client/producer.hpp"
 
+#include "base/time/clock.hpp"
 #include "broker/client/connections.hpp"
 #include "broker/client/core/client_core.hpp"
-#include "broker/client/socket.hpp"
 
 namespace weir::broker::client {
 
@@ -26,19 +26,11 @@ struct producer::state {
     }
     outcome<topic_answer> answer(time_us timeout);
     outcome<void> finish(time_us timeout);
-    failure late() const;
 };
-
-failure producer::state::late() const {
-    const auto& trouble = core.last_trouble();
-    return {.kind = core.has_ready_link() ? failure_kind::timed_out : failure_kind::unreachable,
-            .text = trouble.empty() ? "no broker answered in time" : trouble,
-            .retriable = true};
-}
 
 outcome<void> producer::state::finish(time_us timeout) {
     if (!network.drive(timeout, [this] { return core.done().has_value(); })) {
-        return std::unexpected(late());
+        return std::unexpected(core.timeout_failure());
     }
     return *core.done();
 }
@@ -51,7 +43,7 @@ outcome<topic_answer> producer::state::answer(time_us timeout) {
     };
     if (network.drive(timeout, done)) return std::move(*taken);
     core.forget_question();
-    return std::unexpected(late());
+    return std::unexpected(core.timeout_failure());
 }
 
 producer::producer(client_settings settings, report_function on_report)
@@ -90,7 +82,7 @@ bool producer::flush(time_us timeout) {
 }
 
 outcome<void> producer::init_transactions(time_us timeout) {
-    state_->core.init(now_us());
+    state_->core.init(base::steady_us());
     return state_->finish(timeout);
 }
 
@@ -103,13 +95,13 @@ outcome<void> producer::add_offsets(group_offsets offsets) {
 }
 
 outcome<void> producer::commit_transaction(time_us timeout) {
-    state_->core.commit(now_us());
+    state_->core.commit(base::steady_us());
     return state_->finish(timeout);
 }
 
 outcome<void> producer::abort_transaction(time_us timeout) {
     effects out;
-    state_->core.abort(now_us(), out);
+    state_->core.abort(base::steady_us(), out);
     state_->network.carry_out(out);
     return state_->finish(timeout);
 }
@@ -123,24 +115,24 @@ bool producer::is_busy() const {
 }
 
 outcome<topic_answer> producer::topic(const std::string& name, time_us timeout) {
-    state_->core.ask_topic(name, now_us());
+    state_->core.ask_topic(name, base::steady_us());
     return state_->answer(timeout);
 }
 
 outcome<topic_answer> producer::cluster(time_us timeout) {
-    state_->core.ask_topic(std::nullopt, now_us());
+    state_->core.ask_topic(std::nullopt, base::steady_us());
     return state_->answer(timeout);
 }
 
 outcome<void> producer::create_topic(topic_wish what, time_us timeout) {
-    state_->core.create_topic(std::move(what), now_us());
+    state_->core.create_topic(std::move(what), base::steady_us());
     auto created = state_->answer(timeout);
     if (!created) return std::unexpected(created.error());
     return {};
 }
 
 outcome<topic_answer> producer::configs(const std::string& topic, time_us timeout) {
-    state_->core.ask_configs(topic, now_us());
+    state_->core.ask_configs(topic, base::steady_us());
     return state_->answer(timeout);
 }
 

@@ -12,7 +12,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <chrono>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -125,16 +124,6 @@ void wait_for(std::span<waited_for> all, time_us at_most) {
     const int count = ::ppoll(asked.data(), asked.size(), &wait, nullptr);
     for (std::size_t at = 0; at < all.size(); ++at)
         all[at].ready = count > 0 && asked[at].revents != 0;
-}
-
-time_us now_us() {
-    const auto now = std::chrono::steady_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::microseconds>(now).count();
-}
-
-std::int64_t wall_ms() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
 }  // namespace weir::broker::client

@@ -50,8 +50,4 @@ struct waited_for {
 // Waits until one is ready or the time is over; `ready` says which are.
 void wait_for(std::span<waited_for> all, time_us at_most);
 
-// Of the machine's clocks.
-time_us now_us();
-std::int64_t wall_ms();
-
 }  // namespace weir::broker::client

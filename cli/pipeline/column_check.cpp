@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/time/clock.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
-#include "connect/worker/run_control.hpp"
 #include "transforms/streams/sql_transform.hpp"
 
 namespace weir::cli {
@@ -32,8 +32,7 @@ void try_on_sample(const connect::pipeline::component& of, const std::vector<top
     connect::data::arena memory;
     for (const auto& each : sample) {
         std::vector<topic_record> results;
-        const auto done =
-            (*transform)->apply(each, connect::worker::wall_ms() * 1000, memory, results);
+        const auto done = (*transform)->apply(each, base::wall_ms() * 1000, memory, results);
         const bool is_newest = topics.insert(each.topic).second;
         if (!done && is_newest && done.error().is_of_statement)
             return report(done.error().problem, into.errors);

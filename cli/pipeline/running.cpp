@@ -11,10 +11,6 @@
 #include "base/log.hpp"
 #include "base/log_hiding.hpp"
 #include "cli/config_files.hpp"
-#include "connect/kafka/builtin/group_leaver.hpp"
-#include "connect/kafka/builtin/producer.hpp"
-#include "connect/kafka/builtin/reader.hpp"
-#include "connect/kafka/builtin/topic_ids.hpp"
 #include "connect/http/rest.hpp"
 #include "connect/stores/component_store.hpp"
 #include "transforms/smt/chain.hpp"
@@ -112,15 +108,13 @@ std::expected<void, std::string> running_pipeline::start_worker() {
     connect::worker::worker_options options;
     options.bootstrap = bootstrap_of(of, node_ != nullptr ? node_->port() : 0);
     options.client_settings = of.client_settings;
-    options.make_producer = make_producer_factory(of.producer);
-    options.make_reader = make_reader_factory(of.consumer);
-    options.leave_group = make_group_leaver(options.bootstrap, options.client_settings);
-    options.topic_ids = make_topic_ids(options.bootstrap, options.client_settings);
+    options.producer = of.producer;
+    options.consumer = of.consumer;
     options.transforms = transforms::smt::make_chain;
     options.streams = transforms::streams::make_sql_transform;
     if (node_ == nullptr) options.worker_id = worker_id_of(of);
     if (node_ != nullptr && node_->is_clustered()) {
-        options.clear_group = make_group_clearer(options.bootstrap);
+        options.is_clustered = true;
         options.replication_min = replication_for(*of.broker);
     }
     options.data_dir = worker_directory(of);

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/text/glob.hpp"
+#include "base/time/clock.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/record_decoder.hpp"
@@ -203,7 +204,7 @@ std::expected<std::int64_t, std::string> test_time_ms(const std::string& text) {
 
 std::expected<test_records, std::string> run_test_case(const connect::pipeline::pipeline& of,
                                                        const connect::pipeline::test_case& test) {
-    const auto now_ms = test.now ? test_time_ms(*test.now) : connect::worker::wall_ms();
+    const auto now_ms = test.now ? test_time_ms(*test.now) : base::wall_ms();
     if (!now_ms) return std::unexpected(fmt::format("{}: now: {}", test.place, now_ms.error()));
     case_run run(of, test.component, *now_ms);
     for (const auto& each : test.input) {

@@ -50,13 +50,19 @@ struct log_event {
     std::string_view text;
 };
 
+using setting_list = std::vector<std::pair<std::string, std::string>>;
+
+// The values of node.producer and node.consumer: "auto", "own" and "librdkafka". With `builtin`, a
+// setting that the built-in client does not support is an error.
+enum class client_choice : std::uint8_t { automatic, builtin, librdkafka };
+
 // Settings under librdkafka's names, later ones over earlier ones. `on_log` is called from threads
 // of the client, several at a time; without one, nothing is logged.
 struct client_options {
-    std::vector<std::pair<std::string, std::string>> settings;
+    setting_list settings;
     std::function<void(const log_event&)> on_log;
     // Defaults for a group_consumer's own client, if another reader fetches the records.
-    std::vector<std::pair<std::string, std::string>> membership_settings = {};
+    setting_list membership_settings = {};
 };
 
 struct header {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "connect/kafka/client_choice.hpp"
 #include "connect/kafka/handle.hpp"
 #include "connect/kafka/wake_signal.hpp"
 
@@ -160,19 +161,19 @@ struct group_consumer::state {
 group_consumer::group_consumer(std::unique_ptr<state> state) : state_(std::move(state)) {}
 group_consumer::~group_consumer() = default;
 
-client_result<std::unique_ptr<group_consumer>> group_consumer::create(
-    client_options options, group_events events, const reader_factory& make_reader) {
+client_result<std::unique_ptr<group_consumer>> group_consumer::create(client_options options,
+                                                                      group_events events,
+                                                                      client_choice reader) {
     options.settings.emplace_back("enable.auto.commit", "false");
     options.settings.emplace_back("enable.auto.offset.store", "false");
     auto made = std::make_unique<state>();
     made->events = std::move(events);
-    if (make_reader) {
-        auto reader = make_reader(options, [self = made.get()](const consumer::problem& what) {
+    auto chosen =
+        choose_reader(reader, options, [self = made.get()](const consumer::problem& what) {
             if (self->events.on_problem) self->events.on_problem(what);
         });
-        if (!reader) return std::unexpected(reader.error());
-        made->reader = std::move(*reader);
-    }
+    if (!chosen) return std::unexpected(chosen.error());
+    made->reader = std::move(*chosen);
     if (made->reader) {
         const auto& defaults = options.membership_settings;
         options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());

@@ -20,10 +20,11 @@ struct group_events {
 
 class group_consumer {
   public:
-    // `options` with group.id; commits of its own are turned off. Records are read by what
-    // `make_reader` gives, if it gives one.
-    static client_result<std::unique_ptr<group_consumer>> create(
-        client_options options, group_events events, const reader_factory& make_reader = {});
+    // `options` with group.id; commits of its own are turned off. `reader` selects the client that
+    // fetches the records.
+    static client_result<std::unique_ptr<group_consumer>> create(client_options options,
+                                                                 group_events events,
+                                                                 client_choice reader);
     ~group_consumer();
     group_consumer(const group_consumer&) = delete;
     group_consumer& operator=(const group_consumer&) = delete;

@@ -1,9 +1,8 @@
 // partition_reader: records of partitions that somebody else chooses. A group_consumer reads
-// through one where it is given a reader_factory: then librdkafka keeps its membership and its
+// through one if the built-in client is chosen: then librdkafka keeps its membership and its
 // offsets, and fetches nothing.
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <vector>
 
@@ -34,9 +33,5 @@ class partition_reader {
   protected:
     partition_reader() = default;
 };
-
-// Null, without an error: librdkafka reads.
-using reader_factory = std::function<client_result<std::unique_ptr<partition_reader>>(
-    const client_options& options, consumer::problem_function on_problem)>;
 
 }  // namespace weir::connect::kafka

@@ -1,6 +1,6 @@
 // producer: the interface through which the worker writes records. A record is copied into a queue
 // and sent in the background; a later poll() or flush() reports its delivery. create() returns the
-// librdkafka implementation; a producer_factory may supply another one.
+// librdkafka implementation; choose_producer() may return the built-in one.
 //
 // Partitions are those of Kafka's Java producer: murmur2 of the key; records without a key go to
 // one partition for a while, then to another one.
@@ -103,8 +103,5 @@ class producer {
   protected:
     producer() = default;
 };
-
-using producer_factory = std::function<client_result<std::unique_ptr<producer>>(
-    client_options options, producer::delivery_function on_delivery, reports which)>;
 
 }  // namespace weir::connect::kafka

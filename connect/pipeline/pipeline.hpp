@@ -13,6 +13,7 @@
 #include "config/text_places.hpp"
 #include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
+#include "connect/kafka/client.hpp"
 #include "connect/pipeline/test_case.hpp"
 #include "connect/plugin/component_settings.hpp"
 
@@ -99,8 +100,8 @@ struct pipeline {
     std::string http = "127.0.0.1:8083";  // empty: none
     std::string log_level = "info";
     bool log_json = false;
-    std::string producer = "auto";  // the client of sources: "own", "librdkafka"
-    std::string consumer = "auto";  // what reads for sinks
+    kafka::client_choice producer = kafka::client_choice::automatic;
+    kafka::client_choice consumer = kafka::client_choice::automatic;
     // [broker] and [node] as the broker's settings; nothing with [kafka].
     std::optional<config::settings> broker;
     // [kafka]: bootstrap and further settings of librdkafka's names. Empty bootstrap: [broker].

@@ -145,12 +145,13 @@ class node_reader {
             {.place = entry->value.place, .key = "node.plugin_path", .reason = value.error()});
     }
 
-    void read_client(const document_value& node, std::string_view key, std::string& into) {
+    void read_client(const document_value& node, std::string_view key, kafka::client_choice& into) {
         const auto* entry = config::find_entry(node, key);
         if (entry == nullptr) return;
         const auto text = config::text_of(entry->value).value_or("");
         if (text == "auto" || text == "own" || text == "librdkafka") {
-            into = text;
+            using enum kafka::client_choice;
+            into = text == "auto" ? automatic : text == "own" ? builtin : librdkafka;
             return;
         }
         into_.errors.push_back({.place = entry->value.place,

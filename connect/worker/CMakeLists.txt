@@ -5,5 +5,5 @@ weir_library(weir_worker dead_letter_writer.cpp metrics.cpp plugin_task.cpp reco
   source_writer.cpp task_metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp
   group_reader.cpp record_limits.cpp topic_writer.cpp transform_output.cpp transform_run.cpp
   lag_watch.cpp supervised_task.cpp
-  LINK weir_worker_core weir_stores weir_errors weir_kafka weir_plugin weir_column_types weir_base
-       weir_converters weir_pipeline)
+  LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
+       weir_base weir_converters weir_pipeline)

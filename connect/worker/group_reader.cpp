@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "connect/kafka/builtin/admin.hpp"
 #include "connect/stores/component_store.hpp"
 #include "connect/worker/topic_patterns.hpp"
 
@@ -46,7 +47,7 @@ read_result group_reader::open() {
         // Within this time a topic that a pattern matches is found.
         {"topic.metadata.refresh.interval.ms", "1000"},
     };
-    if (setup_.options->clear_group) {
+    if (setup_.options->is_clustered) {
         // A frozen coordinator sends no error, so the client must keep asking for its successor.
         defaults.emplace_back("coordinator.query.interval.ms", "1000");
         // That request may go to the frozen broker too. A large fetch can need more time than this.
@@ -70,7 +71,7 @@ read_result group_reader::open() {
         {.on_assigned = [this](const auto& what) { on_assigned(what); },
          .on_revoked = [this](const auto& what, bool lost) { on_revoked(what, lost); },
          .on_problem = [this](const auto& what) { on_problem(what); }},
-        setup_.options->make_reader);
+        setup_.options->consumer);
     if (!made) return std::unexpected(cannot_heal(made.error().text));
     consumer_ = std::move(*made);
     if (auto subscribed = consumer_->subscribe(topics.topics); !subscribed) {
@@ -92,11 +93,12 @@ void group_reader::note_member() {
 
 // After this member has its name: a group that is empty in between waits for more members.
 void group_reader::take_out_left_members() {
-    if (!setup_.members || !setup_.options->leave_group) return;
+    if (!setup_.members || !kafka::builtin::supports_admin(setup_.options->client_settings)) return;
+    const kafka::builtin::admin cluster(setup_.options->bootstrap);
     const auto& component = *setup_.component;
     const auto key = stores::component_key(component.kind, component.name);
     for (const auto& each : setup_.members->left_behind(key, setup_.task, component.tasks)) {
-        const auto left = setup_.options->leave_group(each.group, each.id);
+        const auto left = cluster.leave_group({.group = each.group, .member = each.id});
         setup_.members->forget(each.id);
         if (left) continue;
         base::log_info("{}: group {} must wait for the session of an exited process to expire: {}",

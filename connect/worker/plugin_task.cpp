@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
 
 namespace weir::connect::worker {
@@ -77,7 +78,7 @@ void plugin_host::metric(void* context, const weir_metric* sample) {
 void plugin_host::retrying(void* context, weir_text reason) {
     const auto* self = static_cast<const plugin_host*>(context);
     if (!self->control_) return;  // a hook has no run
-    self->metrics_->count_retry(wall_ms());
+    self->metrics_->count_retry(base::wall_ms());
     self->control_->set_trouble(std::string(data::view(reason).substr(0, line_bytes_max)));
 }
 

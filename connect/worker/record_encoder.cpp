@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/time/clock.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/worker/cut_record.hpp"
 
@@ -230,7 +231,7 @@ void record_encoder::add_dead_letter(const weir_record& from, const errors::fail
 }
 
 void record_encoder::clear() {
-    now_ms_ = wall_ms();
+    now_ms_ = base::wall_ms();
     out_.clear();
     out_bytes_ = 0;
     left_out_ = 0;

@@ -1,6 +1,7 @@
 #include "connect/worker/record_failure.hpp"
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 
 namespace weir::connect::worker {
 
@@ -18,7 +19,7 @@ errors::failure tell_failure(const task_setup& setup, const errors::origin& from
     auto& counts = setup.metrics->errors;
     ++counts.record_failures;
     ++counts.record_errors;
-    counts.last_error_ms = wall_ms();
+    counts.last_error_ms = base::wall_ms();
     if (const auto& hide = setup.options->without_secrets) why.reason = hide(std::move(why.reason));
     const auto& policy = setup.component->errors;
     if (!policy.log) return why;

@@ -121,20 +121,10 @@ class run_control : public std::enable_shared_from_this<run_control> {
     std::atomic<bool> given_up_{false};
 };
 
-inline std::int64_t steady_ms() {
-    return std::chrono::duration_cast<milliseconds>(
-               std::chrono::steady_clock::now().time_since_epoch())
-        .count();
-}
 inline std::uint64_t microseconds_since(std::chrono::steady_clock::time_point begin) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(
                                           std::chrono::steady_clock::now() - begin)
                                           .count());
-}
-inline std::int64_t wall_ms() {
-    return std::chrono::duration_cast<milliseconds>(
-               std::chrono::system_clock::now().time_since_epoch())
-        .count();
 }
 
 }  // namespace weir::connect::worker

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
+#include "connect/kafka/builtin/admin.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -32,14 +34,14 @@ sink_reader::sink_reader(const task_setup& setup, sink_plugin& plugin, dead_lett
 
 // A topic that was deleted and made again has the same name and other records.
 void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
-    if (!setup_.options->topic_ids) return;
+    if (!kafka::builtin::supports_admin(setup_.options->client_settings)) return;
     std::vector<std::string> topics;
     topics.reserve(of.size());
     for (const auto& each : of)
         topics.emplace_back(data::view(each.topic));
     std::ranges::sort(topics);
     topics.erase(std::ranges::unique(topics).begin(), topics.end());
-    const auto ids = setup_.options->topic_ids(topics);
+    const auto ids = kafka::builtin::admin(setup_.options->bootstrap).topic_ids(topics);
     for (auto& each : of) {
         const auto found = std::ranges::find(topics, data::view(each.topic));
         const auto index = static_cast<std::size_t>(found - topics.begin());
@@ -51,12 +53,12 @@ read_result sink_reader::open_partitions(const partitions& what) {
     auto given = abi_partitions(what);
     set_topic_ids(given);
     auto& control = *setup_.control;
-    const auto until_ms = steady_ms() + open_ms_max;
+    const auto until_ms = base::steady_ms() + open_ms_max;
     auto opened = plugin_.open(given);
     if (opened.status == WEIR_RETRY)
         base::log_warn("{}: cannot open: {}; retrying", task_name(setup_), opened.reason);
-    while (opened.status == WEIR_RETRY && steady_ms() < until_ms) {
-        setup_.metrics->count_retry(wall_ms());
+    while (opened.status == WEIR_RETRY && base::steady_ms() < until_ms) {
+        setup_.metrics->count_retry(base::wall_ms());
         control.set_trouble(opened.reason);
         control.wait(open_backoff);
         if (control.is_ending()) return std::unexpected(asked());

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/worker/record_decoder.hpp"
 #include "connect/worker/record_failure.hpp"
@@ -58,7 +59,7 @@ class sink_run {
         count_enough_ = wish.records_enough;
         if (auto opened = reader_.open(); !opened) return end(opened.error());
         control_.on_began();
-        commit_at_ms_ = steady_ms();
+        commit_at_ms_ = base::steady_ms();
         while (!control_.is_ending()) {
             auto went = step();
             if (!went) return end(went.error());
@@ -78,7 +79,7 @@ class sink_run {
         if (auto read = reader_.poll(times, count_max_, messages_); !read) return read;
         if (messages_.size() > 0) {
             if (auto took = process(messages_); !took) return took;
-        } else if (steady_ms() - put_at_ms_ >= idle_put_ms) {
+        } else if (base::steady_ms() - put_at_ms_ >= idle_put_ms) {
             if (auto put = put_nothing(); !put) return put;
         }
         return commit_if_due();
@@ -110,13 +111,13 @@ class sink_run {
     }
 
     read_result put_nothing() {
-        put_at_ms_ = steady_ms();
+        put_at_ms_ = base::steady_ms();
         const auto put = plugin_.put({}, {});
         if (control_.is_given_up()) return std::unexpected(asked());
         if (ends_task(put)) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
-            metrics_.count_retry(wall_ms());
+            metrics_.count_retry(base::wall_ms());
             control_.set_trouble(last_trouble_);
         } else {
             forget_trouble();
@@ -130,7 +131,7 @@ class sink_run {
     }
 
     read_result commit_if_due() {
-        const auto now = steady_ms();
+        const auto now = base::steady_ms();
         if (now - commit_at_ms_ < setup_.options->sink_commit_interval.count()) return {};
         commit_at_ms_ = now;
         return commit();
@@ -200,17 +201,17 @@ class sink_run {
         auto& batch = batch_;
         batch.results.assign(batch.records.size(), weir_result{});
         const auto began = clock::now();
-        metrics_.put_began_ms = steady_ms();
+        metrics_.put_began_ms = base::steady_ms();
         const auto put = plugin_.put(batch.records, batch.results);
         metrics_.put_began_ms = 0;
-        put_at_ms_ = steady_ms();
+        put_at_ms_ = base::steady_ms();
         if (control_.is_given_up()) return std::unexpected(asked());
         metrics_.count_batch(batch.records.size(), microseconds_since(began));
         if (ends_task(put)) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
-            pause_ms_ = retries.failed(steady_ms());
-            if (!retries.is_over(steady_ms())) return {};
+            pause_ms_ = retries.failed(base::steady_ms());
+            if (!retries.is_over(base::steady_ms())) return {};
             for (auto& each : batch.results)
                 each = {WEIR_RETRY, 0, data::text_of(last_trouble_)};
         }
@@ -222,8 +223,8 @@ class sink_run {
         auto& batch = batch_;
         const bool retry = std::ranges::any_of(
             batch.results, [](const auto& each) { return each.status == WEIR_RETRY; });
-        if (retry) pause_ms_ = retries.failed(steady_ms());
-        const bool over = retry && retries.is_over(steady_ms());
+        if (retry) pause_ms_ = retries.failed(base::steady_ms());
+        const bool over = retry && retries.is_over(base::steady_ms());
         std::size_t kept = 0;
         std::uint64_t sent = 0;
         for (std::size_t index = 0; index < batch.records.size(); ++index) {
@@ -306,15 +307,15 @@ class sink_run {
 
     // Waits before the next try, as a member of its group.
     read_result hold(const errors::retry_schedule& retries) {
-        metrics_.count_retry(wall_ms());
+        metrics_.count_retry(base::wall_ms());
         if (retries.tries() == 1) {
             base::log_warn("{}: cannot write: {}; retrying", task_name(setup_), last_trouble_);
         }
         control_.set_trouble(last_trouble_);
-        const auto until = steady_ms() + pause_ms_;
+        const auto until = base::steady_ms() + pause_ms_;
         const bool rests = pause_ms_ > 100;
         if (rests) reader_.pause();
-        for (auto left = pause_ms_; left > 0; left = until - steady_ms()) {
+        for (auto left = pause_ms_; left > 0; left = until - base::steady_ms()) {
             if (control_.is_ending()) return std::unexpected(asked());
             if (!rests) {
                 control_.wait(milliseconds(left));

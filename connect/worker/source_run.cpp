@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/record_encoder.hpp"
@@ -127,10 +128,10 @@ class source_run {
             if (auto done = commit(true); !done) return done;
         }
         if (polled.status != WEIR_RETRY) return std::unexpected(end_of(polled));
-        const auto now = steady_ms();
+        const auto now = base::steady_ms();
         const auto pause = retries_.failed(now);
         if (retries_.is_over(now)) return std::unexpected(may_heal(polled.reason));
-        metrics_.count_retry(wall_ms());
+        metrics_.count_retry(base::wall_ms());
         if (retries_.tries() == 1) {
             base::log_warn("{}: cannot read: {}; retrying", task_name(setup_), polled.reason);
         }

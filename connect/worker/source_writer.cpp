@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/time/clock.hpp"
 #include "connect/stores/position_store.hpp"
 
 namespace weir::connect::worker {
@@ -38,7 +39,7 @@ write_result source_writer::open() {
 write_result source_writer::send(batch what) {
     const bool had_content = tracker_.has_content();
     const auto number = tracker_.add(what.records.size(), std::move(what.positions), what.open);
-    if (!had_content && tracker_.has_content()) since_ms_ = steady_ms();
+    if (!had_content && tracker_.has_content()) since_ms_ = base::steady_ms();
     if (auto sent = out_.send(what.records, number); !sent) return sent;
     records_ += what.records.size();
     bytes_ += what.bytes;
@@ -105,7 +106,7 @@ std::expected<std::uint64_t, run_end> source_writer::commit() {
             positions_batches_ = done->batches;
             positions_waiting_ = done->positions.size();
             if (done->positions.empty()) durable_batches_ = done->batches;
-            since_ms_ = steady_ms();
+            since_ms_ = base::steady_ms();
             records_ = 0;
             bytes_ = 0;
             if (auto sent = send_positions(*done, position_tag); !sent) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+#include "base/time/clock.hpp"
 #include "connect/converters/strict_json.hpp"
 #include "connect/stores/position_json.hpp"
 #include "connect/worker/core/offset_tracker.hpp"
@@ -48,7 +49,9 @@ class source_writer {
     // At least once: positions are under way, and commit() is to be asked soon.
     bool is_waiting() const { return positions_waiting_ > 0 || durable_batches_ > 0; }
     std::uint64_t bytes() const { return bytes_; }
-    std::int64_t age_ms() const { return tracker_.has_content() ? steady_ms() - since_ms_ : 0; }
+    std::int64_t age_ms() const {
+        return tracker_.has_content() ? base::steady_ms() - since_ms_ : 0;
+    }
 
     // Commits what can be. Gives how many batches are durable now, 0 for none since the last time.
     // Exactly once: waits for it. At least once: sends positions of what is acknowledged, and gives

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -13,7 +14,7 @@ constexpr milliseconds stalled_put{1000};
 
 milliseconds time_in_put(const task_metrics& of) {
     const auto began_ms = of.put_began_ms.load();
-    return milliseconds(began_ms == 0 ? 0 : steady_ms() - began_ms);
+    return milliseconds(began_ms == 0 ? 0 : base::steady_ms() - began_ms);
 }
 
 std::string records_waiting(std::int64_t count) {
@@ -55,7 +56,8 @@ bool supervised_task::is_stalled() const {
 }
 
 std::vector<task_status> task_statuses(const task_list& tasks) {
-    const core::lasting_problem::moment now{.steady_ms = steady_ms(), .wall_ms = wall_ms()};
+    const core::lasting_problem::moment now{.steady_ms = base::steady_ms(),
+                                            .wall_ms = base::wall_ms()};
     const auto backlog = backlog_text(tasks);
     std::vector<task_status> out;
     for (const auto& each : tasks) {
@@ -74,7 +76,8 @@ std::vector<task_status> task_statuses(const task_list& tasks) {
 
 void log_problems(const task_list& tasks) {
     using report = core::lasting_problem::report;
-    const core::lasting_problem::moment now{.steady_ms = steady_ms(), .wall_ms = wall_ms()};
+    const core::lasting_problem::moment now{.steady_ms = base::steady_ms(),
+                                            .wall_ms = base::wall_ms()};
     for (const auto& each : tasks) {
         const auto reason = each->reason();
         const auto due = each->problem.observe(!reason.empty(), now);

@@ -6,6 +6,8 @@
 #include <charconv>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
+#include "connect/kafka/client_choice.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -51,7 +53,7 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
     const auto fatal = producer_ ? producer_->fatal_error() : std::nullopt;
     // A transform shares its id with nobody: it is fenced only when a transaction has timed out.
     const bool is_source = setup_.component->kind == pipeline::component_kind::source;
-    if (is_source && !setup_.options->clear_group && (error.fenced || (fatal && fatal->fenced))) {
+    if (is_source && !setup_.options->is_clustered && (error.fenced || (fatal && fatal->fenced))) {
         return cannot_heal(
             "another worker runs this source; it started later and fenced this one (" + error.text +
             ")");
@@ -67,8 +69,9 @@ void topic_writer::on_delivery(const kafka::delivery& what) {
 }
 
 kafka::client_result<void> topic_writer::make_producer(kafka::client_options options) {
-    auto made = setup_.options->make_producer(
-        std::move(options), [this](const auto& what) { on_delivery(what); },
+    auto made = kafka::choose_producer(
+        setup_.options->producer, std::move(options),
+        [this](const auto& what) { on_delivery(what); },
         is_transactional() ? kafka::reports::failures : kafka::reports::all);
     if (!made) return std::unexpected(made.error());
     producer_ = std::move(*made);
@@ -226,9 +229,9 @@ write_result topic_writer::send_offsets(const kafka::membership& of,
 }
 
 write_result topic_writer::flush(milliseconds timeout) {
-    const auto until = steady_ms() + timeout.count();
+    const auto until = base::steady_ms() + timeout.count();
     bool flushed = producer_->flush(std::min(timeout, silent_wait_max));
-    while (!flushed && !failed_ && steady_ms() < until && !is_out_of_time())
+    while (!flushed && !failed_ && base::steady_ms() < until && !is_out_of_time())
         flushed = producer_->flush(silent_wait_max);
     if (failed_) return std::unexpected(end_of(*failed_));
     if (!flushed)
@@ -241,7 +244,7 @@ write_result topic_writer::flush(milliseconds timeout) {
 void topic_writer::tell_trouble(const std::string& what) {
     if (what.empty() && !has_trouble_) return;
     has_trouble_ = !what.empty();
-    if (has_trouble_) setup_.metrics->count_retry(wall_ms());
+    if (has_trouble_) setup_.metrics->count_retry(base::wall_ms());
     setup_.control->set_write_trouble(
         has_trouble_
             ? fmt::format("cannot write to the cluster at {}: {}", setup_.options->bootstrap, what)
@@ -290,7 +293,7 @@ void topic_writer::watch_progress(std::uint64_t progress, bool is_waiting) {
         waiting_since_ms_.reset();
         return tell_trouble({});
     }
-    const auto now_ms = steady_ms();
+    const auto now_ms = base::steady_ms();
     if (!waiting_since_ms_) waiting_since_ms_ = now_ms;
     if (now_ms - *waiting_since_ms_ < silent_wait_max.count()) return;
     waiting_since_ms_ = now_ms;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -70,7 +71,7 @@ write_result transform_output::reject(const kafka::message& input, errors::stage
     letters_.emplace_back(from, why, input.headers()).complete(letter, limits.bytes_max);
     if (input.timestamp_ms >= 0) letter.timestamp_ms = input.timestamp_ms;
     // Its time may be the reason why it is here.
-    if (!refusal_of(letter, limits, wall_ms()).empty()) letter.timestamp_ms.reset();
+    if (!refusal_of(letter, limits, base::wall_ms()).empty()) letter.timestamp_ms.reset();
     records_.push_back(letter);
     return {};
 }

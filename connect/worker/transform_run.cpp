@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/worker/group_reader.hpp"
 #include "connect/worker/transform_output.hpp"
 
@@ -103,7 +104,7 @@ class transform_run {
         });
         if (auto sent = send(); !sent) return sent;
         metrics_.count_batch(messages_.size(), microseconds_since(began));
-        if (records_seen_ == 0) first_record_ms_ = steady_ms();
+        if (records_seen_ == 0) first_record_ms_ = base::steady_ms();
         records_seen_ += messages_.size();
         messages_.clear();
         return done;
@@ -114,7 +115,7 @@ class transform_run {
                              std::size_t end) {
         const auto wanted = reader_.progress().wanted_from(partition);
         if (!wanted) return {};
-        const auto now_ms = wall_ms();
+        const auto now_ms = base::wall_ms();
         std::optional<std::int64_t> last;
         write_result done;
         for (auto index = begin; index < end && done; ++index) {
@@ -170,7 +171,8 @@ class transform_run {
 
     void report_missing_columns() {
         if (has_reported_ || records_seen_ == 0) return;
-        if (records_seen_ < sample_records && steady_ms() - first_record_ms_ < sample_ms) return;
+        if (records_seen_ < sample_records && base::steady_ms() - first_record_ms_ < sample_ms)
+            return;
         has_reported_ = true;
         for (const auto& each : transform_.missing_columns())
             base::log_warn("{}: {}", task_name(setup_), component_.describe(each));
@@ -214,9 +216,9 @@ run_end run_transform(const task_setup& setup) {
     auto ended = transform_run(setup, **transform).run();
     if (ended.how != core::end_kind::may_heal) return ended;
     auto& metrics = *setup.metrics;
-    if (metrics.failing_since_ms == 0) metrics.failing_since_ms = steady_ms();
+    if (metrics.failing_since_ms == 0) metrics.failing_since_ms = base::steady_ms();
     const auto limit_ms = setup.component->errors.retry_for.count();
-    if (limit_ms == 0 || steady_ms() - metrics.failing_since_ms < limit_ms) return ended;
+    if (limit_ms == 0 || base::steady_ms() - metrics.failing_since_ms < limit_ms) return ended;
     metrics.failing_since_ms = 0;
     return cannot_heal(ended.reason + "; retry.for has passed");
 }

@@ -10,7 +10,9 @@
 #include <thread>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
+#include "connect/kafka/builtin/admin.hpp"
 #include "connect/stores/component_store.hpp"
 #include "connect/worker/lag_watch.hpp"
 #include "connect/worker/metrics.hpp"
@@ -60,7 +62,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
     void run_clock() {
         std::unique_lock lock(mutex);
         while (!ending) {
-            const auto now = steady_ms();
+            const auto now = base::steady_ms();
             auto next = now + 1000;
             for (const auto& [id, entry] : entries) {
                 for (const auto& task : entry.tasks) {
@@ -73,7 +75,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
                 log_problems(entry.tasks);
             }
             join_finished();
-            const auto wait = std::max<core::time_ms>(next - steady_ms(), 1);
+            const auto wait = std::max<core::time_ms>(next - base::steady_ms(), 1);
             changed.wait_for(lock, milliseconds(wait));
         }
     }
@@ -144,27 +146,28 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
             const std::lock_guard lock(self->mutex);
             if (told->control == teller && !teller->is_given_up()) self->step(told, what);
         };
-        run->on_began = [tell] { tell(core::event::began{steady_ms()}); };
+        run->on_began = [tell] { tell(core::event::began{base::steady_ms()}); };
         const auto body = [from, setup, tell] {
             const auto began = std::chrono::steady_clock::now();
             auto ended = run_task(from, setup);
             add(setup.metrics->running_us, microseconds_since(began));
-            if (ended.how == core::end_kind::may_heal) setup.metrics->count_retry(wall_ms());
+            if (ended.how == core::end_kind::may_heal) setup.metrics->count_retry(base::wall_ms());
             if (ended.how != core::end_kind::asked) {
                 base::log_error("{}: {}", task_name(setup), ended.reason);
             }
             tell(core::event::ended{
-                .now = steady_ms(), .how = ended.how, .reason = std::move(ended.reason)});
+                .now = base::steady_ms(), .how = ended.how, .reason = std::move(ended.reason)});
         };
         task->thread = std::thread(body);
     }
 
     // The members of a worker that has died would keep their partitions until their sessions end.
     static void take_over_group(const task_setup& setup) {
-        const auto& clear = setup.options->clear_group;
-        if (!clear || setup.component->kind == pipeline::component_kind::source) return;
+        if (!setup.options->is_clustered) return;
+        if (setup.component->kind == pipeline::component_kind::source) return;
         std::call_once(*setup.takeover, [&] {
-            if (const auto cleared = clear(group_of(setup)); !cleared) {
+            const kafka::builtin::admin cluster(setup.options->bootstrap);
+            if (const auto cleared = cluster.clear_group(group_of(setup)); !cleared) {
                 base::log_info("{}: the members of another node may delay this task: {}",
                                task_name(setup), cleared.error().text);
             }
@@ -311,7 +314,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
                            .takeover = takeover}));
         }
         for (const auto& each : entry.tasks)
-            step(each, core::event::run_asked{steady_ms()});
+            step(each, core::event::run_asked{base::steady_ms()});
         return {};
     }
 
@@ -326,7 +329,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         if (entry == nullptr) return std::unexpected(missing(which));
         const auto tasks = entry->tasks;
         for (const auto& each : tasks)
-            step(each, core::event::stop_asked{steady_ms()});
+            step(each, core::event::stop_asked{base::steady_ms()});
         wait_for_end(lock, tasks);
         const auto found = entries.find(which);
         if (found == entries.end()) return {};
@@ -346,7 +349,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         if (entry == nullptr) return std::unexpected(missing(which));
         entry->goal = goal;
         for (const auto& each : entry->tasks)
-            step(each, Event{steady_ms()});
+            step(each, Event{base::steady_ms()});
         return {};
     }
 };
@@ -454,7 +457,7 @@ worker::outcome worker::restart(const component_id& which, bool only_failed) {
     for (const auto& each : entry->tasks) {
         const bool failed = each->supervision.state() == task_state::failed;
         if (only_failed && !failed) continue;
-        state_->step(each, core::event::restart_asked{steady_ms()});
+        state_->step(each, core::event::restart_asked{base::steady_ms()});
     }
     return {};
 }
@@ -467,7 +470,7 @@ worker::outcome worker::restart_task(const component_id& which, std::int32_t tas
     if (task < 0 || index >= entry->tasks.size()) {
         return std::unexpected(fmt::format("task {} does not exist", task));
     }
-    state_->step(entry->tasks[index], core::event::restart_asked{steady_ms()});
+    state_->step(entry->tasks[index], core::event::restart_asked{base::steady_ms()});
     return {};
 }
 
@@ -478,7 +481,7 @@ void worker::stop_all() {
     for (const auto& [id, entry] : state_->entries)
         all.insert(all.end(), entry.tasks.begin(), entry.tasks.end());
     for (const auto& each : all)
-        state_->step(each, core::event::stop_asked{steady_ms()});
+        state_->step(each, core::event::stop_asked{base::steady_ms()});
     // The watch's thread needs the mutex to finish.
     lock.unlock();
     watch.reset();

@@ -7,46 +7,27 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
-#include "connect/kafka/partition_reader.hpp"
-#include "connect/kafka/producer.hpp"
+#include "connect/kafka/client.hpp"
 
 namespace weir::connect::worker {
 
 using milliseconds = std::chrono::milliseconds;
 
-// Takes a member whose process has ended out of its group.
-using leave_function =
-    std::function<kafka::client_result<void>(const std::string& group, const std::string& member)>;
-
-// Takes all members out of a group, after a moment for those that are leaving by themselves.
-using clear_function = std::function<kafka::client_result<void>(const std::string& group)>;
-
-// For each topic what tells it from others that had its name: 32 bits of its id; 0: unknown.
-using topic_id_function =
-    std::function<std::vector<std::uint32_t>(const std::vector<std::string>& topics)>;
-
 struct worker_options {
     // Where the cluster is, and further settings of librdkafka's names for all clients.
     std::string bootstrap;
-    std::vector<std::pair<std::string, std::string>> client_settings;
-    // Makes the producers of sources.
-    kafka::producer_factory make_producer = kafka::producer::create;
-    // Makes what reads for sinks; empty: librdkafka does.
-    kafka::reader_factory make_reader;
-    // Empty: sinks wait for the sessions of a crashed process.
-    leave_function leave_group;
+    kafka::setting_list client_settings;
+    // The clients that write and fetch records.
+    kafka::client_choice producer = kafka::client_choice::automatic;
+    kafka::client_choice consumer = kafka::client_choice::automatic;
     // Set if each component is assigned to one of several workers at a time. It then takes its
     // group from the previous worker when it starts, and a source that is fenced restarts.
-    clear_function clear_group;
+    bool is_clustered = false;
     // The topics that the worker creates have at least this many replicas.
     std::int32_t replication_min = 1;
-    // Empty: the ids of topics are unknown to sinks.
-    topic_id_function topic_ids;
     // The worker's own file is there; components have theirs from their settings.
     std::filesystem::path data_dir;
     // Makes the transforms of a component; may be empty when no component has any.

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "broker/server/node.hpp"
 #include "connect/kafka/consumer.hpp"
 #include "connect/sdk/plugin.hpp"
@@ -38,11 +39,6 @@ std::atomic<std::uint64_t> records_to_give{0};
 std::atomic<std::uint64_t> committed{0};
 std::atomic<std::uint64_t> taken{0};
 std::atomic<bool> paced{false};
-
-std::int64_t now_us() {
-    return std::chrono::duration_cast<std::chrono::microseconds>(steady::now().time_since_epoch())
-        .count();
-}
 
 class fast_source : public sdk::source {
   public:
@@ -74,13 +70,14 @@ class fast_source : public sdk::source {
   private:
     // A record each millisecond, with the time when it was made.
     sdk::outcome poll_paced(sdk::source_batch& into) {
-        while (now_us() < next_us_)
+        while (base::steady_us() < next_us_)
             std::this_thread::sleep_for(std::chrono::microseconds(50));
-        if (next_us_ == 0) next_us_ = now_us();
+        if (next_us_ == 0) next_us_ = base::steady_us();
         // All that are due: a source that waited for a commit is not behind for ever.
         records_.clear();
         stamps_.clear();
-        for (const auto now = now_us(); next_us_ <= now && stamps_.size() < 1000; next_us_ += 1000)
+        for (const auto now = base::steady_us(); next_us_ <= now && stamps_.size() < 1000;
+             next_us_ += 1000)
             stamps_.push_back(fmt::format("{:<20}{}", next_us_, text_.substr(20)));
         for (const auto& each : stamps_)
             records_.push_back(sdk::make_record(sdk::string_value(each)));
@@ -205,7 +202,7 @@ void read_latencies(const std::string& bootstrap, std::int64_t seconds, const st
     const auto end = steady::now() + std::chrono::seconds(seconds);
     while (steady::now() < end) {
         (*reader)->poll(10ms, 1000, [&all](const kafka::message& message) {
-            all.push_back(now_us() -
+            all.push_back(base::steady_us() -
                           std::atoll(std::string(base::as_text(*message.value)).c_str()));
         });
     }
@@ -272,6 +269,8 @@ int main(int count, char** arguments) {
     base::configure_log({.level = base::log_level::warn});
     worker::worker_options options;
     options.bootstrap = fmt::format("127.0.0.1:{}", port);
+    options.producer = connect::kafka::client_choice::librdkafka;
+    options.consumer = connect::kafka::client_choice::librdkafka;
     options.data_dir = root / "connect";
     measure(all, std::move(options));
     ::close(hold[1]);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/time/backoff.hpp"
 #include "broker/client/core/client_core.hpp"
 #include "broker/protocol/messages/produce_request.hpp"
 
@@ -304,8 +305,8 @@ void client_core::retry(const batch_ref& what, time_us now, error_code error, ef
     }
     // The transaction before is ending, which is a matter of milliseconds.
     const bool soon = queue.failures == 0 || error == error_code::concurrent_transactions;
-    const auto pause = soon ? std::min(first_retry << std::min(queue.failures, 10U), soon_max)
-                            : backoff_of(queue.failures);
+    const auto pause =
+        soon ? base::backoff(queue.failures, first_retry, soon_max) : backoff_of(queue.failures);
     queue.retry_at = now + pause;
     ++queue.failures;
 }

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
+#include "base/time/backoff.hpp"
 #include "broker/client/core/client_core.hpp"
 #include "broker/protocol/messages/add_partitions_to_txn_request.hpp"
 #include "broker/protocol/messages/add_partitions_to_txn_response.hpp"
 #include "broker/protocol/messages/end_txn_request.hpp"
 #include "broker/protocol/messages/end_txn_response.hpp"
 #include "broker/protocol/messages/find_coordinator_request.hpp"
-#include "broker/protocol/messages/find_coordinator_response.hpp"
 #include "broker/protocol/messages/init_producer_id_request.hpp"
 #include "broker/protocol/messages/init_producer_id_response.hpp"
 
@@ -19,7 +19,6 @@ namespace {
 using protocol::api_key;
 
 constexpr link::version_range find_versions{.min = 1, .max = 6};
-constexpr std::int16_t first_find_of_many = 4;
 constexpr std::int8_t key_of_groups = 0;
 constexpr std::int8_t key_of_transactions = 1;
 // 6 is of two-phase commit, which is not stable yet.
@@ -175,34 +174,9 @@ void client_core::find_coordinator(bool of_group, time_us now, effects& out) {
 
 void client_core::on_coordinator(const request_under_way& of, protocol::reader& in, time_us now) {
     transaction_.asks = false;
-    const auto decoded = protocol::find_coordinator_response::decode(in, of.version);
-    if (!decoded) return retry_coordinator(now, true, error_code::network_exception);
-    protocol::find_coordinator_response::coordinator found;
-    if (of.version < first_find_of_many) {
-        found.error_code = decoded->error_code;
-        found.node_id = decoded->node_id;
-        found.host = decoded->host;
-        found.port = decoded->port;
-    } else if (decoded->coordinators.size() == 1) {
-        found = decoded->coordinators.front();
-    } else {
-        found.error_code = error_code::coordinator_not_available;
-    }
-    const bool valid = found.node_id.value() >= 0 && found.port > 0 && found.port <= UINT16_MAX;
-    if (found.error_code == error_code::none && !valid) {
-        found.error_code = error_code::coordinator_not_available;
-    }
-    if (found.error_code != error_code::none) {
-        return retry_coordinator(now, true, found.error_code);
-    }
-    const auto node = found.node_id.value();
-    auto& known = links_[node];
-    const bool moved = known.where.port != found.port || known.where.host != found.host;
-    if (known.state == link_state::closed && moved) {
-        known.where = {.host = found.host, .port = static_cast<std::uint16_t>(found.port)};
-        known.id = node;
-    }
-    (transaction_.seeks_group ? transaction_.group_coordinator : transaction_.coordinator) = node;
+    const auto node = take_coordinator(in, of.version);
+    if (!node) return retry_coordinator(now, true, node.error());
+    (transaction_.seeks_group ? transaction_.group_coordinator : transaction_.coordinator) = *node;
 }
 
 void client_core::send_init(link& to, time_us now, effects& out) {
@@ -381,8 +355,8 @@ void client_core::retry_coordinator(time_us now, bool find_again, error_code err
         here.group_coordinator.reset();
     }
     if (error == error_code::concurrent_transactions) {
-        const auto pause = here.failures == 0 ? 0 : us_per_ms << std::min(here.failures, 10U);
-        here.retry_at = now + std::min(pause, concurrent_backoff_max);
+        const auto pause = base::backoff(here.failures, us_per_ms, concurrent_backoff_max);
+        here.retry_at = here.failures == 0 ? now : now + pause;
     } else {
         here.retry_at = now + backoff_of(here.failures);
     }

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "base/time/attempts.hpp"
+#include "base/time/backoff.hpp"
 #include "broker/protocol/messages/api_versions_request.hpp"
+#include "broker/protocol/messages/find_coordinator_response.hpp"
 
 namespace weir::broker::client {
 namespace {
@@ -49,8 +51,8 @@ cluster_core::cluster_core(client_settings settings)
 }
 
 time_us cluster_core::backoff_of(std::uint32_t failures) {
-    const auto shift = std::min<std::uint32_t>(failures, 16);
-    const auto whole = std::min(settings_.retry_backoff << shift, settings_.retry_backoff_max);
+    const auto whole = base::backoff(std::min(failures, 16U), settings_.retry_backoff,
+                                     settings_.retry_backoff_max);
     // Up to a fifth less, so that clients that failed together do not come back together.
     return whole - static_cast<time_us>(random_.below(static_cast<std::uint64_t>(whole) / 5 + 1));
 }
@@ -63,6 +65,12 @@ link* cluster_core::known_link(link_id id) {
 bool cluster_core::has_ready_link() const {
     return std::ranges::any_of(
         links_, [](const auto& each) { return each.second.state == link_state::ready; });
+}
+
+failure cluster_core::timeout_failure() const {
+    return {.kind = has_ready_link() ? failure_kind::timed_out : failure_kind::unreachable,
+            .text = last_trouble_.empty() ? "no broker answered in time" : last_trouble_,
+            .retriable = true};
 }
 
 bool cluster_core::is_under_way() const {
@@ -282,6 +290,33 @@ void cluster_core::take_brokers(const protocol::metadata_response& from, time_us
             drop(each, "the broker does not answer and has left the cluster", now, out);
         }
     }
+}
+
+std::expected<std::int32_t, error_code> cluster_core::take_coordinator(protocol::reader& in,
+                                                                       std::int16_t version) {
+    const auto decoded = protocol::find_coordinator_response::decode(in, version);
+    if (!decoded) return std::unexpected(error_code::network_exception);
+    protocol::find_coordinator_response::coordinator found;
+    if (version < first_find_of_many) {
+        found.error_code = decoded->error_code;
+        found.node_id = decoded->node_id;
+        found.host = decoded->host;
+        found.port = decoded->port;
+    } else if (decoded->coordinators.size() == 1) {
+        found = decoded->coordinators.front();
+    } else {
+        found.error_code = error_code::coordinator_not_available;
+    }
+    if (found.error_code != error_code::none) return std::unexpected(found.error_code);
+    const auto node = found.node_id.value();
+    const bool valid = node >= 0 && found.port > 0 && found.port <= UINT16_MAX;
+    if (!valid) return std::unexpected(error_code::coordinator_not_available);
+    auto& known = links_[node];
+    if (known.state == link_state::closed) {
+        known.id = node;
+        known.where = address_of(found.host, found.port);
+    }
+    return node;
 }
 
 // A link that nobody needs; nothing but its greeting is under way on it.

@@ -1,6 +1,7 @@
 // cluster_core: what the clients of this folder have in common, as a state machine: links to
 // brokers, requests under way on them, where brokers and leaders are. client_core sends records,
-// fetch_core reads them. Pure: no clock, no socket; what is chosen at random follows a seed.
+// fetch_core reads them, admin_core sends single requests. Pure: no clock, no socket; what is
+// chosen at random follows a seed.
 //
 // Every call may be followed by pump(), which does what can be done now; wake_at() then says when
 // there will be more to do without anything coming in.
@@ -38,13 +39,15 @@ class cluster_core {
     bool is_under_way() const;
     // The last that went wrong with a connection, for those who give up waiting.
     const std::string& last_trouble() const { return last_trouble_; }
-    bool has_ready_link() const;
+    // What a caller reports when it stops waiting.
+    failure timeout_failure() const;
     // When the cluster was last asked where everything is.
     time_us metadata_at() const { return metadata_at_; }
 
   protected:
     using topic_metadata = protocol::metadata_response::metadata_response_topic;
     static constexpr link::version_range metadata_versions{.min = 4, .max = 12};
+    static constexpr std::int16_t first_find_of_many = 4;  // KIP-699
 
     // Of the kind of client. An answer that it has asked for; what was asked for on a link that is
     // no more; the topics it wants to know of, and what is said of one; whether it knows enough.
@@ -72,6 +75,9 @@ class cluster_core {
     void want_metadata() { metadata_wanted_ = true; }
     void pump_metadata(time_us now, effects& out);
     void take_brokers(const protocol::metadata_response& from, time_us now, effects& out);
+    // Reads a FindCoordinator response, stores the coordinator's address and returns its node id.
+    std::expected<std::int32_t, error_code> take_coordinator(protocol::reader& in,
+                                                             std::int16_t version);
 
     const client_settings settings_;
     std::map<link_id, link> links_;
@@ -82,6 +88,7 @@ class cluster_core {
     time_us granted_wait_ = 0;  // how long a broker was asked to hold a request
 
   private:
+    bool has_ready_link() const;
     bool open(link& what, time_us now, effects& out);
     time_us setup_timeout() const {
         return std::min(settings_.setup_timeout, settings_.request_timeout);

@@ -1,14 +1,16 @@
 #include "connect/kafka/builtin/producer.hpp"
 
-#include "broker/client/producer.hpp"
-#include "broker/client/socket.hpp"
-#include "connect/kafka/builtin/choice.hpp"
+#include <random>
 
-namespace weir::cli {
+#include "base/time/clock.hpp"
+#include "broker/client/producer.hpp"
+#include "connect/kafka/builtin/conversions.hpp"
+#include "connect/kafka/builtin/settings.hpp"
+
+namespace weir::connect::kafka::builtin {
 namespace {
 
 namespace client = broker::client;
-using namespace connect::kafka;
 
 // How soon this client wants to be called again while something is under way.
 constexpr milliseconds busy_patience{5};
@@ -18,9 +20,9 @@ client_result<void> result_from(const client::outcome<void>& from) {
     return std::unexpected(error_from(from.error()));
 }
 
-class own_producer final : public producer {
+class producer_adapter final : public producer {
   public:
-    own_producer(client::client_settings settings, delivery_function on_delivery, reports which)
+    producer_adapter(client::client_settings settings, delivery_function on_delivery, reports which)
         : on_delivery_(std::move(on_delivery)),
           all_(which == reports::all),
           client_(std::move(settings), [this](const auto& each) { report(each); }) {}
@@ -36,7 +38,7 @@ class own_producer final : public producer {
 
     std::size_t send_all(std::span<const record> records, std::uint64_t tag,
                          std::optional<client_error>& error) override {
-        client::outgoing out{.timestamp_ms = client::wall_ms(), .tag = tag};
+        client::outgoing out{.timestamp_ms = base::wall_ms(), .tag = tag};
         const auto now_ms = out.timestamp_ms;
         std::size_t taken = 0;
         for (const auto& each : records) {
@@ -146,16 +148,13 @@ class own_producer final : public producer {
 
 }  // namespace
 
-producer_factory make_producer_factory(std::string wanted) {
-    return [wanted = std::move(wanted)](client_options options,
-                                        producer::delivery_function on_delivery,
-                                        reports which) -> client_result<std::unique_ptr<producer>> {
-        auto own = choose_client(own_client::producer, wanted, options);
-        if (!own) return std::unexpected(own.error());
-        if (!*own) return producer::create(std::move(options), std::move(on_delivery), which);
-        return std::make_unique<own_producer>(std::move((*own)->client), std::move(on_delivery),
+std::expected<std::unique_ptr<producer>, std::string> make_producer(
+    const setting_list& settings, producer::delivery_function on_delivery, reports which) {
+    auto translated = translate_settings(client_role::producer, settings);
+    if (!translated) return std::unexpected(translated.error());
+    translated->client.seed = std::random_device{}();
+    return std::make_unique<producer_adapter>(std::move(translated->client), std::move(on_delivery),
                                               which);
-    };
 }
 
-}  // namespace weir::cli
+}  // namespace weir::connect::kafka::builtin

@@ -1,14 +1,12 @@
-// own_producer: the choice of a client for the worker's sources: broker/client where it serves all
-// that is asked for, else librdkafka. A log line says which.
+// producer: the producer of broker/client behind the interface of connect/kafka.
 #pragma once
-
-#include <string>
 
 #include "connect/kafka/producer.hpp"
 
-namespace weir::cli {
+namespace weir::connect::kafka::builtin {
 
-// `wanted`: as of own_client.
-connect::kafka::producer_factory make_producer_factory(std::string wanted);
+// The error names a setting that is not supported.
+std::expected<std::unique_ptr<producer>, std::string> make_producer(
+    const setting_list& settings, producer::delivery_function on_delivery, reports which);
 
-}  // namespace weir::cli
+}  // namespace weir::connect::kafka::builtin

@@ -1,13 +1,15 @@
 #include "connect/kafka/builtin/reader.hpp"
 
-#include "broker/client/reader.hpp"
-#include "connect/kafka/builtin/choice.hpp"
+#include <random>
 
-namespace weir::cli {
+#include "broker/client/reader.hpp"
+#include "connect/kafka/builtin/conversions.hpp"
+#include "connect/kafka/builtin/settings.hpp"
+
+namespace weir::connect::kafka::builtin {
 namespace {
 
 namespace client = broker::client;
-using namespace connect::kafka;
 
 std::vector<header> headers_of(const message::native_headers& from) {
     const broker::protocol::record_view record{
@@ -21,9 +23,9 @@ std::vector<header> headers_of(const message::native_headers& from) {
     return out;
 }
 
-class own_reader final : public partition_reader {
+class reader_adapter final : public partition_reader {
   public:
-    own_reader(own_settings settings, consumer::problem_function on_problem)
+    reader_adapter(translated_settings settings, consumer::problem_function on_problem)
         : on_problem_(std::move(on_problem)),
           client_(
               std::move(settings.client), settings.fetch,
@@ -92,15 +94,12 @@ class own_reader final : public partition_reader {
 
 }  // namespace
 
-reader_factory make_reader_factory(std::string wanted) {
-    return [wanted = std::move(wanted)](const client_options& options,
-                                        consumer::problem_function on_problem)
-               -> client_result<std::unique_ptr<partition_reader>> {
-        auto own = choose_client(own_client::reader, wanted, options);
-        if (!own) return std::unexpected(own.error());
-        if (!*own) return nullptr;
-        return std::make_unique<own_reader>(std::move(**own), std::move(on_problem));
-    };
+std::expected<std::unique_ptr<partition_reader>, std::string> make_reader(
+    const setting_list& settings, consumer::problem_function on_problem) {
+    auto translated = translate_settings(client_role::consumer, settings);
+    if (!translated) return std::unexpected(translated.error());
+    translated->client.seed = std::random_device{}();
+    return std::make_unique<reader_adapter>(std::move(*translated), std::move(on_problem));
 }
 
-}  // namespace weir::cli
+}  // namespace weir::connect::kafka::builtin

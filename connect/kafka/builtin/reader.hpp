@@ -1,14 +1,12 @@
-// own_reader: what reads records for the worker's sinks: broker/client's reader where it serves all
-// that is asked for, else librdkafka. A log line says which.
+// reader: the reader of broker/client behind the interface of connect/kafka.
 #pragma once
-
-#include <string>
 
 #include "connect/kafka/partition_reader.hpp"
 
-namespace weir::cli {
+namespace weir::connect::kafka::builtin {
 
-// `wanted`: as of own_client.
-connect::kafka::reader_factory make_reader_factory(std::string wanted);
+// The error names a setting that is not supported.
+std::expected<std::unique_ptr<partition_reader>, std::string> make_reader(
+    const setting_list& settings, consumer::problem_function on_problem);
 
-}  // namespace weir::cli
+}  // namespace weir::connect::kafka::builtin

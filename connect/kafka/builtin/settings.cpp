@@ -9,9 +9,10 @@
 #include <optional>
 #include <string_view>
 
+#include "base/text/ascii.hpp"
 #include "config/units.hpp"
 
-namespace weir::cli {
+namespace weir::connect::kafka::builtin {
 namespace {
 
 using broker::client::client_settings;
@@ -22,7 +23,7 @@ using broker::client::us_per_ms;
 using broker::protocol::compression::codec;
 
 // Takes a value; false when it is none that is served.
-using taker = bool (*)(std::string_view value, own_settings& into);
+using taker = bool (*)(std::string_view value, translated_settings& into);
 
 std::optional<double> number_of(std::string_view text) {
     double number = 0;
@@ -41,16 +42,16 @@ std::optional<std::int64_t> whole_of(std::string_view text, std::int64_t low, st
 }
 
 template <class T>
-T& field_of(own_settings& in, T client_settings::* field) {
+T& field_of(translated_settings& in, T client_settings::* field) {
     return in.client.*field;
 }
 template <class T>
-T& field_of(own_settings& in, T fetch_settings::* field) {
+T& field_of(translated_settings& in, T fetch_settings::* field) {
     return in.fetch.*field;
 }
 
 template <auto Field, std::int64_t Low, std::int64_t High, std::int64_t Scale = 1>
-bool take_number(std::string_view value, own_settings& into) {
+bool take_number(std::string_view value, translated_settings& into) {
     const auto number = whole_of(value, Low, High);
     if (!number) return false;
     auto& field = field_of(into, Field);
@@ -58,7 +59,7 @@ bool take_number(std::string_view value, own_settings& into) {
     return true;
 }
 
-bool take_linger(std::string_view value, own_settings& into) {
+bool take_linger(std::string_view value, translated_settings& into) {
     const auto number = number_of(value);
     if (!number || *number < 0 || *number > 900'000) return false;
     // Below a millisecond nothing is waited for: records go together that come together.
@@ -76,27 +77,12 @@ std::optional<server_address> address_of(std::string_view text) {
     return server_address{.host = std::string(host), .port = static_cast<std::uint16_t>(*port)};
 }
 
-bool take_bootstrap(std::string_view value, own_settings& into) {
-    into.client.bootstrap.clear();
-    while (!value.empty()) {
-        const auto comma = value.find(',');
-        auto one = value.substr(0, comma);
-        value = comma == std::string_view::npos ? "" : value.substr(comma + 1);
-        while (one.starts_with(' '))
-            one.remove_prefix(1);
-        while (one.ends_with(' '))
-            one.remove_suffix(1);
-        if (one.starts_with("PLAINTEXT://"))
-            one.remove_prefix(std::string_view("PLAINTEXT://").size());
-        if (one.empty()) continue;
-        auto address = address_of(one);
-        if (!address) return false;
-        into.client.bootstrap.push_back(std::move(*address));
-    }
+bool take_bootstrap(std::string_view value, translated_settings& into) {
+    into.client.bootstrap = parse_bootstrap(value);
     return !into.client.bootstrap.empty();
 }
 
-bool take_codec(std::string_view value, own_settings& into) {
+bool take_codec(std::string_view value, translated_settings& into) {
     for (int number = 0; number < broker::protocol::compression::codec_count; ++number) {
         const auto which = static_cast<codec>(number);
         if (broker::protocol::compression::codec_name(which) != value) continue;
@@ -106,22 +92,22 @@ bool take_codec(std::string_view value, own_settings& into) {
     return false;
 }
 
-bool take_client_id(std::string_view value, own_settings& into) {
+bool take_client_id(std::string_view value, translated_settings& into) {
     into.client.client_id = value;
     return true;
 }
 
-bool take_transactional_id(std::string_view value, own_settings& into) {
+bool take_transactional_id(std::string_view value, translated_settings& into) {
     if (!value.empty()) into.client.transactional_id = value;
     return true;
 }
 
-bool take_isolation(std::string_view value, own_settings& into) {
+bool take_isolation(std::string_view value, translated_settings& into) {
     into.fetch.committed_only = value == "read_committed";
     return into.fetch.committed_only || value == "read_uncommitted";
 }
 
-bool take_reset(std::string_view value, own_settings& into) {
+bool take_reset(std::string_view value, translated_settings& into) {
     constexpr std::array first{"earliest", "beginning", "smallest"};
     constexpr std::array last{"latest", "end", "largest"};
     const auto is = [&](const char* each) { return value == each; };
@@ -130,20 +116,20 @@ bool take_reset(std::string_view value, own_settings& into) {
     return begins || std::ranges::any_of(last, is);
 }
 
-bool is_all(std::string_view value, own_settings&) {
+bool is_all(std::string_view value, translated_settings&) {
     return value == "all" || value == "-1";
 }
-bool is_true(std::string_view value, own_settings&) {
+bool is_true(std::string_view value, translated_settings&) {
     return config::parse_boolean(value).value_or(false);
 }
-bool is_plaintext(std::string_view value, own_settings&) {
-    return value == "PLAINTEXT" || value == "plaintext";
+bool take_protocol(std::string_view value, translated_settings&) {
+    return is_plaintext(value);
 }
-bool is_murmur2(std::string_view value, own_settings&) {
+bool is_murmur2(std::string_view value, translated_settings&) {
     return value == "murmur2_random";
 }
 // Of no meaning here: how librdkafka treats its sockets, queues and log.
-bool is_harmless(std::string_view, own_settings&) {
+bool is_harmless(std::string_view, translated_settings&) {
     return true;
 }
 
@@ -200,7 +186,7 @@ constexpr std::array served{
     served_setting{"transaction.timeout.ms",
                    take_number<&settings::transaction_timeout_ms, 1000, int_max>},
     served_setting{"transactional.id", take_transactional_id},
-    served_setting{"security.protocol", is_plaintext, used_by::all},
+    served_setting{"security.protocol", take_protocol, used_by::all},
     served_setting{"partitioner", is_murmur2},
     served_setting{"socket.nagle.disable", is_harmless, used_by::all},
     served_setting{"socket.keepalive.enable", is_harmless, used_by::all},
@@ -247,10 +233,31 @@ bool is_of_groups(std::string_view name) {
 
 }  // namespace
 
-std::expected<own_settings, std::string> own_settings_of(
-    own_client kind, const std::vector<std::pair<std::string, std::string>>& given) {
-    const auto other = kind == own_client::producer ? used_by::readers : used_by::producers;
-    own_settings out;
+std::vector<server_address> parse_bootstrap(std::string_view text) {
+    constexpr std::string_view scheme = "PLAINTEXT://";
+    std::vector<server_address> out;
+    while (!text.empty()) {
+        const auto comma = text.find(',');
+        auto one = base::trim(text.substr(0, comma), " ");
+        text = comma == std::string_view::npos ? "" : text.substr(comma + 1);
+        if (base::equals_ignoring_case(one.substr(0, scheme.size()), scheme))
+            one.remove_prefix(scheme.size());
+        if (one.empty()) continue;
+        auto address = address_of(one);
+        if (!address) return {};
+        out.push_back(std::move(*address));
+    }
+    return out;
+}
+
+bool is_plaintext(std::string_view protocol) {
+    return protocol == "PLAINTEXT" || protocol == "plaintext";
+}
+
+std::expected<translated_settings, std::string> translate_settings(client_role role,
+                                                                   const setting_list& given) {
+    const auto other = role == client_role::producer ? used_by::readers : used_by::producers;
+    translated_settings out;
     for (const auto& [name, value] : given) {
         const auto found = std::ranges::find(served, name, &served_setting::name);
         if (found == served.end()) {
@@ -267,4 +274,4 @@ std::expected<own_settings, std::string> own_settings_of(
     return out;
 }
 
-}  // namespace weir::cli
+}  // namespace weir::connect::kafka::builtin

@@ -1,25 +1,30 @@
-// own_settings: translates librdkafka settings for broker/client. Pure.
+// settings: translates librdkafka's settings for broker/client. Pure.
 #pragma once
 
 #include <expected>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include "broker/client/core/fetch_types.hpp"
+#include "connect/kafka/client.hpp"
+#include "connect/kafka/java_settings.hpp"
 
-namespace weir::cli {
+namespace weir::connect::kafka::builtin {
 
-enum class own_client : std::uint8_t { producer, reader };
-
-struct own_settings {
+struct translated_settings {
     broker::client::client_settings client;
     broker::client::fetch_settings fetch;  // of a reader
 };
 
-// The error names a setting that is not served, or whose value is not. Settings of the other kind
-// of client are not looked at: those of a cluster are given to all.
-std::expected<own_settings, std::string> own_settings_of(
-    own_client kind, const std::vector<std::pair<std::string, std::string>>& given);
+// The error names a setting or a value that is not supported. Settings for the other role are
+// ignored, because all clients receive the settings of the cluster.
+std::expected<translated_settings, std::string> translate_settings(client_role role,
+                                                                   const setting_list& given);
 
-}  // namespace weir::cli
+// Parses bootstrap.servers. Empty if any address is invalid.
+std::vector<broker::client::server_address> parse_bootstrap(std::string_view text);
+// Whether a value of security.protocol is supported.
+bool is_plaintext(std::string_view protocol);
+
+}  // namespace weir::connect::kafka::builtin

@@ -12,9 +12,9 @@
 
 #include "base/endian.hpp"
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "broker/client/producer.hpp"
 #include "broker/client/reader.hpp"
-#include "broker/client/socket.hpp"
 #include "broker/controller/core/features.hpp"
 #include "broker/controller/core/metadata_record.hpp"
 #include "broker/protocol/batch_builder.hpp"
@@ -125,7 +125,7 @@ class transaction_recovery : public testing::Test {
                 how = to.append({.topic = topic,
                                  .partition = 0,
                                  .value = bytes,
-                                 .timestamp_ms = client::wall_ms()},
+                                 .timestamp_ms = base::wall_ms()},
                                 why);
                 ASSERT_FALSE(why.has_value()) << why->text;
                 if (how != client::append_result::taken) to.poll(10 * us_per_ms);

@@ -194,8 +194,8 @@ TEST(reader, what_two_files_have_is_an_error_that_names_both) {
 
 TEST(reader, clients_are_chosen_by_name) {
     const auto read = read_texts({"[node]\nproducer = \"own\"\nconsumer = \"librdkafka\"\n"});
-    EXPECT_EQ(read.result.producer, "own");
-    EXPECT_EQ(read.result.consumer, "librdkafka");
+    EXPECT_EQ(read.result.producer, kafka::client_choice::builtin);
+    EXPECT_EQ(read.result.consumer, kafka::client_choice::librdkafka);
     EXPECT_THAT(texts_of(read_texts({"[node]\nconsumer = \"other\"\n"}).errors),
                 Contains("p:2:12: node.consumer: must be \"auto\", \"own\" or \"librdkafka\""));
 }

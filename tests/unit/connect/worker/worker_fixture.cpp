@@ -259,6 +259,8 @@ worker_test::~worker_test() {
 worker_options worker_test::options() const {
     worker_options out;
     out.bootstrap = "127.0.0.1:" + std::to_string(node_->port());
+    out.producer = kafka::client_choice::librdkafka;
+    out.consumer = kafka::client_choice::librdkafka;
     out.data_dir = root_ / "connect";
     out.restart_backoff_min = 10ms;
     out.restart_backoff_max = 100ms;

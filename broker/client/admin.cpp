@@ -1,0 +1,82 @@
+#include "broker/client/admin.hpp"
+
+#include <algorithm>
+
+#include "broker/client/connections.hpp"
+#include "broker/client/core/admin_core.hpp"
+
+namespace weir::broker::client {
+
+struct admin::state {
+    time_us timeout;
+    admin_core core;
+    connections network;
+
+    explicit state(client_settings settings)
+        : timeout(settings.request_timeout),
+          core(std::move(settings)),
+          network(core, [](effects&, const auto&) {}) {}
+
+    template <class Response>
+    outcome<Response> call(admin_request request, std::optional<node_id> node = {}) {
+        core.start(std::move(request), node);
+        const auto& result = core.result();
+        (void)network.drive(timeout, [&result] { return result.has_value(); });
+        if (!result) return std::unexpected(core.timeout_failure());
+        if (!*result) return std::unexpected(result->error());
+        return std::get<Response>(**result);
+    }
+
+    template <class Response>
+    outcome<Response> call_coordinator(const std::string& group, admin_request request) {
+        const auto node = call<node_id>(
+            protocol::find_coordinator_request{.key = group, .coordinator_keys = {group}});
+        if (!node) return std::unexpected(node.error());
+        return call<Response>(std::move(request), *node);
+    }
+};
+
+admin::admin(client_settings settings) : state_(std::make_unique<state>(std::move(settings))) {}
+admin::~admin() = default;
+
+outcome<group_description> admin::describe_group(const std::string& group) {
+    const auto response = state_->call_coordinator<protocol::describe_groups_response>(
+        group, protocol::describe_groups_request{.groups = {group}});
+    if (!response) return std::unexpected(response.error());
+    group_description out;
+    if (response->groups.empty()) return out;
+    out.error = response->groups.front().error_code;
+    for (const auto& each : response->groups.front().members)
+        out.members.push_back(each.member_id);
+    return out;
+}
+
+outcome<void> admin::leave_group(const leaving_member& leaving) {
+    protocol::leave_group_request request;
+    request.group_id = leaving.group;
+    request.member_id = leaving.member;  // up to version 2
+    request.members.push_back({.member_id = leaving.member, .reason = leaving.reason});
+    const auto response =
+        state_->call_coordinator<protocol::leave_group_response>(leaving.group, std::move(request));
+    if (!response) return std::unexpected(response.error());
+    return {};
+}
+
+outcome<std::vector<base::uuid>> admin::topic_ids(const std::vector<std::string>& topics) {
+    protocol::metadata_request request;
+    request.allow_auto_topic_creation = false;
+    auto& wanted = request.topics.emplace();
+    for (const auto& name : topics)
+        wanted.emplace_back().name = name;
+    const auto response = state_->call<protocol::metadata_response>(std::move(request));
+    if (!response) return std::unexpected(response.error());
+    std::vector<base::uuid> ids(topics.size());
+    for (const auto& each : response->topics) {
+        const auto at = std::ranges::find(topics, each.name.value_or(""));
+        if (at == topics.end() || each.error_code != error_code::none) continue;
+        ids[static_cast<std::size_t>(at - topics.begin())] = each.topic_id;
+    }
+    return ids;
+}
+
+}  // namespace weir::broker::client

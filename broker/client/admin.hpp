@@ -1,0 +1,44 @@
+// admin: the driver of admin_core, for the requests that librdkafka cannot send. Every call blocks.
+// Each request is retried for at most `request_timeout`. Belongs to one thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/uuid.hpp"
+#include "broker/client/core/client_types.hpp"
+
+namespace weir::broker::client {
+
+struct group_description {
+    error_code error = error_code::none;  // for example, while the coordinator loads the group
+    std::vector<std::string> members;
+};
+
+struct leaving_member {
+    std::string group;
+    std::string member;
+    std::string reason;  // for the broker's log
+};
+
+class admin {
+  public:
+    explicit admin(client_settings settings);
+    ~admin();
+    admin(const admin&) = delete;
+    admin& operator=(const admin&) = delete;
+
+    // An unknown group has no members.
+    outcome<group_description> describe_group(const std::string& group);
+    // Succeeds if the coordinator responds, even with an error: the member may have left already.
+    outcome<void> leave_group(const leaving_member& leaving);
+    // In the order of `topics`. Zero for an unknown topic, and before Kafka 2.8.
+    outcome<std::vector<base::uuid>> topic_ids(const std::vector<std::string>& topics);
+
+  private:
+    struct state;
+    std::unique_ptr<state> state_;
+};
+
+}  // namespace weir::broker::client

@@ -1,0 +1,87 @@
+#include "connect/kafka/builtin/admin.hpp"
+
+#include <algorithm>
+#include <thread>
+
+#include "broker/client/admin.hpp"
+#include "connect/kafka/builtin/conversions.hpp"
+#include "connect/kafka/builtin/settings.hpp"
+
+namespace weir::connect::kafka::builtin {
+namespace {
+
+namespace client = broker::client;
+using namespace std::chrono_literals;
+
+// A node that hands a component over commits its offsets and leaves the group within this time.
+constexpr auto handover_time_max = 400ms;
+constexpr auto handover_poll = 20ms;
+// After an outage the coordinator may be loading the group, or moving to another broker.
+constexpr auto coordinator_wait_max = 3s;
+
+client::client_settings admin_settings(const std::string& bootstrap) {
+    client::client_settings out;
+    out.bootstrap = parse_bootstrap(bootstrap);
+    out.client_id = "weir";
+    out.request_timeout = us_of(3s);
+    out.retry_backoff = us_of(50ms);
+    return out;
+}
+
+client_result<void> leave(client::admin& cluster, const membership& of) {
+    const auto left = cluster.leave_group(
+        {.group = of.group, .member = of.member, .reason = "the member's process has exited"});
+    if (!left) return std::unexpected(error_from(left.error()));
+    return {};
+}
+
+std::uint32_t short_id(const base::uuid& id) {
+    if (id.is_zero()) return 0;
+    const auto mixed = id.high ^ id.low;
+    return std::max(static_cast<std::uint32_t>(mixed ^ mixed >> 32), 1U);
+}
+
+}  // namespace
+
+bool supports_admin(const setting_list& settings) {
+    return std::ranges::all_of(settings, [](const auto& each) {
+        return each.first != "security.protocol" || is_plaintext(each.second);
+    });
+}
+
+client_result<void> admin::leave_group(const membership& of) const {
+    client::admin cluster(admin_settings(bootstrap_));
+    return leave(cluster, of);
+}
+
+client_result<void> admin::clear_group(const std::string& group) const {
+    client::admin cluster(admin_settings(bootstrap_));
+    const auto deadline = std::chrono::steady_clock::now() + handover_time_max;
+    for (;; std::this_thread::sleep_for(handover_poll)) {
+        const auto described = cluster.describe_group(group);
+        if (!described) return std::unexpected(error_from(described.error()));
+        const bool is_known = described->error == broker::error_code::none;
+        if (is_known && described->members.empty()) return {};
+        const auto now = std::chrono::steady_clock::now();
+        if (!is_known && now < deadline + coordinator_wait_max) continue;
+        if (now < deadline) continue;
+        for (const auto& each : described->members) {
+            if (auto left = leave(cluster, {.group = group, .member = each}); !left) return left;
+        }
+        return {};
+    }
+}
+
+std::vector<std::uint32_t> admin::topic_ids(const std::vector<std::string>& topics) const {
+    std::vector<std::uint32_t> out(topics.size());
+    if (const auto ids = client::admin(admin_settings(bootstrap_)).topic_ids(topics)) {
+        std::ranges::transform(*ids, out.begin(), short_id);
+    } else if (topics.size() > 1) {
+        // Each topic gets another attempt of its own.
+        for (std::size_t index = 0; index < topics.size(); ++index)
+            out[index] = topic_ids({topics[index]}).front();
+    }
+    return out;
+}
+
+}  // namespace weir::connect::kafka::builtin
