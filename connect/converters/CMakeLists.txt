@@ -1,4 +1,5 @@
 find_package(simdjson REQUIRED)
 weir_library(weir_converters converter.cpp java_text.cpp json_converter.cpp json_reader.cpp
-  json_schema.cpp json_text.cpp json_values.cpp json_writer.cpp strict_json.cpp
+  json_schema.cpp json_values.cpp json_writer.cpp strict_json.cpp
   LINK weir_base weir_data simdjson::simdjson)
+target_compile_definitions(weir_converters PRIVATE SIMDJSON_EXCEPTIONS=0)

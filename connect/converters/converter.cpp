@@ -6,6 +6,7 @@
 #include <array>
 #include <cstring>
 
+#include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/converters/java_text.hpp"
 #include "connect/converters/json_converter.hpp"
@@ -13,7 +14,7 @@
 namespace weir::connect::converters {
 namespace {
 
-using bytes = std::optional<base::bytes_view>;
+using optional_bytes = std::optional<base::bytes_view>;
 
 // A schema of optional text or bytes, looked up once a store.
 class optional_schema {
@@ -35,7 +36,7 @@ class optional_schema {
 
 class string_converter final : public converter {
   public:
-    converted<data::value> to_value(bytes data, data::arena& memory,
+    converted<data::value> to_value(optional_bytes data, data::arena& memory,
                                     data::schema_store& schemas) override {
         const auto* const schema = schema_.in(schemas);
         if (!data) return data::make_null(schema);
@@ -44,7 +45,7 @@ class string_converter final : public converter {
         return data::make_string(memory.copy(base::to_valid_utf8(text)), schema);
     }
 
-    converted<bytes> to_bytes(const data::value& from, data::arena& memory) override {
+    converted<optional_bytes> to_bytes(const data::value& from, data::arena& memory) override {
         if (data::is_null(from)) return std::nullopt;
         if (from.kind == WEIR_STRING || from.kind == WEIR_BYTES || from.kind == WEIR_JSON)
             return base::as_bytes(data::text(from));
@@ -60,14 +61,14 @@ class string_converter final : public converter {
 
 class bytes_converter final : public converter {
   public:
-    converted<data::value> to_value(bytes data, data::arena&,
+    converted<data::value> to_value(optional_bytes data, data::arena&,
                                     data::schema_store& schemas) override {
         const auto* const schema = schema_.in(schemas);
         if (!data) return data::make_null(schema);
         return data::make_text(WEIR_BYTES, base::as_text(*data), schema);
     }
 
-    converted<bytes> to_bytes(const data::value& from, data::arena&) override {
+    converted<optional_bytes> to_bytes(const data::value& from, data::arena&) override {
         if (from.schema != nullptr && from.schema->type != WEIR_BYTES)
             return std::unexpected(
                 fmt::format("Invalid schema type for ByteArrayConverter: {}",
@@ -89,8 +90,7 @@ class bytes_converter final : public converter {
 bool is_mostly_ascii(std::string_view bytes) {
     constexpr std::string_view blanks = "\t\n\v\f\r\x1b";
     const auto is_control = [&](char each) {
-        const auto code = static_cast<unsigned char>(each);
-        return (code < 0x20 && !blanks.contains(each)) || code == 0x7f;
+        return base::is_control(each) && !blanks.contains(each);
     };
     const auto is_ascii = [](char each) { return static_cast<unsigned char>(each) < 0x80; };
     return std::ranges::none_of(bytes, is_control) &&
@@ -103,7 +103,8 @@ class auto_converter final : public converter {
         : expand_(expand), writer_(keeping_names(rules)) {}
     void start_batch() override { writer_.start_batch(); }
 
-    converted<data::value> to_value(bytes data, data::arena& memory, data::schema_store&) override {
+    converted<data::value> to_value(optional_bytes data, data::arena& memory,
+                                    data::schema_store&) override {
         if (!data) return data::make_null();
         const auto text = base::as_text(*data);
         const auto first = text.find_first_not_of(" \t\r\n");
@@ -118,7 +119,7 @@ class auto_converter final : public converter {
         return data::make_text(is_utf8(text) ? WEIR_STRING : WEIR_BYTES, text);
     }
 
-    converted<bytes> to_bytes(const data::value& from, data::arena& memory) override {
+    converted<optional_bytes> to_bytes(const data::value& from, data::arena& memory) override {
         if (data::is_null(from)) return std::nullopt;
         if (from.kind == WEIR_STRING || from.kind == WEIR_BYTES || from.kind == WEIR_JSON)
             return base::as_bytes(data::text(from));
@@ -156,9 +157,7 @@ constexpr std::array forms = {
 
 std::expected<json_rules, std::string> rules_of(const converter_options& options) {
     json_rules rules{.replace_null_with_default = options.replace_null_with_default};
-    std::string format(options.decimal_format);
-    for (auto& each : format)
-        each = each >= 'a' && each <= 'z' ? static_cast<char>(each - 'a' + 'A') : each;
+    const auto format = base::upper(options.decimal_format);
     rules.numeric_decimals = format == "NUMERIC";
     if (!rules.numeric_decimals && format != "BASE64")
         return std::unexpected(fmt::format("decimal.format must be BASE64 or NUMERIC, not \"{}\"",

@@ -8,7 +8,7 @@ namespace {
 // Texts are kept for so many schemas, then all are made again (schemas.cache.size).
 constexpr std::size_t texts_max = 1000;
 
-base::bytes_view kept(std::string_view text, data::arena& memory) {
+base::bytes_view copied_bytes(std::string_view text, data::arena& memory) {
     return base::as_bytes(finished_json(text, memory));
 }
 
@@ -26,7 +26,7 @@ converted<std::optional<base::bytes_view>> json_converter::to_bytes(const data::
     writer_.clear();
     if (auto written = writer_.write(from.schema, from); !written)
         return std::unexpected(std::move(written.error()));
-    return kept(writer_.view(), memory);
+    return copied_bytes(writer_.view(), memory);
 }
 
 converted<data::value> json_schema_converter::to_value(std::optional<base::bytes_view> data,
@@ -92,7 +92,7 @@ converted<std::optional<base::bytes_view>> json_schema_converter::to_bytes(const
     if (auto written = writer_.write(from.schema, from); !written)
         return std::unexpected(std::move(written.error()));
     writer_.append("}");
-    return kept(writer_.view(), memory);
+    return copied_bytes(writer_.view(), memory);
 }
 
 }  // namespace weir::connect::converters

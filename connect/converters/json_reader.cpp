@@ -1,5 +1,3 @@
-#define SIMDJSON_EXCEPTIONS 0
-
 #include "connect/converters/json_reader.hpp"
 
 #include <simdjson.h>
@@ -11,16 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "connect/converters/json_text.hpp"
+#include "base/json/escape.hpp"
+#include "base/text/ascii.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
-
-#if defined(__SANITIZE_ADDRESS__) || __has_feature(address_sanitizer) || \
-    __has_feature(thread_sanitizer) || __has_feature(memory_sanitizer)
-#define WEIR_SANITIZED 1
-#else
-#define WEIR_SANITIZED 0
-#endif
 
 namespace weir::connect::converters {
 namespace {
@@ -30,33 +22,24 @@ using data::value;
 
 constexpr std::size_t padding = simdjson::SIMDJSON_PADDING;
 
+#if defined(__SANITIZE_ADDRESS__) || __has_feature(address_sanitizer) || \
+    __has_feature(thread_sanitizer) || __has_feature(memory_sanitizer)
+constexpr bool is_sanitized = true;
+#else
+constexpr bool is_sanitized = false;
+#endif
+
 // simdjson reads up to `padding` bytes past a document, which is safe within the same memory page.
 // If the document is truncated, it also parses the first of these bytes, so that must be blank.
 bool can_read_beyond(std::string_view text) {
     constexpr std::uintptr_t page = 4096;
     const auto last = reinterpret_cast<std::uintptr_t>(text.data() + text.size() - 1) % page;
-    return WEIR_SANITIZED == 0 && last + padding < page &&
+    return !is_sanitized && last + padding < page &&
            static_cast<unsigned char>(text.data()[text.size()]) <= ' ';
 }
 
-bool is_blank(char of) {
-    return of == ' ' || of == '\t' || of == '\n' || of == '\r';
-}
-
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && is_blank(text.back()))
-        text.remove_suffix(1);
-    while (!text.empty() && is_blank(text.front()))
-        text.remove_prefix(1);
-    return text;
-}
-
-bool is_digit(char of) {
-    return of >= '0' && of <= '9';
-}
-
 std::size_t skip_digits(std::string_view text, std::size_t at) {
-    while (at < text.size() && is_digit(text[at]))
+    while (at < text.size() && base::is_digit(text[at]))
         ++at;
     return at;
 }
@@ -120,7 +103,7 @@ std::size_t drop_repeated(std::span<value> pairs) {
 // Read like Jackson does, but not passed on to other readers.
 bool has_leading_zero(std::string_view number) {
     if (number.starts_with('-')) number.remove_prefix(1);
-    return number.size() > 1 && number[0] == '0' && number[1] >= '0' && number[1] <= '9';
+    return number.size() > 1 && number[0] == '0' && base::is_digit(number[1]);
 }
 
 }  // namespace
@@ -217,17 +200,18 @@ struct json_reader::state {
         }
         if constexpr (build) {
             auto* const to = static_cast<char*>(memory->take(raw.size(), 1));
-            const auto size = unescape_json(raw, to);
+            const auto size = base::json::unescape(raw, to);
             if (!size) return fail("invalid escape sequence in a string");
             out = data::make_string({to, *size});
             return true;
         }
-        return is_escaped_json(raw) || fail("invalid escape sequence in a string");
+        return base::json::is_string_content(raw) || fail("invalid escape sequence in a string");
     }
 
     template <bool build>
     bool read_scalar(std::string_view token, value& out) {
-        token = trimmed(token);
+        while (!token.empty() && base::is_whitespace(token.back()))
+            token.remove_suffix(1);
         if (token.empty()) return fail("a value is missing");
         if (token.front() == '"') {
             if (token.size() < 2 || token.back() != '"') return fail("unterminated string");
@@ -373,7 +357,7 @@ struct json_reader::state {
         const auto token = in.raw_json_token();
         if (token.empty()) return fail("a value is missing");
         if (is_key(token)) return fail("unexpected colon after a value");
-        std::string_view raw = trimmed(token);
+        std::string_view raw = base::trim(token);
         if (token.front() == '{') {
             ondemand::object object;
             if (const auto error = in.get_object().get(object)) return fail(error);
@@ -396,7 +380,7 @@ std::expected<value, std::string> json_reader::read(std::string_view text, data:
     auto& at = *state_;
     at.memory = &memory;
     at.numbers = numbers;
-    const auto document = trimmed(text);
+    const auto document = base::trim(text);
     value out = data::make_null();
     if (document.empty()) return out;
     if (document.front() == '{' || document.front() == '[') {
@@ -411,7 +395,7 @@ std::expected<value, std::string> json_reader::read(std::string_view text, data:
     at.begin = document.data();
     const auto inner =
         document.substr(1, document.size() - std::min<std::size_t>(2, document.size()));
-    if (document.front() == '"' && !is_string_content(inner)) at.fail("invalid string");
+    if (document.front() == '"' && !base::json::is_string_content(inner)) at.fail("invalid string");
     if (!is_utf8(document)) at.fail("invalid UTF-8");
     if (at.problem != nullptr || !at.read_scalar<true>(document, out)) return at.sentence();
     return out;
@@ -426,7 +410,7 @@ std::expected<json_envelope, std::string> json_reader::read_envelope(std::string
     auto& at = *state_;
     at.memory = &memory;
     at.numbers = json_numbers::raw;
-    const auto document = trimmed(text);
+    const auto document = base::trim(text);
     if (document.empty() || document.front() != '{') {
         const auto other = read(text, memory);
         if (!other) return std::unexpected(other.error());
@@ -440,7 +424,7 @@ std::expected<json_envelope, std::string> json_reader::read_envelope(std::string
 }
 
 bool json_reader::is_document(std::string_view text) {
-    const auto document = trimmed(text);
+    const auto document = base::trim(text);
     if (document.empty() || (document.front() != '{' && document.front() != '[')) return false;
     value nothing = {};
     return state_->read_whole<false>(document, nothing);

@@ -11,9 +11,8 @@
 namespace weir::connect::converters {
 namespace {
 
-using data::schema;
 using data::value;
-using kept = std::expected<const schema*, std::string>;
+using kept = std::expected<const data::schema*, std::string>;
 
 struct type_name {
     std::string_view name;
@@ -89,7 +88,7 @@ class schema_reading {
     }
 
     std::string read_part(const value& node, std::string_view name, std::string_view missing,
-                          const schema*& out) {
+                          const data::schema*& out) {
         const auto* const part = data::find_field(node, name);
         if (part == nullptr || part->kind == WEIR_NULL) return std::string(missing);
         const auto made = read(*part);
@@ -141,7 +140,7 @@ void write_member(json_writer& out, std::string_view before, std::string_view te
 
 using written = std::expected<void, std::string>;
 
-written write_fields(json_writer& out, const schema& of) {
+written write_fields(json_writer& out, const data::schema& of) {
     out.append(",\"fields\":[");
     for (std::size_t index = 0; index < of.field_count; ++index) {
         if (index != 0) out.append(",");
@@ -152,7 +151,7 @@ written write_fields(json_writer& out, const schema& of) {
     return {};
 }
 
-written write_parts(json_writer& out, const schema& of) {
+written write_parts(json_writer& out, const data::schema& of) {
     if (of.type == WEIR_STRUCT) return write_fields(out, of);
     if (of.key != nullptr) {
         out.append(",\"keys\":");
@@ -172,7 +171,7 @@ kept schema_of_json(const value& node, data::arena& memory, data::schema_store& 
     return schema_reading(memory, schemas, replace_null_with_default).read(node);
 }
 
-written write_schema(json_writer& out, const schema& of, const std::string_view* field) {
+written write_schema(json_writer& out, const data::schema& of, const std::string_view* field) {
     const auto* type = type_names.data();
     while (type != type_names.data() + type_names.size() && type->kind != of.type)
         ++type;

@@ -9,7 +9,6 @@
 namespace weir::connect::converters {
 namespace {
 
-using data::schema;
 using data::value;
 using made = std::expected<value, std::string>;
 
@@ -53,7 +52,7 @@ class reading {
     reading(data::arena& memory, std::optional<bool> replace_null)
         : memory_(memory), replace_null_(replace_null) {}
 
-    made read(const schema& with, const value* node) {
+    made read(const data::schema& with, const value* node) {
         if (node == nullptr || node->kind == WEIR_NULL) return read_null(with, node == nullptr);
         const auto kind = data::value_kind(with);
         switch (kind) {
@@ -96,7 +95,7 @@ class reading {
         return std::unexpected(std::string(why).append(what));
     }
 
-    made read_null(const schema& with, bool is_missing) const {
+    made read_null(const data::schema& with, bool is_missing) const {
         const bool has_default = with.initial != nullptr && with.initial->kind != WEIR_NULL;
         if (has_default && replace_null_.value_or(is_missing || with.optional == 0)) {
             auto out = *with.initial;
@@ -108,14 +107,14 @@ class reading {
                        std::string(data::kind_name(static_cast<weir_kind>(with.type))) + " field");
     }
 
-    made read_bytes(const schema& with, const value& node) {
+    made read_bytes(const data::schema& with, const value& node) {
         if (node.kind != WEIR_STRING) return data::make_null(&with);
         const auto bytes = data::read_base64(data::text(node), memory_);
         if (!bytes) return refused("Invalid bytes field");
         return data::make_text(WEIR_BYTES, *bytes, &with);
     }
 
-    made read_array(const schema& with, const value& node) {
+    made read_array(const data::schema& with, const value& node) {
         // What is neither array nor object has no elements.
         if (node.kind != WEIR_ARRAY && node.kind != WEIR_MAP) return data::make_array({}, &with);
         const std::size_t step = node.kind == WEIR_MAP ? 2 : 1;
@@ -129,7 +128,7 @@ class reading {
         return data::make_array(to, &with);
     }
 
-    made read_object(const schema& with, const value& node) {
+    made read_object(const data::schema& with, const value& node) {
         if (node.kind != WEIR_MAP)
             return refused("Maps with string fields should be encoded as JSON objects, but found ",
                            node_type(node));
@@ -144,7 +143,7 @@ class reading {
         return data::make_map(to, &with);
     }
 
-    made read_pairs(const schema& with, const value& node) {
+    made read_pairs(const data::schema& with, const value& node) {
         if (node.kind != WEIR_ARRAY)
             return refused(
                 "Maps with non-string fields should be encoded as JSON array of tuples, but found ",
@@ -169,7 +168,7 @@ class reading {
         return data::make_map(to, &with);
     }
 
-    made read_struct(const schema& with, const value& node) {
+    made read_struct(const data::schema& with, const value& node) {
         if (node.kind != WEIR_MAP)
             return refused("Structs should be encoded as JSON objects, but found ",
                            node_type(node));
@@ -199,7 +198,7 @@ class reading {
         return data::make_struct(to, &with);
     }
 
-    made read_logical(weir_kind kind, const schema& with, const value& node) {
+    made read_logical(weir_kind kind, const data::schema& with, const value& node) {
         if (kind == WEIR_DECIMAL) return read_decimal(with, node);
         if (kind == WEIR_TIMESTAMP) {
             if (!is_whole(node))
@@ -221,7 +220,7 @@ class reading {
         return data::make_integer(kind, number, &with);
     }
 
-    made read_decimal(const schema& with, const value& node) {
+    made read_decimal(const data::schema& with, const value& node) {
         if (is_number(node)) {
             auto out = data::parse_decimal(data::text(node), memory_);
             if (!out) return refused("Invalid bytes for Decimal field");
@@ -250,7 +249,7 @@ class reading {
 
 }  // namespace
 
-std::expected<value, std::string> value_of_json(const schema& with, const value* node,
+std::expected<value, std::string> value_of_json(const data::schema& with, const value* node,
                                                 data::arena& memory,
                                                 std::optional<bool> replace_null_with_default) {
     return reading(memory, replace_null_with_default).read(with, node);

@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/json/escape.hpp"
 #include "base/text/base64.hpp"
-#include "connect/converters/json_text.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 #include "connect/data/schema.hpp"
@@ -55,11 +55,12 @@ void json_writer::write_string(std::string_view text) {
     *room(text.size() + 2) = '"';
     ++size_;
     while (true) {
-        const auto plain = plain_size(text.data(), text.size());
+        const auto plain = base::json::plain_size(text.data(), text.size());
         std::memcpy(room(plain + 1), text.data(), plain);
         size_ += plain;
         if (plain == text.size()) break;
-        size_ += write_escape(static_cast<unsigned char>(text[plain]), room(6));
+        size_ += base::json::write_escape(text[plain], room(base::json::escape_size_max),
+                                          base::json::escape_style::jackson);
         text.remove_prefix(plain + 1);
     }
     *room(1) = '"';
