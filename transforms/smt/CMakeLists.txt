@@ -5,4 +5,4 @@ weir_library(weir_smt cast.cpp cast_value.cpp chain.cpp condition.cpp date_forma
   mask_field.cpp
   predicates.cpp regex.cpp regex_router.cpp replace_field.cpp set_schema_metadata.cpp settings.cpp
   step.cpp timestamp_converter.cpp timestamp_router.cpp value_to_key.cpp
-  LINK weir_base weir_data re2)
+  LINK weir_data weir_json weir_regex weir_time)

@@ -1,6 +1,7 @@
 // Cast: fields, or the whole, as another type.
 #include <array>
 
+#include "base/text/ascii.hpp"
 #include "transforms/smt/cast_value.hpp"
 #include "transforms/smt/fields.hpp"
 #include "transforms/smt/steps.hpp"
@@ -156,18 +157,8 @@ class cast final : public sided_step {
     plan_cache<struct_plan> plans_;
 };
 
-std::string_view trimmed(std::string_view text) {
-    while (text.starts_with(' '))
-        text.remove_prefix(1);
-    while (text.ends_with(' '))
-        text.remove_suffix(1);
-    return text;
-}
-
 std::optional<weir_kind> target_of(std::string_view written, const making& from) {
-    std::string name(trimmed(written));
-    for (auto& each : name)
-        if (each >= 'a' && each <= 'z') each = static_cast<char>(each - 'a' + 'A');
+    const auto name = base::upper(base::trim(written, " "));
     for (const auto each : targets)
         if (data::kind_name(each) == name) return each;
     const auto known =
@@ -177,7 +168,8 @@ std::optional<weir_kind> target_of(std::string_view written, const making& from)
                                 "; supported types are [INT8, INT16, INT32, INT64, FLOAT32, "
                                 "FLOAT64, BOOLEAN, STRING]");
     } else {
-        from.refuse("spec", "Invalid type found in casting spec: " + std::string(trimmed(written)));
+        from.refuse("spec",
+                    "Invalid type found in casting spec: " + std::string(base::trim(written, " ")));
     }
     return std::nullopt;
 }
@@ -200,7 +192,7 @@ made_step make_cast(const making& from) {
                             "Cast transformations that specify a type to cast the entire value to "
                             "may only specify a single cast in their spec");
         } else if (const auto to = target_of(std::string_view(each).substr(colon + 1), from)) {
-            std::string name(trimmed(std::string_view(each).substr(0, colon)));
+            std::string name(base::trim(std::string_view(each).substr(0, colon), " "));
             std::erase_if(casts, [&](const auto& other) { return other.name == name; });
             casts.push_back({std::move(name), *to});
         }

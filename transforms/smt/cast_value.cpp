@@ -12,7 +12,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-using cast = std::expected<data::value, std::string>;
+using cast_result = std::expected<data::value, std::string>;
 
 refusal out_of_range(std::string_view text) {
     return refusal(
@@ -38,7 +38,7 @@ std::int64_t low_bits(std::int64_t of, weir_kind kind) {
     return of;
 }
 
-cast to_whole(const data::value& of, weir_kind to) {
+cast_result to_whole(const data::value& of, weir_kind to) {
     if (is_text(of)) {
         const auto bits = to == WEIR_INT8    ? 7U
                           : to == WEIR_INT16 ? 15U
@@ -59,7 +59,7 @@ cast to_whole(const data::value& of, weir_kind to) {
     return data::make_integer(to, low_bits(number, to));
 }
 
-cast to_real(const data::value& of, weir_kind to) {
+cast_result to_real(const data::value& of, weir_kind to) {
     const bool single = to == WEIR_FLOAT32;
     if (is_text(of)) {
         const auto text = data::text(of);
@@ -86,7 +86,7 @@ cast to_real(const data::value& of, weir_kind to) {
                                       : static_cast<double>(of.of.integer));
 }
 
-cast to_boolean(const data::value& of) {
+cast_result to_boolean(const data::value& of) {
     if (is_text(of)) {
         const auto text = data::text(of);
         bool same = text.size() == 4;
@@ -114,7 +114,7 @@ std::string date_text(std::int64_t ms) {
     return out;
 }
 
-cast to_text(const data::value& of, data::arena& memory) {
+cast_result to_text(const data::value& of, data::arena& memory) {
     const auto kept = [&](std::string_view text) { return data::make_string(memory.copy(text)); };
     switch (of.kind) {
         case WEIR_BOOLEAN:
@@ -148,8 +148,8 @@ cast to_text(const data::value& of, data::arena& memory) {
 
 }  // namespace
 
-cast cast_value(const data::value& of, const data::schema* with, weir_kind to,
-                data::arena& memory) {
+cast_result cast_value(const data::value& of, const data::schema* with, weir_kind to,
+                       data::arena& memory) {
     if (data::is_null(of)) return data::make_null();
     const bool logical = of.kind == WEIR_DECIMAL || is_date(of);
     if (with == nullptr && logical)

@@ -7,13 +7,15 @@
 #include <variant>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "connect/data/decimal.hpp"
 #include "transforms/smt/regex.hpp"
 
 namespace weir::transforms::smt {
-namespace {
 
-using namespace connect;
+namespace data = connect::data;
+
+namespace {
 
 constexpr int depth_max = 100;
 
@@ -43,9 +45,9 @@ struct comparison {
     operand right;
 };
 enum class joint : std::uint8_t { all, any, none };  // none: "!", of one part
-struct group;
-using node = std::variant<comparison, std::unique_ptr<group>>;
-struct group {
+struct test_group;
+using node = std::variant<comparison, std::unique_ptr<test_group>>;
+struct test_group {
     joint how = joint::all;
     std::vector<node> parts;
 };
@@ -105,7 +107,7 @@ scalar value_of(const operand& from, const data::value& in) {
 }
 
 template <class Number>
-std::optional<Number> parse(std::string_view text) {
+std::optional<Number> number_in(std::string_view text) {
     Number out{};
     const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
     const bool whole = !text.empty() && read.ptr == text.data() + text.size();
@@ -117,7 +119,7 @@ std::optional<double> number_of(const scalar& from) {
     if (const auto* whole = std::get_if<std::int64_t>(&from)) return static_cast<double>(*whole);
     if (const auto* real = std::get_if<double>(&from)) return *real;
     const auto* text = std::get_if<std::string_view>(&from);
-    return text == nullptr ? std::nullopt : parse<double>(*text);
+    return text == nullptr ? std::nullopt : number_in<double>(*text);
 }
 
 template <class Type>
@@ -150,7 +152,7 @@ bool fits(const scalar& of, const regex& pattern) {
     return whole != nullptr && pattern.matches(std::to_string(*whole));
 }
 
-bool test(const comparison& of, const data::value& in) {
+bool evaluate(const comparison& of, const data::value& in) {
     const auto left = value_of(of.left, in);
     if (of.how == relation::exists) return !std::holds_alternative<undefined>(left);
     const auto right = value_of(of.right, in);
@@ -174,10 +176,10 @@ bool test(const comparison& of, const data::value& in) {
     }
 }
 
-bool test(const node& of, const data::value& in) {
-    if (const auto* single = std::get_if<comparison>(&of)) return test(*single, in);
-    const auto& several = *std::get<std::unique_ptr<group>>(of);
-    const auto holds = [&in](const node& each) { return test(each, in); };
+bool evaluate(const node& of, const data::value& in) {
+    if (const auto* single = std::get_if<comparison>(&of)) return evaluate(*single, in);
+    const auto& several = *std::get<std::unique_ptr<test_group>>(of);
+    const auto holds = [&in](const node& each) { return evaluate(each, in); };
     if (several.how == joint::all) return std::ranges::all_of(several.parts, holds);
     const bool any = std::ranges::any_of(several.parts, holds);
     return several.how == joint::any ? any : !any;
@@ -233,7 +235,7 @@ class parser {
     node joined(int depth, std::string_view sign, joint how, const Part& part) {
         auto first = part(depth + 1);
         if (!take(sign)) return first;
-        auto out = std::make_unique<group>();
+        auto out = std::make_unique<test_group>();
         out->how = how;
         out->parts.push_back(std::move(first));
         do
@@ -255,7 +257,7 @@ class parser {
             return out;
         }
         if (take("!")) {
-            auto out = std::make_unique<group>();
+            auto out = std::make_unique<test_group>();
             out->how = joint::none;
             out->parts.push_back(one(depth + 1));
             return out;
@@ -310,8 +312,7 @@ class parser {
         }
     }
     static bool is_name(char each) {
-        const bool letter = (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z');
-        return letter || (each >= '0' && each <= '9') || static_cast<unsigned char>(each) >= 0x80 ||
+        return base::is_alphanumeric(each) || static_cast<unsigned char>(each) >= 0x80 ||
                each == '_' || each == '-' || each == '$' || each == '@';
     }
 
@@ -345,8 +346,8 @@ class parser {
         if (word == "true") return literal(true);
         if (word == "false") return literal(false);
         if (word == "null") return literal(null{});
-        if (const auto whole = parse<std::int64_t>(word)) return literal(*whole);
-        if (const auto real = parse<double>(word); real && std::isfinite(*real))
+        if (const auto whole = number_in<std::int64_t>(word)) return literal(*whole);
+        if (const auto real = number_in<double>(word); real && std::isfinite(*real))
             return literal(*real);
         fail_at(begin,
                 "a field such as @.name, a 'string', a number, true, false, null or a /regular "
@@ -407,7 +408,7 @@ condition::verdict condition::test(const data::value& of) const {
     const auto* found = find(of, expression_->outer);
     if (found == nullptr || data::is_null(*found)) return verdict::missing;
     const auto holds = [this](const data::value& each) {
-        return smt::test(expression_->predicate, each);
+        return evaluate(expression_->predicate, each);
     };
     const bool yes =
         found->kind == WEIR_ARRAY ? std::ranges::any_of(data::items(*found), holds) : holds(*found);

@@ -2,24 +2,16 @@
 
 #include <array>
 
+#include "base/text/ascii.hpp"
 #include "base/time/calendar.hpp"
-#include "connect/data/number_text.hpp"
 #include "transforms/smt/date_parser.hpp"
 
 namespace weir::transforms::smt {
 namespace {
 
-namespace data = connect::data;
+using base::append_number;
 
 constexpr std::string_view known_letters = "GyMLdDFEuaHkKhmsSzZX";
-
-void append_number(std::string& out, std::int64_t number, int width) {
-    if (number < 0) out += '-';
-    const auto text = data::number_text::of_integer(number < 0 ? -number : number);
-    for (auto size = static_cast<int>(text.view().size()); size < width; ++size)
-        out += '0';
-    out += text.view();
-}
 
 // The parts of a moment that letters stand for.
 struct moment {
@@ -129,8 +121,7 @@ std::expected<date_format, std::string> date_format::of_pattern(std::string_view
             if (at >= pattern.size()) return std::unexpected("Unterminated quote");
             continue;
         }
-        const bool is_letter = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
-        if (!is_letter) {
+        if (!base::is_letter(letter)) {
             add_literal(letter);
             continue;
         }

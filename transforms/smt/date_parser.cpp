@@ -2,24 +2,16 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "base/time/calendar.hpp"
 
 namespace weir::transforms::smt {
 namespace {
 
-namespace data = connect::data;
-
-bool is_digit(char of) {
-    return of >= '0' && of <= '9';
-}
-
-char lower(char of) {
-    return of >= 'A' && of <= 'Z' ? static_cast<char>(of - 'A' + 'a') : of;
-}
+using base::is_digit;
 
 bool begins_with(std::string_view text, std::string_view name) {
-    return text.size() >= name.size() &&
-           std::ranges::equal(text.substr(0, name.size()), name, {}, lower, lower);
+    return base::equals_ignoring_case(text.substr(0, name.size()), name);
 }
 
 struct zone {

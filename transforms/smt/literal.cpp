@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 #include "transforms/smt/date_format.hpp"
@@ -11,15 +12,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::size_t depth_max = 100;
-
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ')
-        text.remove_prefix(1);
-    while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ')
-        text.remove_suffix(1);
-    return text;
-}
+constexpr std::size_t literal_depth_max = 100;
 
 // The text in tokens: a delimiter that no backslash precedes, or what is between two of them.
 class tokens {
@@ -44,9 +37,9 @@ class tokens {
     bool take(std::string_view expected) {
         const auto begin = at_;
         auto token = next();
-        while (trimmed(token).empty() && has_next())
+        while (base::java_trim(token).empty() && has_next())
             token = next();
-        if (trimmed(token) == expected) return true;
+        if (base::java_trim(token) == expected) return true;
         at_ = begin;
         return false;
     }
@@ -84,7 +77,7 @@ class literal_parser {
         if (take_word(inner, "null")) return data::make_null();
         if (take_word(inner, "true")) return boolean(1);
         if (take_word(inner, "false")) return boolean(0);
-        if (depth > depth_max) return std::nullopt;
+        if (depth > literal_depth_max) return std::nullopt;
         const auto begin = tokens_.mark();
         std::optional<data::value> made;
         if (tokens_.take("[")) {
@@ -95,8 +88,8 @@ class literal_parser {
         if (made) return made;
         tokens_.rewind(begin);
         const auto token = tokens_.next();
-        if (trimmed(token).empty()) return string(token);
-        return parse_token(inner, trimmed(token));
+        if (base::java_trim(token).empty()) return string(token);
+        return parse_token(inner, base::java_trim(token));
     }
 
   private:
@@ -115,7 +108,7 @@ class literal_parser {
     }
 
     std::optional<data::value> parse_token(bool inner, std::string_view token) {
-        const bool digit = token.front() >= '0' && token.front() <= '9';
+        const bool digit = base::is_digit(token.front());
         if (digit) {
             if (auto made = parse_moments(token)) return made;
         }

@@ -15,10 +15,10 @@ constexpr std::array mask_field_options = {
     option{.name = "fields", .type = option_type::list, .required = true, .filled = true},
     option{.name = "replacement", .filled = true}, replace_null_option};
 
-constexpr std::size_t kinds = WEIR_JSON + 1;
+constexpr std::size_t kind_count = WEIR_JSON + 1;
 
 // What stands for a value of each kind; the error is a sentence.
-using masks = std::array<std::expected<data::value, std::string>, kinds>;
+using masks = std::array<std::expected<data::value, std::string>, kind_count>;
 
 std::expected<data::value, std::string> empty_of(weir_kind kind) {
     const auto like = data::make_null();
@@ -84,7 +84,7 @@ class mask_field final : public sided_step {
           replacement_(given.text_or_empty("replacement")),
           defaults_(given.boolean(replace_null_option.name)) {
         const bool custom = given.text("replacement").has_value();
-        for (std::size_t kind = 0; kind < kinds; ++kind) {
+        for (std::size_t kind = 0; kind < kind_count; ++kind) {
             const auto of = static_cast<weir_kind>(kind);
             masks_[kind] = custom ? replaced(of, replacement_, memory_) : empty_of(of);
         }

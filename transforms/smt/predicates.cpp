@@ -9,7 +9,7 @@
 namespace weir::transforms::smt {
 namespace {
 
-constexpr std::string_view package = "org.apache.kafka.connect.transforms.predicates.";
+constexpr std::string_view predicate_package = "org.apache.kafka.connect.transforms.predicates.";
 constexpr std::array<std::string_view, 3> names = {"TopicNameMatches", "HasHeaderKey",
                                                    "RecordIsTombstone"};
 
@@ -48,7 +48,7 @@ class record_is_tombstone final : public predicate {
 }  // namespace
 
 made_predicate make_predicate(std::string_view type, const making& from) {
-    if (type.starts_with(package)) type.remove_prefix(package.size());
+    if (type.starts_with(predicate_package)) type.remove_prefix(predicate_package.size());
     if (type == "TopicNameMatches") {
         const settings given(from.options, topic_options, from.problems);
         auto pattern = regex::of_pattern(given.text_or_empty("pattern"));

@@ -4,35 +4,19 @@
 #include <charconv>
 #include <limits>
 
+#include "base/text/ascii.hpp"
+#include "base/text/nearest_name.hpp"
+
 namespace weir::transforms::smt {
 namespace {
 
-bool is_space(char of) {
-    return static_cast<unsigned char>(of) <= ' ';
-}
-
-std::string_view trimmed(std::string_view text) {
-    while (!text.empty() && is_space(text.front()))
-        text.remove_prefix(1);
-    while (!text.empty() && is_space(text.back()))
-        text.remove_suffix(1);
-    return text;
-}
-
-std::string lower(std::string_view text) {
-    std::string out(text);
-    for (auto& each : out)
-        if (each >= 'A' && each <= 'Z') each = static_cast<char>(each - 'A' + 'a');
-    return out;
-}
-
 std::vector<std::string> parts_of(std::string_view text) {
     std::vector<std::string> out;
-    text = trimmed(text);
+    text = base::java_trim(text);
     if (text.empty()) return out;
     while (true) {
         const auto comma = text.find(',');
-        out.emplace_back(trimmed(text.substr(0, comma)));
+        out.emplace_back(base::java_trim(text.substr(0, comma)));
         if (comma == std::string_view::npos) return out;
         text.remove_prefix(comma + 1);
     }
@@ -60,28 +44,10 @@ bool is_one_of(std::string_view value, std::string_view valid, bool any_case) {
     while (true) {
         const auto bar = valid.find('|');
         const auto each = valid.substr(0, bar);
-        if (any_case ? lower(each) == lower(value) : each == value) return true;
+        if (any_case ? base::equals_ignoring_case(each, value) : each == value) return true;
         if (bar == std::string_view::npos) return false;
         valid.remove_prefix(bar + 1);
     }
-}
-
-// Levenshtein's distance.
-std::size_t distance(std::string_view left, std::string_view right) {
-    std::vector<std::size_t> row(right.size() + 1);
-    for (std::size_t at = 0; at < row.size(); ++at)
-        row[at] = at;
-    for (std::size_t line = 0; line < left.size(); ++line) {
-        auto diagonal = row[0];
-        row[0] = line + 1;
-        for (std::size_t at = 0; at < right.size(); ++at) {
-            const auto above = row[at + 1];
-            const auto changed = diagonal + (left[line] == right[at] ? 0 : 1);
-            row[at + 1] = std::min({above + 1, row[at] + 1, changed});
-            diagonal = above;
-        }
-    }
-    return row.back();
 }
 
 // Empty, or what is wrong with a list.
@@ -102,7 +68,7 @@ std::string suggestion(std::string_view wrong, std::span<const std::string_view>
     std::string_view nearest;
     auto best = std::max<std::size_t>(2, wrong.size() / 3) + 1;
     for (const auto& each : names) {
-        const auto away = distance(lower(wrong), lower(each));
+        const auto away = base::edit_distance(base::lower(wrong), base::lower(each));
         if (away >= best) continue;
         best = away;
         nearest = each;
@@ -124,7 +90,7 @@ settings::settings(const written_options& written, std::span<const option> table
         const auto found =
             std::ranges::find(written, each.name, &written_options::value_type::first);
         if (found != written.end()) {
-            check(each, std::string(trimmed(found->second)), problems);
+            check(each, std::string(base::java_trim(found->second)), problems);
         } else if (each.required) {
             problems.push_back(
                 {std::string(each.name), std::string("Missing required configuration \"")
@@ -138,7 +104,8 @@ settings::settings(const written_options& written, std::span<const option> table
 
 void settings::check(const option& of, const std::string& value, findings& problems) {
     std::string wrong;
-    if (of.type == option_type::boolean && lower(value) != "true" && lower(value) != "false") {
+    if (of.type == option_type::boolean && base::lower(value) != "true" &&
+        base::lower(value) != "false") {
         wrong = invalid(of.name, value, "Expected value to be either true or false");
     } else if (of.type == option_type::integer && !parse_int(value)) {
         wrong = invalid(of.name, value, "Not a number of type INT");
@@ -170,7 +137,7 @@ std::optional<std::string> settings::text(std::string_view name) const {
 }
 
 bool settings::boolean(std::string_view name) const {
-    return lower(text_or_empty(name)) == "true";
+    return base::lower(text_or_empty(name)) == "true";
 }
 
 std::optional<std::int32_t> settings::integer(std::string_view name) const {

@@ -43,6 +43,12 @@ TEST(condition, fields_are_compared_with_texts_numbers_and_words) {
         EXPECT_FALSE(fits(no, log)) << no;
 }
 
+TEST(condition, json_texts_may_have_raw_tabs_and_leading_zeros) {
+    EXPECT_TRUE(fits("@.n == 7 && @.s == 'a\tb'", "{\"s\": \"a\tb\", \"n\": 007}"));
+    EXPECT_FALSE(fits("@.n == 7", R"({"s": "\q", "n": 7})"));
+    EXPECT_FALSE(fits("@.n == 7", R"({"s": nan, "n": 7})"));
+}
+
 TEST(condition, a_field_that_is_not_there_is_equal_to_nothing) {
     EXPECT_FALSE(fits("@.a == 'x'", "{}"));
     EXPECT_FALSE(fits("@.a == null", "{}"));
