@@ -85,9 +85,9 @@ class real_sum : public accumulator {
     std::int64_t count_ = 0;
 };
 
-class extreme : public accumulator {
+class extreme_of : public accumulator {
   public:
-    extreme(type of, bool is_greatest) : type_(of), is_greatest_(is_greatest) {}
+    extreme_of(type of, bool is_greatest) : type_(of), is_greatest_(is_greatest) {}
     bool add(call_context& in, const datum& value, const datum&) override {
         const auto& known = best_.get();
         const int order = known.is_null ? 0 : order_of(value, known, type_, in.memory);
@@ -181,7 +181,7 @@ class distinct : public accumulator {
 std::unique_ptr<accumulator> make_plain(const aggregate_call& of) {
     if (of.name == "count") return std::make_unique<count_of>();
     if (of.name == "min" || of.name == "max")
-        return std::make_unique<extreme>(of.argument, of.name == "max");
+        return std::make_unique<extreme_of>(of.argument, of.name == "max");
     if (of.name == "bool_or") return std::make_unique<truth>(false);
     if (of.name == "bool_and" || of.name == "every") return std::make_unique<truth>(true);
     if (of.name == "string_agg") return std::make_unique<joined_text>();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "base/text/nearest_name.hpp"
 #include "transforms/sql/aggregate.hpp"
 #include "transforms/sql/binder.hpp"
@@ -28,7 +29,7 @@ std::string suggestion_for(std::string_view name) {
     std::vector<std::string_view> names = {"coalesce", "nullif", "greatest", "least", "trim"};
     std::ranges::copy(aggregate_names(), std::back_inserter(names));
     std::ranges::copy_if(function_names(), std::back_inserter(names),
-                         [](auto each) { return each[0] >= 'a' && each[0] <= 'z'; });
+                         [](auto each) { return base::is_lower(each[0]); });
     const auto nearest = base::nearest_of(names, name);
     return nearest.empty() ? "" : fmt::format("; did you mean {}?", nearest);
 }

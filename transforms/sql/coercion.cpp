@@ -46,7 +46,7 @@ bool reads_clock(const expression& of, const datum& value, connect::data::arena&
 }
 
 // The unit in INTERVAL '5' MINUTE, which the grammar passes as a bit. Empty for any other cast.
-std::string_view interval_unit(const syntax_node& cast, type to) {
+std::string_view written_unit(const syntax_node& cast, type to) {
     const auto& count = cast.arguments.front();
     if (to != type{type_id::interval} || cast.into.modifiers.size() != 1) return {};
     if (count.kind != node_kind::string ||
@@ -128,7 +128,7 @@ result<expression> binder::bind_cast(const syntax_node& of) {
     const auto to = type_of(of.into);
     if (!to) return std::unexpected(to.error());
     const auto& argument = of.arguments.front();
-    if (const auto unit = interval_unit(of, *to); !unit.empty()) {
+    if (const auto unit = written_unit(of, *to); !unit.empty()) {
         auto literal = argument;
         literal.text.append(" ").append(unit);
         return bind_as(literal, *to, "INTERVAL");

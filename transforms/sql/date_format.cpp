@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/reused.hpp"
 
 namespace weir::transforms::sql {
@@ -73,16 +74,8 @@ constexpr keyword keywords[] = {
     {"Y", date_part::year, 1},
 };
 
-char upper(char of) {
-    return of >= 'a' && of <= 'z' ? static_cast<char>(of - 'a' + 'A') : of;
-}
 bool begins_with(std::string_view text, std::string_view name) {
-    return text.size() >= name.size() &&
-           std::equal(name.begin(), name.end(), text.begin(),
-                      [](char left, char right) { return left == upper(right); });
-}
-bool is_lower(char of) {
-    return of >= 'a' && of <= 'z';
+    return base::equals_ignoring_case(text.substr(0, name.size()), name);
 }
 
 constexpr std::array<std::string_view, 12> months = {
@@ -137,13 +130,13 @@ std::vector<format_node> read_date_format(std::string_view text) {
         const bool names_dots = node.part == date_part::half_of_day || node.part == date_part::era;
         node.is_dotted = names_dots && node.size == 1;
         const auto second = found->name.size() > 1 ? rest[1] : rest[0];
-        node.as = is_lower(rest[0])  ? letters::lower
-                  : is_lower(second) ? letters::first_upper
-                                     : letters::upper;
+        node.as = base::is_lower(rest[0])  ? letters::lower
+                  : base::is_lower(second) ? letters::first_upper
+                                           : letters::upper;
         rest.remove_prefix(found->name.size());
         if (begins_with(rest, "TH")) {
             node.has_ending = true;
-            node.ending_is_lower = is_lower(rest[0]);
+            node.ending_is_lower = base::is_lower(rest[0]);
             rest.remove_prefix(2);
         }
         out.push_back(std::move(node));
@@ -157,7 +150,7 @@ std::vector<format_node> read_date_format(std::string_view text) {
 namespace {
 
 struct shown_time {
-    calendar_date date;
+    base::civil_date date;
     std::int64_t days = 0;
     std::int64_t hours = 0;
     std::int64_t time_us = 0;
@@ -167,11 +160,7 @@ std::string cased(std::string_view name, letters as) {
     std::string out(name);
     for (std::size_t index = 0; index < out.size(); ++index) {
         const bool is_upper = as == letters::upper || (as == letters::first_upper && index == 0);
-        if (is_upper) {
-            out[index] = upper(out[index]);
-        } else if (out[index] >= 'A' && out[index] <= 'Z') {
-            out[index] = static_cast<char>(out[index] - 'A' + 'a');
-        }
+        out[index] = is_upper ? base::upper(out[index]) : base::lower(out[index]);
     }
     return out;
 }
@@ -188,16 +177,6 @@ std::string_view ending_of(std::string_view number) {
     const bool is_teen = number.size() > 1 && number[number.size() - 2] == '1';
     if (is_teen || last < '1' || last > '3') return "th";
     return last == '1' ? "st" : last == '2' ? "nd" : "rd";
-}
-
-int weekday_of(std::int64_t day) {
-    return static_cast<int>(((day + 4) % 7 + 7) % 7);
-}
-// Of the year that its Thursday is in.
-std::pair<std::int64_t, std::int64_t> iso_week_of(std::int64_t day) {
-    const auto thursday = day - (weekday_of(day) + 6) % 7 + 3;
-    const auto year = date_of(thursday).year;
-    return {year, (thursday - days_of(year, 1, 1)) / 7 + 1};
 }
 
 std::string year_of(std::int64_t year, const format_node& by) {
@@ -248,7 +227,7 @@ std::string written_time(const format_node& by, const shown_time& of) {
 }
 
 std::string written(const format_node& by, const shown_time& of) {
-    const auto day_of_year = of.days - days_of(of.date.year, 1, 1) + 1;
+    const auto day_of_year = of.days - base::days_of_date(of.date.year, 1, 1) + 1;
     const auto name = [&](std::string_view full, int width) {
         auto out = cased(full, by.as);
         if (by.is_filled && width > 0) out.resize(std::max<std::size_t>(out.size(), 9), ' ');
@@ -258,7 +237,7 @@ std::string written(const format_node& by, const shown_time& of) {
         case date_part::year:
             return year_of(of.date.year, by);
         case date_part::iso_year:
-            return year_of(iso_week_of(of.days).first, by);
+            return year_of(iso_week_of(of.days).year, by);
         case date_part::month_name:
             return name(months[static_cast<std::size_t>(of.date.month - 1)], 9);
         case date_part::month_short:
@@ -271,26 +250,28 @@ std::string written(const format_node& by, const shown_time& of) {
             return out;
         }
         case date_part::day_name:
-            return name(days[static_cast<std::size_t>(weekday_of(of.days))], 9);
+            return name(days[static_cast<std::size_t>(base::weekday_of_days(of.days))], 9);
         case date_part::day_short:
-            return name(days[static_cast<std::size_t>(weekday_of(of.days))].substr(0, 3), 0);
+            return name(days[static_cast<std::size_t>(base::weekday_of_days(of.days))].substr(0, 3),
+                        0);
         case date_part::day_of_year:
             return numbered(day_of_year, 3, by);
         case date_part::iso_day_of_year:
             return numbered(
-                (iso_week_of(of.days).second - 1) * 7 + (weekday_of(of.days) + 6) % 7 + 1, 3, by);
+                (iso_week_of(of.days).week - 1) * 7 + (base::weekday_of_days(of.days) + 6) % 7 + 1,
+                3, by);
         case date_part::day:
             return numbered(of.date.day, 2, by);
         case date_part::weekday:
-            return fmt::to_string(weekday_of(of.days) + 1);
+            return fmt::to_string(base::weekday_of_days(of.days) + 1);
         case date_part::iso_weekday:
-            return fmt::to_string((weekday_of(of.days) + 6) % 7 + 1);
+            return fmt::to_string((base::weekday_of_days(of.days) + 6) % 7 + 1);
         case date_part::week_of_month:
             return fmt::to_string((of.date.day - 1) / 7 + 1);
         case date_part::week:
             return numbered((day_of_year - 1) / 7 + 1, 2, by);
         case date_part::iso_week:
-            return numbered(iso_week_of(of.days).second, 2, by);
+            return numbered(iso_week_of(of.days).week, 2, by);
         case date_part::century: {
             const auto year = of.date.year;
             return numbered(year > 0 ? (year + 99) / 100 : year / 100 - 1, 2, by);
@@ -328,7 +309,7 @@ std::string_view format_moment(const std::vector<format_node>& by, std::int64_t 
                                connect::data::arena& memory) {
     const auto parts = split_moment(moment_us);
     return formatted(by,
-                     {.date = date_of(parts.days),
+                     {.date = base::date_of_days(parts.days),
                       .days = parts.days,
                       .hours = parts.time_us / (3600 * second_us),
                       .time_us = parts.time_us},
@@ -364,17 +345,14 @@ class formatted_reader {
         if (wrong_.empty()) wrong_ = std::move(why);
     }
 
-    static bool is_digit(char of) { return of >= '0' && of <= '9'; }
-    static bool is_word(char of) {
-        return is_digit(of) || ((of | 0x20) >= 'a' && (of | 0x20) <= 'z');
-    }
-
     // A separator stands for any, and for none; letters stand for as many characters.
     void skip_literal(std::string_view literal) {
         for (const char each : literal) {
             if (rest_.empty()) return;
-            const bool is_separator = !is_word(rest_[0]) && rest_[0] != '+' && rest_[0] != '-';
-            if (is_word(each) || is_separator || rest_[0] == each) rest_.remove_prefix(1);
+            const bool is_separator =
+                !base::is_alphanumeric(rest_[0]) && rest_[0] != '+' && rest_[0] != '-';
+            if (base::is_alphanumeric(each) || is_separator || rest_[0] == each)
+                rest_.remove_prefix(1);
         }
     }
     void skip_blanks() {
@@ -388,7 +366,7 @@ class formatted_reader {
         std::size_t at = is_negative || rest_.starts_with('+') ? 1 : 0;
         const auto begin = at;
         std::int64_t out = 0;
-        while (at < rest_.size() && is_digit(rest_[at]) &&
+        while (at < rest_.size() && base::is_digit(rest_[at]) &&
                at - begin < static_cast<std::size_t>(most))
             out = out * 10 + (rest_[at++] - '0');
         if (at == begin) {
@@ -404,8 +382,7 @@ class formatted_reader {
     int name(const std::array<std::string_view, Size>& of, bool is_short) {
         skip_blanks();
         for (std::size_t index = 0; index < Size; ++index) {
-            auto wanted = cased(of[index], letters::upper);
-            if (is_short) wanted.resize(3);
+            const auto wanted = is_short ? of[index].substr(0, 3) : of[index];
             if (!begins_with(rest_, wanted)) continue;
             rest_.remove_prefix(wanted.size());
             return static_cast<int>(index) + 1;
@@ -522,11 +499,11 @@ class formatted_reader {
         const bool fits = month_ >= 1 && month_ <= 12 && day_ >= 1 && hour >= 0 && hour < 24 &&
                           minute_ >= 0 && minute_ < 60 && second_ >= 0 && second_ < 60 &&
                           seconds_of_day_ >= 0 && seconds_of_day_ <= 86'400 &&
-                          day_ <= days_in_month(year, static_cast<int>(month_)) &&
+                          day_ <= base::days_in_month(year, static_cast<int>(month_)) &&
                           day_of_year_ >= 0 && day_of_year_ <= 366;
         if (!fits) return range();
-        const auto day =
-            day_of_year_ > 0 ? days_of(year, 1, 1) + day_of_year_ - 1 : days_of(year, month_, day_);
+        const auto day = day_of_year_ > 0 ? base::days_of_date(year, 1, 1) + day_of_year_ - 1
+                                          : base::days_of_date(year, month_, day_);
         if (day < first_day || day >= end_of_timestamps / day_us - 1) return range();
         const auto seconds = day * 86'400 + hour * 3600 + minute_ * 60 + second_ + seconds_of_day_ -
                              (is_west_ ? -offset_s_ : offset_s_);

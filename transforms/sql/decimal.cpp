@@ -1,7 +1,5 @@
 #include "transforms/sql/decimal.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -10,6 +8,7 @@
 #include <limits>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/number_reader.hpp"
 #include "transforms/sql/reused.hpp"
 #include "transforms/sql/whole_number.hpp"
@@ -59,7 +58,7 @@ whole whole_of(const datum& of) {
 
 namespace {
 
-datum make(const whole& value, int scale, arena& memory) {
+datum make_decimal(const whole& value, int scale, arena& memory) {
     const bool is_negative = value < 0;
     const whole size = abs(value);
     if (size == 0 || msb(size) < 127) {
@@ -143,12 +142,20 @@ struct digits_of : reused<std::string> {
         }
         const auto bits = static_cast<unsigned __int128>(small_of(of));
         const auto value = of.high < 0 ? -bits : bits;
-        char text[small_power_max + 2];
-        const auto* last =
-            value >> 64 == 0
-                ? std::to_chars(text, std::end(text), static_cast<std::uint64_t>(value)).ptr
-                : fmt::format_to(text, "{}", value);
-        append(text, static_cast<std::size_t>(last - text));
+        if (value >> 64 == 0) {
+            append_digits(static_cast<std::uint64_t>(value), 0);
+            return;
+        }
+        // std::to_chars takes at most 64 bits.
+        constexpr std::uint64_t ten_to_19 = 10'000'000'000'000'000'000U;
+        append_digits(static_cast<std::uint64_t>(value / ten_to_19), 0);
+        append_digits(static_cast<std::uint64_t>(value % ten_to_19), 19);
+    }
+    void append_digits(std::uint64_t value, std::size_t width) {
+        char text[20];
+        const std::string_view digits(text, std::to_chars(text, std::end(text), value).ptr);
+        if (digits.size() < width) append(width - digits.size(), '0');
+        append(digits);
     }
 };
 
@@ -156,8 +163,9 @@ struct digits_of : reused<std::string> {
 
 bool give_decimal(call_context& in, const whole& value, int scale, datum& result) {
     const auto kept = std::min(scale, scale_max);
-    result = make(kept == scale ? value : rounded_quotient(value, power_of_ten(scale - kept)), kept,
-                  in.memory);
+    result =
+        make_decimal(kept == scale ? value : rounded_quotient(value, power_of_ten(scale - kept)),
+                     kept, in.memory);
     // 10^131072 has 435412 bits.
     constexpr unsigned bits_max = 400000;
     const bool may_be_long = value != 0 && msb(whole(abs(value))) > bits_max;
@@ -223,7 +231,7 @@ datum negated_decimal(const datum& of, arena& memory) {
     switch (form_of(of)) {
         case decimal_form::small:
             if (of.high == std::numeric_limits<std::int64_t>::min())
-                return make(-whole_of(of), of.scale, memory);
+                return make_decimal(-whole_of(of), of.scale, memory);
             return make_small(-small_of(of), of.scale);
         case decimal_form::large: {
             auto out = of;
@@ -410,7 +418,7 @@ datum trimmed_decimal(const datum& of, arena& memory) {
         value /= 10;
         --scale;
     }
-    return make(value, scale, memory);
+    return make_decimal(value, scale, memory);
 }
 
 // ---- texts -------------------------------------------------------------------------------------
@@ -419,10 +427,7 @@ namespace {
 
 std::optional<datum> special_of(std::string_view text) {
     if (text.size() > std::string_view("-infinity").size()) return std::nullopt;
-    std::string lower(text);
-    std::ranges::transform(lower, lower.begin(), [](char each) {
-        return each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
-    });
+    auto lower = base::lower(text);
     if (lower == "nan") return special_decimal(decimal_form::nan);
     const bool is_negative = lower.starts_with('-');
     if (is_negative || lower.starts_with('+')) lower.erase(0, 1);
@@ -445,7 +450,7 @@ std::optional<datum> special_of(std::string_view text) {
         const char each = text[at];
         if (each == '.' && !has_point) {
             has_point = true;
-        } else if (each >= '0' && each <= '9') {
+        } else if (base::is_digit(each)) {
             digits += each;
             if (has_point) ++scale;
         } else {
@@ -476,7 +481,7 @@ std::optional<datum> special_of(std::string_view text) {
     // A zero in front would make it octal.
     digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
     const whole value(digits.c_str());
-    into = make(is_negative ? whole(-value) : value, scale, memory);
+    into = make_decimal(is_negative ? whole(-value) : value, scale, memory);
     return true;
 }
 
@@ -491,7 +496,7 @@ bool read_decimal(std::string_view text, arena& memory, datum& into) {
     std::uint64_t value = 0;
     std::size_t scale = 0;
     for (std::size_t at = 0; at < digits.size(); ++at) {
-        if (digits[at] >= '0' && digits[at] <= '9') {
+        if (base::is_digit(digits[at])) {
             value = value * 10 + static_cast<std::uint64_t>(digits[at] - '0');
         } else if (digits[at] == '.' && scale == 0 && at + 1 < digits.size()) {
             scale = digits.size() - at - 1;

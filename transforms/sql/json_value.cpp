@@ -5,8 +5,9 @@
 #include <cmath>
 #include <numeric>
 
+#include "base/json/escape.hpp"
+#include "base/text/ascii.hpp"
 #include "connect/converters/json_reader.hpp"
-#include "connect/converters/json_text.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/moment.hpp"
@@ -18,7 +19,7 @@ namespace {
 namespace data = connect::data;
 
 // One for a thread: its memory serves for the next document.
-connect::converters::json_reader& reader() {
+connect::converters::json_reader& thread_reader() {
     thread_local connect::converters::json_reader made;
     return made;
 }
@@ -39,7 +40,7 @@ datum number_of(const json& of, data::arena& memory) {
 }
 
 bool has_leading_zero(std::string_view digits) {
-    return digits.size() > 1 && digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9';
+    return digits.size() > 1 && digits[0] == '0' && base::is_digit(digits[1]);
 }
 
 // Whether Postgres certainly prints the number as it is written.
@@ -77,17 +78,17 @@ void append_number(const json& of, std::string& to, json_blanks with) {
     to += text;
 }
 
+// Unlike base::json::append_quoted, this makes no pass to validate UTF-8.
 void append_string(std::string_view text, std::string& to) {
     to += '"';
     while (!text.empty()) {
-        const auto plain = connect::converters::plain_size(text.data(), text.size());
+        const auto plain = base::json::plain_size(text.data(), text.size());
         to += text.substr(0, plain);
         text.remove_prefix(plain);
         if (text.empty()) break;
-        char escape[8];
-        const auto size =
-            connect::converters::write_escape(static_cast<unsigned char>(text[0]), escape);
-        to.append(escape, size);
+        char escape[base::json::escape_size_max];
+        to.append(escape,
+                  base::json::write_escape(text[0], escape, base::json::escape_style::jackson));
         text.remove_prefix(1);
     }
     to += '"';
@@ -111,17 +112,19 @@ int rank_of(const json& of) {
     }
 }
 
-int order(const json& left, const json& right, data::arena& memory);
+int order_of_values(const json& left, const json& right, data::arena& memory);
 
-int order_of_items(std::span<const json> left, std::span<const json> right, data::arena& memory) {
+int order_of_json_items(std::span<const json> left, std::span<const json> right,
+                        data::arena& memory) {
     if (left.size() != right.size()) return left.size() < right.size() ? -1 : 1;
     for (std::size_t index = 0; index < left.size(); ++index) {
-        if (const int found = order(left[index], right[index], memory); found != 0) return found;
+        if (const int found = order_of_values(left[index], right[index], memory); found != 0)
+            return found;
     }
     return 0;
 }
 
-int order(const json& left, const json& right, data::arena& memory) {
+int order_of_values(const json& left, const json& right, data::arena& memory) {
     const int ranks = rank_of(left) - rank_of(right);
     if (ranks != 0) return ranks < 0 ? -1 : 1;
     switch (left.kind) {
@@ -135,7 +138,7 @@ int order(const json& left, const json& right, data::arena& memory) {
             return static_cast<int>(left.of.integer) - static_cast<int>(right.of.integer);
         case WEIR_ARRAY:
         case WEIR_MAP:
-            return order_of_items(data::items(left), data::items(right), memory);
+            return order_of_json_items(data::items(left), data::items(right), memory);
         default:
             return order_of_decimals(number_of(left, memory), number_of(right, memory));
     }
@@ -144,8 +147,9 @@ int order(const json& left, const json& right, data::arena& memory) {
 }  // namespace
 
 std::expected<json, std::string> parse_json(std::string_view text, data::arena& memory) {
-    if (text.find_first_not_of(" \t\n\r") == text.npos) return std::unexpected("it is empty");
-    auto read = reader().read(text, memory, connect::converters::json_numbers::raw);
+    if (text.find_first_not_of(base::whitespace) == text.npos)
+        return std::unexpected("it is empty");
+    auto read = thread_reader().read(text, memory, connect::converters::json_numbers::raw);
     if (read) return sorted_json(*read, memory);
     // The reason follows a general sentence.
     auto& why = read.error();
@@ -232,7 +236,7 @@ int order_of_json(const json& left, const json& right, data::arena& memory) {
     const auto is_scalar = [](const json& of) {
         return of.kind != WEIR_MAP && of.kind != WEIR_ARRAY;
     };
-    if (is_scalar(left) == is_scalar(right)) return order(left, right, memory);
+    if (is_scalar(left) == is_scalar(right)) return order_of_values(left, right, memory);
     const auto& other = is_scalar(left) ? right : left;
     const int sign = is_scalar(left) ? 1 : -1;
     return other.kind == WEIR_ARRAY && other.count == 0 ? sign : -sign;
@@ -296,7 +300,7 @@ bool to_json(call_context& in, type is, const datum& of, json& into) {
     const auto shown = text.text();
     const bool is_number = category_of(is) == type_category::number;
     // NaN and infinities are strings, as is what is no number.
-    const bool is_plain = is_number && (shown.back() >= '0' && shown.back() <= '9');
+    const bool is_plain = is_number && base::is_digit(shown.back());
     into = is_plain ? data::make_text(WEIR_JSON, shown) : data::make_string(shown);
     return true;
 }

@@ -7,45 +7,19 @@
 #include <cmath>
 #include <map>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::transforms::sql {
-namespace {
 
-std::int64_t floor_divide(std::int64_t of, std::int64_t by) {
-    return of / by - (of % by < 0 ? 1 : 0);
-}
-
-}  // namespace
-
-// Years begin with March here, so that the day that leap years add is the last one.
-std::int64_t days_of(std::int64_t year, std::int64_t month, std::int64_t day) {
-    year += floor_divide(month - 1, 12);
-    month = (month - 1) - floor_divide(month - 1, 12) * 12 + 1;
-    if (month <= 2) --year;
-    const auto era = floor_divide(year, 400);
-    const auto year_of_era = year - era * 400;
-    const auto day_of_year = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1;
-    return era * 146'097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year -
-           719'468;
-}
-
-calendar_date date_of(std::int64_t days) {
-    days += 719'468;
-    const auto era = floor_divide(days, 146'097);
-    const auto rest = days - era * 146'097;
-    const auto years = (rest - rest / 1460 + rest / 36'524 - rest / 146'096) / 365;
-    const auto day = rest - (365 * years + years / 4 - years / 100);
-    const auto month = (5 * day + 2) / 153;
-    return {.year = era * 400 + years + (month >= 10 ? 1 : 0),
-            .month = static_cast<int>(month < 10 ? month + 3 : month - 9),
-            .day = static_cast<int>(day - (153 * month + 2) / 5 + 1)};
-}
-
-int days_in_month(std::int64_t year, int month) {
-    return static_cast<int>(days_of(year, month + 1, 1) - days_of(year, month, 1));
+// A week belongs to the year of its Thursday.
+iso_week iso_week_of(std::int64_t days) {
+    const auto thursday = days - (base::weekday_of_days(days) + 6) % 7 + 3;
+    const auto year = base::date_of_days(thursday).year;
+    return {.year = year, .week = (thursday - base::days_of_date(year, 1, 1)) / 7 + 1};
 }
 
 day_and_time split_moment(std::int64_t moment_us) {
-    const auto days = floor_divide(moment_us, day_us);
+    const auto days = base::floor_divide(moment_us, day_us);
     return {.days = days, .time_us = moment_us - days * day_us};
 }
 
@@ -71,7 +45,7 @@ std::string year_text(std::int64_t year) {
 
 std::string text_of_date(std::int64_t days) {
     if (is_endless(days)) return days > 0 ? "infinity" : "-infinity";
-    const auto date = date_of(days);
+    const auto date = base::date_of_days(days);
     return fmt::format("{}-{:02}-{:02}{}", year_text(date.year), date.month, date.day,
                        date.year > 0 ? "" : " BC");
 }
@@ -86,7 +60,7 @@ std::string_view text_of_timestamp(std::int64_t moment_us, timestamp_style style
                                    connect::data::arena& memory) {
     if (is_endless(moment_us)) return moment_us > 0 ? "infinity" : "-infinity";
     const auto parts = split_moment(moment_us);
-    const auto date = date_of(parts.days);
+    const auto date = base::date_of_days(parts.days);
     const auto room =
         memory.take_array<char>(sizeof "294247-01-01 00:00:00.000001 BC" + style.zone.size());
     auto* end = room.data();
@@ -146,19 +120,8 @@ std::string text_of_interval(const datum& of) {
 
 namespace {
 
-bool is_digit(char of) {
-    return of >= '0' && of <= '9';
-}
-bool is_letter(char of) {
-    return (of >= 'a' && of <= 'z') || (of >= 'A' && of <= 'Z');
-}
-std::string lower(std::string_view of) {
-    std::string out(of);
-    std::ranges::transform(out, out.begin(), [](char each) {
-        return each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
-    });
-    return out;
-}
+using base::is_digit;
+using base::is_letter;
 
 constexpr std::array<std::string_view, 12> month_names = {
     "january", "february", "march",     "april",   "may",      "june",
@@ -168,7 +131,7 @@ constexpr std::array<std::string_view, 7> day_names = {"sunday",   "monday", "tu
 
 // The place of a name of which the first three letters are there, or all; 0 for none.
 template <std::size_t Size>
-int place_of(const std::array<std::string_view, Size>& names, std::string_view word) {
+int place_of_name(const std::array<std::string_view, Size>& names, std::string_view word) {
     for (std::size_t index = 0; index < Size; ++index) {
         if (word.size() >= 3 && (word == names[index] || word == names[index].substr(0, 3)))
             return static_cast<int>(index) + 1;
@@ -199,8 +162,7 @@ class moment_reader {
         if (!wrong_) wrong_ = how;
     }
     void skip_blanks() {
-        while (!rest_.empty() && (rest_[0] == ' ' || rest_[0] == ',' || rest_[0] == '\t' ||
-                                  rest_[0] == '\n' || rest_[0] == '\r'))
+        while (!rest_.empty() && (base::is_whitespace(rest_[0]) || rest_[0] == ','))
             rest_.remove_prefix(1);
     }
     std::string_view take(bool (*fits)(char)) {
@@ -227,7 +189,7 @@ class moment_reader {
         } else if ((first == '+' || first == '-') && rest_.size() > 1 && is_letter(rest_[1])) {
             const bool is_negative = first == '-';
             rest_.remove_prefix(1);
-            if (lower(rest_.substr(0, 3)) != "inf") return fail();
+            if (base::lower(rest_.substr(0, 3)) != "inf") return fail();
             read_word();
             if (is_negative) out_.days = minus_infinity;
         } else if ((first == '+' || first == '-') && out_.has_time) {
@@ -284,7 +246,7 @@ class moment_reader {
     void read_date(std::string_view first, char between) {
         rest_.remove_prefix(1);
         if (!rest_.empty() && is_letter(rest_[0])) {
-            month_ = place_of(month_names, lower(take(is_letter)));
+            month_ = place_of_name(month_names, base::lower(take(is_letter)));
             const bool is_year = first.size() > 2;
             if (month_ == 0 || !rest_.starts_with(between)) return fail();
             rest_.remove_prefix(1);
@@ -353,7 +315,7 @@ class moment_reader {
                    of == '+';
         };
         const auto before = rest_;
-        auto word = lower(take(is_letter));
+        auto word = base::lower(take(is_letter));
         if (word == "t" && has_any_date() && !rest_.empty() && is_digit(rest_[0])) return;
         if (word == "am" || word == "pm") return read_half(word == "pm");
         if (word == "ad" || word == "bc") {
@@ -364,16 +326,16 @@ class moment_reader {
             out_.offset = 0;
             return;
         }
-        if (const int month = place_of(month_names, word); month > 0 && month_ == 0) {
+        if (const int month = place_of_name(month_names, word); month > 0 && month_ == 0) {
             month_ = month;
             return;
         }
-        if (place_of(day_names, word) > 0) return;
+        if (place_of_name(day_names, word) > 0) return;
         if (read_special(word)) return;
         if (!out_.has_time) return fail();
         rest_ = before;
         const auto name = take(+is_of_name);
-        if (lower(name) == "z") {
+        if (base::lower(name) == "z") {
             out_.offset = 0;
             return;
         }
@@ -419,12 +381,12 @@ class moment_reader {
         }
         if (year_ == 0) return fail(moment_error::range);
         if (is_before_) year_ = 1 - year_;
-        const int length = is_day_of_year_
-                               ? static_cast<int>(days_of(year_ + 1, 1, 1) - days_of(year_, 1, 1))
-                           : month_ <= 12 ? days_in_month(year_, month_)
-                                          : 0;
+        const int length = is_day_of_year_ ? static_cast<int>(base::days_of_date(year_ + 1, 1, 1) -
+                                                              base::days_of_date(year_, 1, 1))
+                           : month_ <= 12  ? base::days_in_month(year_, month_)
+                                           : 0;
         if (day_ > length) return fail(moment_error::range);
-        out_.days = days_of(year_, month_, day_);
+        out_.days = base::days_of_date(year_, month_, day_);
         if (out_.days < first_day || out_.days >= end_of_days) return fail(moment_error::range);
         out_.has_date = true;
     }
@@ -449,7 +411,7 @@ constexpr std::string_view abbreviations[] = {
     "edt+4", "cst+6",  "cdt+5", "mst+7",  "mdt+6",   "pst+8",   "pdt+7"};
 
 std::optional<base::time_zone> find_zone(std::string_view name) {
-    auto spelled = lower(name);
+    auto spelled = base::lower(name);
     for (const auto each : abbreviations) {
         if (each.substr(0, each.find_first_of("0+-")) == spelled)
             return base::time_zone::of_rule(each);
@@ -457,7 +419,8 @@ std::optional<base::time_zone> find_zone(std::string_view name) {
     if (auto found = base::time_zone::find(std::string(name))) return std::move(*found);
     // america/new_york
     for (std::size_t at = 0; at < spelled.size(); ++at) {
-        if (is_letter(spelled[at]) && (at == 0 || !is_letter(spelled[at - 1]))) spelled[at] ^= 0x20;
+        if (is_letter(spelled[at]) && (at == 0 || !is_letter(spelled[at - 1])))
+            spelled[at] = base::upper(spelled[at]);
     }
     if (auto found = base::time_zone::find(spelled)) return std::move(*found);
     return std::nullopt;
@@ -564,7 +527,7 @@ class interval_reader {
         if (rest_.starts_with('@')) rest_.remove_prefix(1);
         bool has_any = false;
         for (skip_blanks(); !rest_.empty(); skip_blanks()) {
-            if (lower(rest_.substr(0, 4)) == "ago" && has_any) {
+            if (base::lower(rest_.substr(0, 4)) == "ago" && has_any) {
                 months_ = -months_;
                 days_ = -days_;
                 time_us_ = -time_us_;
@@ -640,7 +603,7 @@ class interval_reader {
         std::size_t size = 0;
         while (size < rest_.size() && is_letter(rest_[size]))
             ++size;
-        const auto word = lower(rest_.substr(0, size));
+        const auto word = base::lower(rest_.substr(0, size));
         // A number alone is seconds.
         if (word.empty() || word == "ago") {
             add(*count, *unit_named("seconds"));

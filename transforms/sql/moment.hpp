@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/time/calendar.hpp"
 #include "base/time/time_zone.hpp"
 #include "transforms/sql/datum.hpp"
 
@@ -29,15 +30,16 @@ inline bool is_endless(std::int64_t of) {
     return of == infinity || of == minus_infinity;
 }
 
-struct calendar_date {
-    std::int64_t year = 1970;  // 0 is 1 BC
-    int month = 1;
-    int day = 1;
+// In microseconds, with 30 days to a month. Intervals are compared by it.
+inline __int128 interval_length(const datum& of) {
+    return (__int128{of.months} * 30 + of.days) * day_us + of.integer;
+}
+
+struct iso_week {
+    std::int64_t year = 0;
+    std::int64_t week = 0;
 };
-// Month and day may be outside of their ranges.
-std::int64_t days_of(std::int64_t year, std::int64_t month, std::int64_t day);
-calendar_date date_of(std::int64_t days);
-int days_in_month(std::int64_t year, int month);
+iso_week iso_week_of(std::int64_t days);
 
 // A moment taken apart: the day, and microseconds within it.
 struct day_and_time {

@@ -1,17 +1,11 @@
 // number_reader: numbers at the front of nothing but a text: what casts from text have in common.
 #pragma once
 
-#include <algorithm>
 #include <charconv>
+#include <cstdint>
 #include <string_view>
 
 namespace weir::transforms::sql {
-
-inline std::string_view without_blanks(std::string_view text) {
-    constexpr std::string_view blanks = " \t\n\r\v\f";
-    const auto begin = std::min(text.find_first_not_of(blanks), text.size());
-    return text.substr(begin, text.find_last_not_of(blanks) + 1 - begin);
-}
 
 enum class number_error : std::uint8_t { none, syntax, range };
 

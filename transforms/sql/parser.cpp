@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "transforms/sql/characters.hpp"
 #include "transforms/sql/tree_reader.hpp"
 
 namespace weir::transforms::sql {
@@ -21,13 +22,8 @@ struct parsed_tree {
 
 // Postgres counts characters from 1.
 int byte_of(const std::string& text, int character) {
-    std::size_t at = 0;
-    for (int left = character - 1; left > 0 && at < text.size(); --left) {
-        ++at;
-        while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0) == 0x80)
-            ++at;
-    }
-    return character <= 0 ? -1 : static_cast<int>(at);
+    if (character <= 0) return -1;
+    return static_cast<int>(byte_of_character(text, static_cast<std::size_t>(character - 1)));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/decimal.hpp"
 
 namespace weir::transforms::sql {
@@ -288,7 +289,7 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
     if (!is_string) {
         if (text.size() > std::numeric_limits<std::int64_t>::digits10) return false;
         for (const char each : text) {
-            if (each < '0' || each > '9') return false;
+            if (!base::is_digit(each)) return false;
             number = number * 10 + (each - '0');
         }
     }

@@ -334,8 +334,8 @@ node referred(const node& of, const std::vector<select_output>& outputs) {
     return found == outputs.end() ? of : found->value;
 }
 
-result<std::optional<std::int64_t>> count_of(const std::optional<node>& of, binder& with,
-                                             std::string_view what) {
+result<std::optional<std::int64_t>> constant_count(const std::optional<node>& of, binder& with,
+                                                   std::string_view what) {
     if (!of) return std::nullopt;
     auto made = with.bind_as(*of, {type_id::int8}, what);
     if (!made) return std::unexpected(made.error());
@@ -384,9 +384,9 @@ result<void> query::state::bind_order(const select_statement& of, binder& with) 
 }
 
 result<void> query::state::bind_limits(const select_statement& of, binder& with) {
-    auto most = count_of(of.limit, with, "LIMIT");
+    auto most = constant_count(of.limit, with, "LIMIT");
     if (!most) return std::unexpected(most.error());
-    auto left_out = count_of(of.offset, with, "OFFSET");
+    auto left_out = constant_count(of.offset, with, "OFFSET");
     if (!left_out) return std::unexpected(left_out.error());
     limit = *most;
     offset = left_out->value_or(0);

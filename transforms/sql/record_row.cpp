@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
+#include "base/text/ascii.hpp"
 #include "base/text/nearest_name.hpp"
 #include "base/text/utf8.hpp"
 
@@ -19,7 +19,7 @@ constexpr std::size_t sampled_names_max = 1000;
 std::string suggestion(std::string_view name, std::vector<std::string_view> names) {
     constexpr std::size_t listed_max = 20;
     for (const auto each : names) {
-        if (std::ranges::equal(each, name, {}, [](unsigned char c) { return std::tolower(c); }))
+        if (base::lower(each) == name)
             return fmt::format("did you mean \"{}\"? Capital letters need double quotes", each);
     }
     const auto nearest = base::nearest_of(names, name);
@@ -28,7 +28,7 @@ std::string suggestion(std::string_view name, std::vector<std::string_view> name
         names.resize(listed_max);
         names.emplace_back("...");
     }
-    return fmt::format("the columns are: {}", fmt::join(names, ", "));
+    return "the columns are: " + comma_list(names);
 }
 
 const data::typed_column* column_in(const schema_pointer& schema, const std::string& name) {

@@ -6,6 +6,7 @@
 
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/json_value.hpp"
+#include "transforms/sql/moment.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -18,18 +19,12 @@ bool is_json(type_id id) {
     return id == type_id::jsonb || id == type_id::dynamic;
 }
 
-// A month counts as 30 days, a day as 24 hours.
-__int128 length_of(const datum& of) {
-    constexpr __int128 day_us = 86'400'000'000;
-    return (__int128{of.months} * 30 + of.days) * day_us + of.integer;
-}
-
 template <class Value>
 int order(const Value& left, const Value& right) {
     return left < right ? -1 : right < left ? 1 : 0;
 }
 
-int order_of_reals(double left, double right) {
+int order_of_doubles(double left, double right) {
     if (std::isnan(left) || std::isnan(right))
         return static_cast<int>(std::isnan(left)) - static_cast<int>(std::isnan(right));
     return order(left, right);
@@ -117,7 +112,7 @@ void append_identity(const datum& of, type is, connect::data::arena& memory, std
         std::memcpy(&plain, &value, sizeof plain);
     }
     if (is.id == type_id::interval) {
-        const auto length = length_of(of);
+        const auto length = interval_length(of);
         to.append(reinterpret_cast<const char*>(&length), sizeof length);
         return;
     }
@@ -143,9 +138,9 @@ int order_of(const datum& left, const datum& right, type is, connect::data::aren
             return order_of_decimals(left, right);
         case type_id::float4:
         case type_id::float8:
-            return order_of_reals(left.real, right.real);
+            return order_of_doubles(left.real, right.real);
         case type_id::interval:
-            return order(length_of(left), length_of(right));
+            return order(interval_length(left), interval_length(right));
         default:
             return order(left.integer, right.integer);
     }

@@ -32,14 +32,14 @@ struct type_row {
     std::string_view others;  // commas between
 };
 
-constexpr type_row rows[] = {
+constexpr type_row type_rows[] = {
 #define X(id, name, of, preferred, others) {name, category(#of[0]), preferred, others},
 #include "transforms/sql/types.tbl"
 #undef X
 };
 
 const type_row& row_of(type_id id) {
-    return rows[static_cast<std::size_t>(id)];
+    return type_rows[static_cast<std::size_t>(id)];
 }
 
 bool has_name(const type_row& row, std::string_view name) {
@@ -63,7 +63,7 @@ std::optional<type_id> type_named(std::string_view name) {
     // Those before are the ones that a user may write.
     constexpr auto end = static_cast<std::size_t>(type_id::dynamic);
     for (std::size_t index = 1; index < end; ++index) {
-        if (has_name(rows[index], name)) return static_cast<type_id>(index);
+        if (has_name(type_rows[index], name)) return static_cast<type_id>(index);
     }
     return std::nullopt;
 }
@@ -71,8 +71,8 @@ std::optional<type_id> type_named(std::string_view name) {
 std::vector<std::string_view> type_names() {
     std::vector<std::string_view> out;
     for (std::size_t index = 1; index < static_cast<std::size_t>(type_id::dynamic); ++index) {
-        out.push_back(rows[index].name);
-        for (const auto each : std::views::split(rows[index].others, ','))
+        out.push_back(type_rows[index].name);
+        for (const auto each : std::views::split(type_rows[index].others, ','))
             out.emplace_back(each.begin(), each.end());
     }
     return out;

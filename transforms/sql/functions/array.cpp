@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "transforms/sql/characters.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/reused.hpp"
@@ -16,7 +17,7 @@ int order_of_items(call_context& in, const datum& left, const datum& right) {
     return order_of(left, right, in.types[0].element(), in.memory);
 }
 
-bool give(call_context& in, const std::vector<datum>& of, datum& result) {
+bool give_array(call_context& in, const std::vector<datum>& of, datum& result) {
     const auto items = in.memory.take_array<datum>(of.size());
     std::ranges::copy(of, items.begin());
     result = array_datum(items);
@@ -49,7 +50,7 @@ bool slice(call_context&, const datum* of, datum& result) {
     return true;
 }
 
-bool length(call_context&, const datum* of, datum& result) {
+bool array_length(call_context&, const datum* of, datum& result) {
     const bool has_one = of[1].integer == 1 && of[0].size > 0;
     result = has_one ? integer_datum(of[0].size) : null_datum();
     return true;
@@ -64,7 +65,7 @@ bool count(call_context&, const datum* of, datum& result) {
 }
 
 // A null array is as good as an empty one.
-bool join(call_context& in, const datum* of, datum& result) {
+bool join_arrays(call_context& in, const datum* of, datum& result) {
     if (of[0].is_null || of[1].is_null) {
         result = of[0].is_null ? of[1] : of[0];
         return true;
@@ -72,19 +73,19 @@ bool join(call_context& in, const datum* of, datum& result) {
     reused<std::vector<datum>> all;
     all.assign(of[0].array().begin(), of[0].array().end());
     all.insert(all.end(), of[1].array().begin(), of[1].array().end());
-    return give(in, all, result);
+    return give_array(in, all, result);
 }
 bool append(call_context& in, const datum* of, datum& result) {
     reused<std::vector<datum>> all;
     if (!of[0].is_null) all.assign(of[0].array().begin(), of[0].array().end());
     all.push_back(of[1]);
-    return give(in, all, result);
+    return give_array(in, all, result);
 }
 bool prepend(call_context& in, const datum* of, datum& result) {
     reused<std::vector<datum>> all;
     all.push_back(of[0]);
     if (!of[1].is_null) all.insert(all.end(), of[1].array().begin(), of[1].array().end());
-    return give(in, all, result);
+    return give_array(in, all, result);
 }
 
 bool find(call_context& in, const datum* of, datum& result) {
@@ -105,7 +106,7 @@ bool remove(call_context& in, const datum* of, datum& result) {
     for (const auto& each : of[0].array()) {
         if (order_of_items(in, each, of[1]) != 0) left.push_back(each);
     }
-    return give(in, left, result);
+    return give_array(in, left, result);
 }
 
 // The number of items of `part` that are in `whole`. A null is in no array.
@@ -121,7 +122,7 @@ std::int64_t count_shared(call_context& in, const datum& whole, const datum& par
     });
 }
 template <bool Turned>
-bool contains(call_context& in, const datum* of, datum& result) {
+bool array_contains(call_context& in, const datum* of, datum& result) {
     const auto& part = of[Turned ? 0 : 1];
     result = boolean_datum(count_shared(in, of[Turned ? 1 : 0], part) == part.size);
     return true;
@@ -141,9 +142,10 @@ bool to_text(call_context& in, const datum* of, datum& result) {
 }
 bool of_text(call_context& in, const datum* of, datum& result) {
     reused<std::vector<datum>> items;
-    return read_array(in, of[0].text(), in.result.element(), items) && give(in, items, result);
+    return read_array(in, of[0].text(), in.result.element(), items) &&
+           give_array(in, items, result);
 }
-bool convert(call_context& in, const datum* of, datum& result) {
+bool convert_array(call_context& in, const datum* of, datum& result) {
     const auto from = in.types[0].element();
     const auto to = in.result.element();
     const auto* by = from == to ? nullptr : find_cast(from.id, to.id);
@@ -154,7 +156,7 @@ bool convert(call_context& in, const datum* of, datum& result) {
         items.back().is_null = false;
         if (!by->run(in, &each, items.back())) return false;
     }
-    return give(in, items, result);
+    return give_array(in, items, result);
 }
 
 // Nulls are left out, or have a text of their own.
@@ -189,16 +191,14 @@ bool of_string(call_context& in, const datum* of, datum& result) {
     const auto add = [&](std::string_view part) {
         items.push_back(has_null_text && part == of[2].text() ? null_datum() : text_datum(part));
     };
-    if (text.empty()) return give(in, items, result);
+    if (text.empty()) return give_array(in, items, result);
     if (of[1].is_null) {
         for (auto rest = text; !rest.empty();) {
-            std::size_t size = 1;
-            while (size < rest.size() && (static_cast<unsigned char>(rest[size]) & 0xC0) == 0x80)
-                ++size;
+            const auto size = byte_of_character(rest, 1);
             add(rest.substr(0, size));
             rest.remove_prefix(size);
         }
-        return give(in, items, result);
+        return give_array(in, items, result);
     }
     const auto by = of[1].text();
     std::size_t at = 0;
@@ -209,7 +209,7 @@ bool of_string(call_context& in, const datum* of, datum& result) {
         at = end + by.size();
     }
     add(text.substr(at));
-    return give(in, items, result);
+    return give_array(in, items, result);
 }
 
 constexpr function null_taking(function of) {
@@ -228,19 +228,19 @@ std::span<const function> array_functions() {
     static constexpr function rows[] = {
         make_function("=", {is, is}, boolean_type, equal<true>),
         make_function("<>", {is, is}, boolean_type, equal<false>),
-        make_function("@>", {is, is}, boolean_type, contains<false>),
-        make_function("<@", {is, is}, boolean_type, contains<true>),
+        make_function("@>", {is, is}, boolean_type, array_contains<false>),
+        make_function("<@", {is, is}, boolean_type, array_contains<true>),
         make_function("&&", {is, is}, boolean_type, overlaps),
-        null_taking(make_function("||", {is, is}, is, join)),
+        null_taking(make_function("||", {is, is}, is, join_arrays)),
         null_taking(make_function("||", {is, item}, is, append)),
         null_taking(make_function("||", {item, is}, is, prepend)),
-        null_taking(make_function("array_cat", {is, is}, is, join)),
+        null_taking(make_function("array_cat", {is, is}, is, join_arrays)),
         null_taking(make_function("array_append", {is, item}, is, append)),
         null_taking(make_function("array_prepend", {item, is}, is, prepend)),
         null_taking(make_function("array_position", {is, item}, whole, find)),
         null_taking(make_function("array_remove", {is, item}, is, remove)),
-        make_function("array_length", {is, whole}, whole, length),
-        make_function("array_upper", {is, whole}, whole, length),
+        make_function("array_length", {is, whole}, whole, array_length),
+        make_function("array_upper", {is, whole}, whole, array_length),
         make_function("array_lower", {is, whole}, whole, first_place),
         make_function("cardinality", {is}, whole, count),
         null_taking(make_function("array_to_string", {is, text}, text, to_string)),
@@ -251,7 +251,7 @@ std::span<const function> array_functions() {
         null_taking(make_function("(slice)", {is, whole, whole}, is, slice)),
         make_function("(array to text)", {is}, text, to_text),
         make_function("(text to array)", {text}, is, of_text),
-        make_function("(array to array)", {is}, is, convert),
+        make_function("(array to array)", {is}, is, convert_array),
     };
     return rows;
 }

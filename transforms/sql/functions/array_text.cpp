@@ -2,23 +2,17 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/function_table.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
-bool is_blank(char of) {
-    return of == ' ' || of == '\t' || of == '\n' || of == '\r' || of == '\v' || of == '\f';
-}
-bool is_null_word(std::string_view text) {
-    return text.size() == 4 &&
-           std::ranges::equal(text, std::string_view("null"),
-                              [](char left, char right) { return (left | 0x20) == right; });
-}
 bool needs_quotes(std::string_view text) {
-    return text.empty() || is_null_word(text) || std::ranges::any_of(text, [](char each) {
-               return is_blank(each) || each == ',' || each == '{' || each == '}' || each == '"' ||
-                      each == '\\';
+    return text.empty() || base::equals_ignoring_case(text, "null") ||
+           std::ranges::any_of(text, [](char each) {
+               return base::c_whitespace.contains(each) || each == ',' || each == '{' ||
+                      each == '}' || each == '"' || each == '\\';
            });
 }
 
@@ -59,7 +53,7 @@ bool read_array(call_context& in, std::string_view text, type item, std::vector<
     };
     auto rest = text;
     const auto skip = [&rest] {
-        while (!rest.empty() && is_blank(rest[0]))
+        while (!rest.empty() && base::c_whitespace.contains(rest[0]))
             rest.remove_prefix(1);
     };
     skip();
@@ -85,7 +79,7 @@ bool read_array(call_context& in, std::string_view text, type item, std::vector<
             if (each == '\\') rest.remove_prefix(1);
             if (rest.empty()) return wrong();
             part += rest[0];
-            if (is_quoted || !is_blank(each) || each == '\\') kept = part.size();
+            if (is_quoted || !base::c_whitespace.contains(each) || each == '\\') kept = part.size();
         }
         if (rest.empty()) return wrong();
         if (is_quoted) rest.remove_prefix(1);
@@ -95,7 +89,7 @@ bool read_array(call_context& in, std::string_view text, type item, std::vector<
         if (rest[0] != ',' && rest[0] != '}') return wrong();
         is_open = rest[0] == ',';
         rest.remove_prefix(1);
-        if (!is_quoted && is_null_word(part)) {
+        if (!is_quoted && base::equals_ignoring_case(part, "null")) {
             into.push_back(null_datum());
             continue;
         }

@@ -3,47 +3,25 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 
+#include "base/text/ascii.hpp"
+#include "base/text/base64.hpp"
 #include "connect/converters/json_reader.hpp"
 #include "transforms/sql/functions/functions.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
-constexpr std::string_view hex_digits = "0123456789abcdef";
-
-bool give(call_context& in, const std::string& made, datum& result) {
-    result = text_datum(in.memory.copy(made));
-    return true;
-}
-
-std::string hex_of(std::string_view bytes) {
-    std::string out;
-    out.reserve(bytes.size() * 2);
-    for (const char each : bytes) {
-        const auto value = static_cast<unsigned char>(each);
-        out += hex_digits[value >> 4];
-        out += hex_digits[value & 15];
-    }
-    return out;
-}
-
-int value_of_hex(char of) {
-    if (of >= '0' && of <= '9') return of - '0';
-    if (of >= 'a' && of <= 'f') return of - 'a' + 10;
-    if (of >= 'A' && of <= 'F') return of - 'A' + 10;
-    return -1;
-}
-
 // Blanks between the bytes are left out.
 bool bytes_of_hex(call_context& in, std::string_view text, std::string& into) {
     for (std::size_t at = 0; at < text.size(); ++at) {
-        if (text[at] == ' ' || text[at] == '\n' || text[at] == '\t' || text[at] == '\r') continue;
-        const int high = value_of_hex(text[at]);
+        if (base::is_whitespace(text[at])) continue;
+        const int high = base::hex_value(text[at]);
         if (high < 0)
             return in.fail("invalid hexadecimal digit: \"" + std::string(1, text[at]) + "\"");
         if (++at == text.size()) return in.fail("invalid hexadecimal data: odd number of digits");
-        const int low = value_of_hex(text[at]);
+        const int low = base::hex_value(text[at]);
         if (low < 0)
             return in.fail("invalid hexadecimal digit: \"" + std::string(1, text[at]) + "\"");
         into += static_cast<char>(high << 4 | low);
@@ -82,10 +60,10 @@ bool bytea_of_text(call_context& in, const datum* of, datum& result) {
     const bool is_hex = text.starts_with("\\x");
     const bool is_read =
         is_hex ? bytes_of_hex(in, text.substr(2), out) : bytes_of_escapes(in, text, out);
-    return is_read && give(in, out, result);
+    return is_read && give_text(in, out, result);
 }
 bool text_of_bytea(call_context& in, const datum* of, datum& result) {
-    return give(in, "\\x" + hex_of(of[0].text()), result);
+    return give_text(in, "\\x" + base::to_hex(of[0].text()), result);
 }
 
 // ---- uuid --------------------------------------------------------------------------------------
@@ -106,47 +84,31 @@ bool uuid_of_text(call_context& in, const datum* of, datum& result) {
     }
     std::string bytes;
     if (digits.size() != 32 || text.ends_with('-') ||
-        std::ranges::any_of(digits, [](char each) { return value_of_hex(each) < 0; }))
+        std::ranges::any_of(digits, [](char each) { return base::hex_value(each) < 0; }))
         return wrong();
-    return bytes_of_hex(in, digits, bytes) && give(in, bytes, result);
+    return bytes_of_hex(in, digits, bytes) && give_text(in, bytes, result);
 }
 bool text_of_uuid(call_context& in, const datum* of, datum& result) {
-    auto out = hex_of(of[0].text());
+    auto out = base::to_hex(of[0].text());
     for (const std::size_t at : {20, 16, 12, 8})
         out.insert(at, 1, '-');
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 // ---- encode and decode -------------------------------------------------------------------------
 
-std::string base64_of(std::string_view bytes) {
-    constexpr std::string_view letters =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    constexpr std::size_t line = 76;
+// Like Postgres, this ends every line of 76 characters with a line break.
+std::string base64_lines(std::string_view bytes) {
+    constexpr std::size_t line_bytes = 57;
     std::string out;
-    std::size_t in_line = 0;
-    for (std::size_t at = 0; at < bytes.size(); at += 3) {
-        std::uint32_t group = 0;
-        const auto count = std::min<std::size_t>(3, bytes.size() - at);
-        for (std::size_t index = 0; index < 3; ++index)
-            group =
-                group << 8 | (index < count ? static_cast<unsigned char>(bytes[at + index]) : 0U);
-        for (std::size_t index = 0; index < 4; ++index)
-            out += index <= count ? letters[group >> (18 - 6 * index) & 63] : '=';
-        in_line += 4;
-        if (in_line >= line) {
-            out += '\n';
-            in_line = 0;
-        }
+    for (std::size_t at = 0; at < bytes.size(); at += line_bytes) {
+        const auto line = bytes.substr(at, line_bytes);
+        const auto size = base::base64_size(line.size());
+        out.resize(out.size() + size);
+        base::write_base64(line, out.data() + out.size() - size);
+        if (size == base::base64_size(line_bytes)) out += '\n';
     }
     return out;
-}
-
-int value_of_base64(char of) {
-    if (of >= 'A' && of <= 'Z') return of - 'A';
-    if (of >= 'a' && of <= 'z') return of - 'a' + 26;
-    if (of >= '0' && of <= '9') return of - '0' + 52;
-    return of == '+' ? 62 : of == '/' ? 63 : -1;
 }
 
 bool bytes_of_base64(call_context& in, std::string_view text, std::string& into) {
@@ -154,8 +116,8 @@ bool bytes_of_base64(call_context& in, std::string_view text, std::string& into)
     int count = 0;
     int padding = 0;
     for (const char each : text) {
-        if (each == ' ' || each == '\n' || each == '\t' || each == '\r') continue;
-        int value = value_of_base64(each);
+        if (base::is_whitespace(each)) continue;
+        int value = base::base64_value(each);
         if (each == '=') {
             if (count < 2 || (padding > 0 && count != 3))
                 return in.fail("unexpected \"=\" while decoding base64 sequence");
@@ -192,39 +154,29 @@ std::string escaped(std::string_view bytes) {
     return out;
 }
 
-std::string lower(std::string_view of) {
-    std::string out(of);
-    std::ranges::transform(out, out.begin(), [](char each) {
-        return each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
-    });
-    return out;
-}
-
 bool encode(call_context& in, const datum* of, datum& result) {
-    const auto format = lower(of[1].text());
-    if (format == "hex") return give(in, hex_of(of[0].text()), result);
-    if (format == "base64") return give(in, base64_of(of[0].text()), result);
-    if (format == "escape") return give(in, escaped(of[0].text()), result);
+    const auto format = base::lower(of[1].text());
+    if (format == "hex") return give_text(in, base::to_hex(of[0].text()), result);
+    if (format == "base64") return give_text(in, base64_lines(of[0].text()), result);
+    if (format == "escape") return give_text(in, escaped(of[0].text()), result);
     return in.fail("unrecognized encoding: \"" + std::string(of[1].text()) + "\"");
 }
 bool decode(call_context& in, const datum* of, datum& result) {
-    const auto format = lower(of[1].text());
+    const auto format = base::lower(of[1].text());
     std::string out;
-    if (format == "hex") return bytes_of_hex(in, of[0].text(), out) && give(in, out, result);
-    if (format == "base64") return bytes_of_base64(in, of[0].text(), out) && give(in, out, result);
-    if (format == "escape") return bytes_of_escapes(in, of[0].text(), out) && give(in, out, result);
+    if (format == "hex") return bytes_of_hex(in, of[0].text(), out) && give_text(in, out, result);
+    if (format == "base64")
+        return bytes_of_base64(in, of[0].text(), out) && give_text(in, out, result);
+    if (format == "escape")
+        return bytes_of_escapes(in, of[0].text(), out) && give_text(in, out, result);
     return in.fail("unrecognized encoding: \"" + std::string(of[1].text()) + "\"");
 }
 
 template <class Integer>
 bool to_hex(call_context& in, const datum* of, datum& result) {
-    auto value = static_cast<std::make_unsigned_t<Integer>>(of[0].integer);
-    std::string out;
-    do {
-        out.insert(0, 1, hex_digits[value & 15]);
-        value >>= 4;
-    } while (value != 0);
-    return give(in, out, result);
+    const auto value = static_cast<std::make_unsigned_t<Integer>>(of[0].integer);
+    char text[16];
+    return give_text(in, {text, std::to_chars(text, std::end(text), value, 16).ptr}, result);
 }
 
 // convert_to and convert_from. Text is UTF-8 already, so both only validate.
@@ -250,20 +202,20 @@ std::string hash_of(std::string_view bytes) {
 }
 template <hash_function By>
 bool hash(call_context& in, const datum* of, datum& result) {
-    return give(in, hash_of<By>(of[0].text()), result);
+    return give_text(in, hash_of<By>(of[0].text()), result);
 }
 bool md5(call_context& in, const datum* of, datum& result) {
-    return give(in, hex_of(hash_of<EVP_md5>(of[0].text())), result);
+    return give_text(in, base::to_hex(hash_of<EVP_md5>(of[0].text())), result);
 }
 
 // ---- parts -------------------------------------------------------------------------------------
 
-bool length(call_context&, const datum* of, datum& result) {
+bool byte_count(call_context&, const datum* of, datum& result) {
     result.integer = of[0].size;
     return true;
 }
-bool join(call_context& in, const datum* of, datum& result) {
-    return give(in, std::string(of[0].text()).append(of[1].text()), result);
+bool join_bytes(call_context& in, const datum* of, datum& result) {
+    return give_text(in, std::string(of[0].text()).append(of[1].text()), result);
 }
 bool part(call_context& in, const datum* of, datum& result) {
     const auto bytes = of[0].text();
@@ -285,9 +237,9 @@ std::span<const function> bytes_functions() {
     constexpr type is = {type_id::bytea};
     constexpr type whole = {type_id::int4};
     static constexpr function rows[] = {
-        make_function("||", {is, is}, is, join),
-        make_function("length", {is}, whole, length),
-        make_function("octet_length", {is}, whole, length),
+        make_function("||", {is, is}, is, join_bytes),
+        make_function("length", {is}, whole, byte_count),
+        make_function("octet_length", {is}, whole, byte_count),
         make_function("substring", {is, whole, whole}, is, part),
         make_function("substring", {is, whole}, is, part),
         make_function("substr", {is, whole, whole}, is, part),

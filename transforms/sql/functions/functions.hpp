@@ -1,4 +1,5 @@
-// functions: the tables of this folder. function_table.hpp finds rows in them by name.
+// functions: the tables of this folder and their common helpers. function_table.hpp finds rows in
+// the tables by name.
 #pragma once
 
 #include <span>
@@ -25,5 +26,33 @@ TABLE(json)         // jsonb, values of records
 TABLE(log_line)     // parse_json, parse_logfmt
 TABLE(array)
 #undef TABLE
+
+// Copies the text into the call's memory.
+inline bool give_text(call_context& in, std::string_view text, datum& result) {
+    result = text_datum(in.memory.copy(text));
+    return true;
+}
+
+inline bool first_argument(call_context&, const datum* arguments, datum& result) {
+    result = arguments[0];
+    return true;
+}
+
+enum class order_test : std::uint8_t {
+    equal,
+    unequal,
+    less,
+    less_or_equal,
+    greater,
+    greater_or_equal
+};
+
+// `order` is negative, zero or positive.
+template <order_test Test>
+bool give_comparison(int order, datum& result) {
+    const bool is[] = {order == 0, order != 0, order < 0, order <= 0, order > 0, order >= 0};
+    result.integer = is[static_cast<std::size_t>(Test)] ? 1 : 0;
+    return true;
+}
 
 }  // namespace weir::transforms::sql

@@ -15,7 +15,7 @@ namespace {
 
 namespace data = connect::data;
 
-bool give(call_context& in, const json& made, datum& result) {
+bool give_json(call_context& in, const json& made, datum& result) {
     result = stored_json(made, in.memory);
     return true;
 }
@@ -107,13 +107,9 @@ bool names_path_text(call_context& in, const datum* of, datum& result) {
 
 // ---- tests -------------------------------------------------------------------------------------
 
-enum class wanted : std::uint8_t { equal, unequal, less, less_or_equal, greater, greater_or_equal };
-template <wanted What>
-bool compare(call_context& in, const datum* of, datum& result) {
-    const int order = order_of_json(*of[0].json, *of[1].json, in.memory);
-    const bool is[] = {order == 0, order != 0, order < 0, order <= 0, order > 0, order >= 0};
-    result = boolean_datum(is[static_cast<std::size_t>(What)]);
-    return true;
+template <order_test Test>
+bool compare_json(call_context& in, const datum* of, datum& result) {
+    return give_comparison<Test>(order_of_json(*of[0].json, *of[1].json, in.memory), result);
 }
 
 // Above this size, searching item by item for every item of another value takes too long.
@@ -173,7 +169,7 @@ bool contains(call_context& in, const datum* of, datum& result) {
 }
 
 // A member, an item or the whole that is that string.
-bool has_name(const json& of, std::string_view name) {
+bool has_key(const json& of, std::string_view name) {
     const auto is_it = [&](const json& each) {
         return each.kind == WEIR_STRING && data::text(each) == name;
     };
@@ -181,14 +177,14 @@ bool has_name(const json& of, std::string_view name) {
     return of.kind == WEIR_ARRAY ? std::ranges::any_of(data::items(of), is_it) : is_it(of);
 }
 bool has(call_context&, const datum* of, datum& result) {
-    result = boolean_datum(has_name(*of[0].json, of[1].text()));
+    result = boolean_datum(has_key(*of[0].json, of[1].text()));
     return true;
 }
 template <bool All>
 bool has_some(call_context&, const datum* of, datum& result) {
     bool found = All;
     for (const auto& each : of[1].array()) {
-        if (!each.is_null && has_name(*of[0].json, each.text()) != All) found = !All;
+        if (!each.is_null && has_key(*of[0].json, each.text()) != All) found = !All;
     }
     result = boolean_datum(found);
     return true;
@@ -204,7 +200,7 @@ bool type_name(call_context&, const datum* of, datum& result) {
                                                      : "number");
     return true;
 }
-bool length(call_context& in, const datum* of, datum& result) {
+bool json_length(call_context& in, const datum* of, datum& result) {
     const auto& value = *of[0].json;
     if (value.kind == WEIR_MAP) return in.fail("cannot get array length of a non-array");
     if (value.kind != WEIR_ARRAY) return in.fail("cannot get array length of a scalar");
@@ -216,7 +212,8 @@ bool length(call_context& in, const datum* of, datum& result) {
 
 bool from_value(call_context& in, const datum* of, datum& result) {
     json made;
-    return to_json(in, in.types[0], of[0], made) && give(in, sorted_json(made, in.memory), result);
+    return to_json(in, in.types[0], of[0], made) &&
+           give_json(in, sorted_json(made, in.memory), result);
 }
 
 bool build_array(call_context& in, const datum* of, datum& result) {
@@ -224,7 +221,7 @@ bool build_array(call_context& in, const datum* of, datum& result) {
     for (std::size_t index = 0; index < items.size(); ++index) {
         if (!to_json(in, in.types[index], of[index], items[index])) return false;
     }
-    return give(in, sorted_json(data::make_array(items), in.memory), result);
+    return give_json(in, sorted_json(data::make_array(items), in.memory), result);
 }
 
 bool build_object(call_context& in, const datum* of, datum& result) {
@@ -244,10 +241,10 @@ bool build_object(call_context& in, const datum* of, datum& result) {
         }
         pairs.push_back(sorted_json(made, in.memory));
     }
-    return give(in, json_object(pairs, in.memory), result);
+    return give_json(in, json_object(pairs, in.memory), result);
 }
 
-bool join(call_context& in, const datum* of, datum& result) {
+bool join_json(call_context& in, const datum* of, datum& result) {
     const auto& left = *of[0].json;
     const auto& right = *of[1].json;
     const auto add = [](const json& from, std::vector<json>& to) {
@@ -258,7 +255,7 @@ bool join(call_context& in, const datum* of, datum& result) {
     if (left.kind == WEIR_MAP && right.kind == WEIR_MAP) {
         add(left, all);
         add(right, all);
-        return give(in, json_object(all, in.memory), result);
+        return give_json(in, json_object(all, in.memory), result);
     }
     for (const auto* each : {&left, &right}) {
         if (each->kind == WEIR_ARRAY) {
@@ -269,7 +266,7 @@ bool join(call_context& in, const datum* of, datum& result) {
     }
     const auto items = in.memory.take_array<json>(all.size());
     std::ranges::copy(all, items.begin());
-    return give(in, data::make_array(items), result);
+    return give_json(in, data::make_array(items), result);
 }
 
 bool without_name(call_context& in, const datum* of, datum& result) {
@@ -291,7 +288,7 @@ bool without_name(call_context& in, const datum* of, datum& result) {
     }
     const auto made = in.memory.take_array<json>(kept.size());
     std::ranges::copy(kept, made.begin());
-    return give(in, step == 2 ? data::make_map(made) : data::make_array(made), result);
+    return give_json(in, step == 2 ? data::make_map(made) : data::make_array(made), result);
 }
 bool without_item(call_context& in, const datum* of, datum& result) {
     const auto& from = *of[0].json;
@@ -303,7 +300,7 @@ bool without_item(call_context& in, const datum* of, datum& result) {
     for (const auto& each : data::items(from)) {
         if (&each != gone) made[at++] = each;
     }
-    return give(in, data::make_array(made), result);
+    return give_json(in, data::make_array(made), result);
 }
 
 struct path_change {
@@ -354,7 +351,7 @@ bool with_changed_path(call_context& in, const datum* of, datum& result) {
                                 .value = sets ? of[2].json : nullptr,
                                 .creates = sets && (in.types.size() == 3 || of[3].is_true())};
     const bool stays = change.path.empty() || (made.count == 0 && !change.creates);
-    return (stays || change_path(in, change, 0, made)) && give(in, made, result);
+    return (stays || change_path(in, change, 0, made)) && give_json(in, made, result);
 }
 
 json without_nulls(const json& of, data::arena& memory) {
@@ -376,7 +373,7 @@ json without_nulls(const json& of, data::arena& memory) {
     return of.kind == WEIR_MAP ? data::make_map(made) : data::make_array(made);
 }
 bool strip_nulls(call_context& in, const datum* of, datum& result) {
-    return give(in, without_nulls(*of[0].json, in.memory), result);
+    return give_json(in, without_nulls(*of[0].json, in.memory), result);
 }
 
 // ---- casts -------------------------------------------------------------------------------------
@@ -387,7 +384,7 @@ bool json_of_text(call_context& in, const datum* of, datum& result) {
     result = json_datum(*read);
     return true;
 }
-bool text_of(call_context& in, const datum* of, datum& result) {
+bool jsonb_text(call_context& in, const datum* of, datum& result) {
     reused<std::string> out;
     append_json(*of[0].json, out);
     result = text_datum(in.memory.copy(out));
@@ -404,7 +401,7 @@ bool text_of_value(call_context& in, const datum* of, datum& result) {
 }
 bool sorted(call_context& in, const datum* of, datum& result) {
     result = of[0];
-    return !is_container(*of[0].json) || give(in, sorted_json(*of[0].json, in.memory), result);
+    return !is_container(*of[0].json) || give_json(in, sorted_json(*of[0].json, in.memory), result);
 }
 // A written cast to jsonb parses a string, as it does for a text column.
 bool document_of_value(call_context& in, const datum* of, datum& result) {
@@ -415,7 +412,8 @@ bool document_of_value(call_context& in, const datum* of, datum& result) {
 // The literal in COALESCE(name, 'nobody') is a string; in COALESCE(tags, '[]') it is an array.
 bool value_of_literal(call_context& in, const datum* of, datum& result) {
     const auto read = parse_json(of[0].text(), in.memory);
-    return give(in, read && is_container(*read) ? *read : data::make_string(of[0].text()), result);
+    return give_json(in, read && is_container(*read) ? *read : data::make_string(of[0].text()),
+                     result);
 }
 
 // By the text of what it is; a jsonb has to be of that kind.
@@ -509,18 +507,18 @@ std::span<const function> json_functions() {
         look_up("->>", {is, whole}, text, item_text),
         look_up("#>", {is, texts}, is, path),
         look_up("#>>", {is, texts}, text, path_text),
-        make_function("=", {is, is}, yes, compare<wanted::equal>),
-        make_function("<>", {is, is}, yes, compare<wanted::unequal>),
-        make_function("<", {is, is}, yes, compare<wanted::less>),
-        make_function("<=", {is, is}, yes, compare<wanted::less_or_equal>),
-        make_function(">", {is, is}, yes, compare<wanted::greater>),
-        make_function(">=", {is, is}, yes, compare<wanted::greater_or_equal>),
+        make_function("=", {is, is}, yes, compare_json<order_test::equal>),
+        make_function("<>", {is, is}, yes, compare_json<order_test::unequal>),
+        make_function("<", {is, is}, yes, compare_json<order_test::less>),
+        make_function("<=", {is, is}, yes, compare_json<order_test::less_or_equal>),
+        make_function(">", {is, is}, yes, compare_json<order_test::greater>),
+        make_function(">=", {is, is}, yes, compare_json<order_test::greater_or_equal>),
         make_function("@>", {is, is}, yes, contains<false>),
         make_function("<@", {is, is}, yes, contains<true>),
         look_up("?", {is, text}, yes, has),
         look_up("?|", {is, texts}, yes, has_some<false>),
         look_up("?&", {is, texts}, yes, has_some<true>),
-        make_function("||", {is, is}, is, join),
+        make_function("||", {is, is}, is, join_json),
         make_function("-", {is, text}, is, without_name),
         make_function("-", {is, whole}, is, without_item),
         make_function("-", {is, texts}, is, without_name),
@@ -530,7 +528,7 @@ std::span<const function> json_functions() {
         make_function("jsonb_build_array", {}, is, build_array),
         make_function("jsonb_build_object", {}, is, build_object),
         look_up("jsonb_typeof", {is}, text, type_name),
-        look_up("jsonb_array_length", {is}, whole, length),
+        look_up("jsonb_array_length", {is}, whole, json_length),
         make_function("jsonb_strip_nulls", {is}, is, strip_nulls),
         make_function("to_jsonb", {any}, is, from_value),
         variadic(make_function("jsonb_build_array", {any}, is, build_array)),
@@ -552,7 +550,7 @@ std::span<const cast> json_casts() {
     constexpr auto implicit = cast_context::implicit;
     static constexpr cast rows[] = {
         {id::text, id::jsonb, written, json_of_text},
-        {id::jsonb, id::text, cast_context::assignment, text_of},
+        {id::jsonb, id::text, cast_context::assignment, jsonb_text},
         {id::jsonb, id::boolean, written, value_as<id::boolean, true>},
         {id::jsonb, id::int2, written, value_as<id::int2, true>},
         {id::jsonb, id::int4, written, value_as<id::int4, true>},

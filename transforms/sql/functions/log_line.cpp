@@ -2,7 +2,7 @@
 // quote the line, which may be long or confidential. Pure.
 #include <algorithm>
 
-#include "connect/converters/json_text.hpp"
+#include "base/json/escape.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/json_value.hpp"
 #include "transforms/sql/reused.hpp"
@@ -19,7 +19,7 @@ bool json_line(call_context& in, const datum* of, datum& result) {
     return read || Tries || in.fail("parse_json: the text is not valid JSON: " + read.error());
 }
 
-bool is_blank(char of) {
+bool separates_pairs(char of) {
     return static_cast<unsigned char>(of) <= ' ';
 }
 
@@ -40,7 +40,7 @@ std::optional<std::string_view> take_quoted(std::string_view& rest, data::arena&
     rest.remove_prefix(end + 1);
     if (!raw.contains('\\')) return raw;
     const auto room = memory.take_array<char>(raw.size());
-    const auto size = connect::converters::unescape_json(raw, room.data());
+    const auto size = base::json::unescape(raw, room.data());
     return size ? std::string_view(room.data(), *size) : raw;
 }
 
@@ -49,10 +49,10 @@ std::expected<json, std::string_view> read_logfmt(std::string_view& rest, data::
     reused<std::vector<json>> pairs;
     bool has_value = false;
     while (true) {
-        take_until(rest, [](char each) { return !is_blank(each); });
+        take_until(rest, [](char each) { return !separates_pairs(each); });
         if (rest.empty()) break;
         const auto key = take_until(
-            rest, [](char each) { return is_blank(each) || each == '=' || each == '"'; });
+            rest, [](char each) { return separates_pairs(each) || each == '=' || each == '"'; });
         if (key.empty()) return std::unexpected("expected a key");
         pairs.push_back(data::make_string(key));
         if (!rest.starts_with('=')) {
@@ -61,7 +61,7 @@ std::expected<json, std::string_view> read_logfmt(std::string_view& rest, data::
         }
         rest.remove_prefix(1);
         const auto value =
-            rest.starts_with('"') ? take_quoted(rest, memory) : take_until(rest, is_blank);
+            rest.starts_with('"') ? take_quoted(rest, memory) : take_until(rest, separates_pairs);
         if (!value) return std::unexpected("unterminated quoted value");
         pairs.push_back(data::make_string(*value));
         has_value = true;

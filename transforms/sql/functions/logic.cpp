@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/number_reader.hpp"
 #include "transforms/sql/stored_value.hpp"
 
 namespace weir::transforms::sql {
@@ -24,14 +24,10 @@ int order_of_bytes(const datum& left, const datum& right) {
 }
 
 using order_function = int (*)(const datum&, const datum&);
-enum class wanted : std::uint8_t { equal, unequal, less, less_or_equal, greater, greater_or_equal };
 
-template <order_function Order, wanted What>
+template <order_function Order, order_test Test>
 bool compare(call_context&, const datum* arguments, datum& result) {
-    const int order = Order(arguments[0], arguments[1]);
-    const bool is[] = {order == 0, order != 0, order < 0, order <= 0, order > 0, order >= 0};
-    result.integer = is[static_cast<std::size_t>(What)] ? 1 : 0;
-    return true;
+    return give_comparison<Test>(Order(arguments[0], arguments[1]), result);
 }
 
 template <order_function Order>
@@ -40,20 +36,17 @@ void add_comparisons(type_id of, std::vector<function>& into) {
     const auto add = [&](std::string_view sign, call_function run) {
         into.push_back(make_function(sign, {is, is}, boolean_type, run));
     };
-    add("=", compare<Order, wanted::equal>);
-    add("<>", compare<Order, wanted::unequal>);
-    add("<", compare<Order, wanted::less>);
-    add("<=", compare<Order, wanted::less_or_equal>);
-    add(">", compare<Order, wanted::greater>);
-    add(">=", compare<Order, wanted::greater_or_equal>);
+    add("=", compare<Order, order_test::equal>);
+    add("<>", compare<Order, order_test::unequal>);
+    add("<", compare<Order, order_test::less>);
+    add("<=", compare<Order, order_test::less_or_equal>);
+    add(">", compare<Order, order_test::greater>);
+    add(">=", compare<Order, order_test::greater_or_equal>);
 }
 
 // Any beginning of true, false, yes, no; on, of(f); 1, 0; in any case.
 bool boolean_of_text(call_context& in, const datum* arguments, datum& result) {
-    std::string text(without_blanks(arguments[0].text()));
-    std::ranges::transform(text, text.begin(), [](char each) {
-        return each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
-    });
+    const auto text = base::lower(base::trim(arguments[0].text(), base::c_whitespace));
     const auto begins = [&](std::string_view word, std::size_t least) {
         return text.size() >= least && word.starts_with(text);
     };

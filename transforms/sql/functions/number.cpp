@@ -4,6 +4,7 @@
 #include <numeric>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/number_reader.hpp"
 
@@ -24,7 +25,7 @@ bool store(call_context& in, std::int64_t value, bool overflows, datum& result) 
 }
 
 template <class Integer>
-bool add(call_context& in, const datum* of, datum& result) {
+bool add_integers(call_context& in, const datum* of, datum& result) {
     std::int64_t value = 0;
     const bool overflows = __builtin_add_overflow(of[0].integer, of[1].integer, &value);
     return store<Integer>(in, value, overflows, result);
@@ -47,10 +48,6 @@ bool divide(call_context& in, const datum* of, datum& result) {
     const bool overflows =
         of[1].integer == -1 && of[0].integer == std::numeric_limits<std::int64_t>::min();
     return store<Integer>(in, overflows ? 0 : of[0].integer / of[1].integer, overflows, result);
-}
-bool same(call_context&, const datum* of, datum& result) {
-    result = of[0];
-    return true;
 }
 template <class Integer>
 bool absolute(call_context& in, const datum* of, datum& result) {
@@ -118,14 +115,14 @@ bool negate(call_context& in, const datum* of, datum& result) {
 template <class Integer>
 void add_integer_rows(type_id id, std::vector<function>& into) {
     const type is = {id};
-    into.push_back(make_function("+", {is, is}, is, add<Integer>));
+    into.push_back(make_function("+", {is, is}, is, add_integers<Integer>));
     into.push_back(make_function("-", {is, is}, is, subtract<Integer>));
     into.push_back(make_function("*", {is, is}, is, multiply<Integer>));
     into.push_back(make_function("/", {is, is}, is, divide<Integer>));
     into.push_back(make_function("%", {is, is}, is, remainder));
     into.push_back(make_function("mod", {is, is}, is, remainder));
     into.push_back(make_function("-", {is}, is, negate<Integer>));
-    into.push_back(make_function("+", {is}, is, same));
+    into.push_back(make_function("+", {is}, is, first_argument));
     into.push_back(make_function("@", {is}, is, absolute<Integer>));
     into.push_back(make_function("abs", {is}, is, absolute<Integer>));
     into.push_back(make_function("&", {is, is}, is, combine<bits::both>));
@@ -145,7 +142,7 @@ bool integer_of_text(call_context& in, const datum* of, datum& result) {
     const auto text = of[0].text();
     const auto name = std::string(name_of_integer(sizeof(Integer)));
     Integer value = 0;
-    const auto error = read_number(without_blanks(text), value);
+    const auto error = read_number(base::trim(text, base::c_whitespace), value);
     if (error == number_error::range)
         return in.fail("value \"" + std::string(text) + "\" is out of range for type " + name);
     if (error == number_error::syntax)

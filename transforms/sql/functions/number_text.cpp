@@ -1,7 +1,7 @@
 // to_char for numbers. A template is [FM][S|SG] digits and separators [MI|PR][%]. Pure.
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <optional>
 
@@ -78,7 +78,8 @@ void append_digits(std::string_view number, const number_format& by, std::string
     if (!overflows && number.contains('.')) to.append(".").append(fraction);
 }
 
-datum formatted(std::string_view number, const number_format& by, connect::data::arena& memory) {
+datum formatted_number(std::string_view number, const number_format& by,
+                       connect::data::arena& memory) {
     const bool is_negative = number.starts_with('-');
     reused<std::string> out;
     append_digits(number.substr(is_negative ? 1 : 0), by, out);
@@ -100,7 +101,7 @@ bool write_exact(call_context& in, const datum* of, datum& result) {
     datum rounded;
     if (!by || !round_decimal(in, value, static_cast<int>(by->fraction.size()), rounded))
         return false;
-    result = formatted(text_of_decimal(rounded, in.memory), *by, in.memory);
+    result = formatted_number(text_of_decimal(rounded, in.memory), *by, in.memory);
     return true;
 }
 
@@ -110,16 +111,18 @@ bool write_real(call_context& in, const datum* of, datum& result) {
     if (!by) return false;
     constexpr std::size_t digits_max = 15;
     const auto value = of[0].real;
-    const auto before = fmt::formatted_size("{:.0f}", std::fabs(value));
+    char buffer[320];  // a double has at most 309 digits before the point
+    const auto fixed = [&buffer](double number, std::size_t places) {
+        const auto written = std::to_chars(buffer, std::end(buffer), number,
+                                           std::chars_format::fixed, static_cast<int>(places));
+        return std::string_view(buffer, written.ptr);
+    };
+    const auto before = fixed(std::fabs(value), 0).size();
     by->fraction = by->fraction.substr(0, digits_max - std::min(before, digits_max));
-    reused<std::string> text;
-    if (std::isfinite(value)) {
-        fmt::format_to(std::back_inserter<std::string>(text), "{:.{}f}", value,
-                       by->fraction.size());
-    } else {
-        text += std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
-    }
-    result = formatted(text, *by, in.memory);
+    auto text = fixed(value, by->fraction.size());
+    if (!std::isfinite(value))
+        text = std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
+    result = formatted_number(text, *by, in.memory);
     return true;
 }
 

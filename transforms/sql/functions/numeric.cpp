@@ -5,23 +5,18 @@
 #include <cmath>
 #include <limits>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/number_reader.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
 // What a scale is cut to, which round_decimal() bounds further.
-constexpr std::int64_t scale_max = 200'000;
+constexpr std::int64_t rounding_scale_max = 200'000;
 
-enum class wanted : std::uint8_t { equal, unequal, less, less_or_equal, greater, greater_or_equal };
-
-template <wanted What>
-bool compare(call_context&, const datum* of, datum& result) {
-    const int order = order_of_decimals(of[0], of[1]);
-    const bool is[] = {order == 0, order != 0, order < 0, order <= 0, order > 0, order >= 0};
-    result.integer = is[static_cast<std::size_t>(What)] ? 1 : 0;
-    return true;
+template <order_test Test>
+bool compare_decimals(call_context&, const datum* of, datum& result) {
+    return give_comparison<Test>(order_of_decimals(of[0], of[1]), result);
 }
 
 using binary = bool (*)(call_context&, const datum&, const datum&, datum&);
@@ -50,16 +45,12 @@ bool whole_quotient(call_context& in, const datum* of, datum& result) {
     return divide_decimals(in, exact, of[1], quotient) && truncate_decimal(in, quotient, 0, result);
 }
 
-bool negate(call_context& in, const datum* of, datum& result) {
+bool negate_numeric(call_context& in, const datum* of, datum& result) {
     result = negated_decimal(of[0], in.memory);
     return true;
 }
-bool absolute(call_context& in, const datum* of, datum& result) {
+bool absolute_numeric(call_context& in, const datum* of, datum& result) {
     result = sign_of_decimal(of[0]) < 0 ? negated_decimal(of[0], in.memory) : of[0];
-    return true;
-}
-bool same(call_context&, const datum* of, datum& result) {
-    result = of[0];
     return true;
 }
 bool sign(call_context&, const datum* of, datum& result) {
@@ -67,14 +58,16 @@ bool sign(call_context&, const datum* of, datum& result) {
     return true;
 }
 bool round_to(call_context& in, const datum* of, datum& result) {
-    const auto scale = std::clamp<std::int64_t>(of[1].integer, -scale_max, scale_max);
+    const auto scale =
+        std::clamp<std::int64_t>(of[1].integer, -rounding_scale_max, rounding_scale_max);
     return round_decimal(in, of[0], static_cast<int>(scale), result);
 }
 bool round_whole(call_context& in, const datum* of, datum& result) {
     return round_decimal(in, of[0], 0, result);
 }
 bool truncate_to(call_context& in, const datum* of, datum& result) {
-    const auto scale = std::clamp<std::int64_t>(of[1].integer, -scale_max, scale_max);
+    const auto scale =
+        std::clamp<std::int64_t>(of[1].integer, -rounding_scale_max, rounding_scale_max);
     return truncate_decimal(in, of[0], static_cast<int>(scale), result);
 }
 bool truncate_whole(call_context& in, const datum* of, datum& result) {
@@ -105,7 +98,7 @@ bool fit(call_context& in, const datum* of, datum& result) {
     if (precision < 1 || precision > 1000)
         return in.fail("NUMERIC precision " + std::to_string(precision) +
                        " must be between 1 and 1000");
-    if (form_of(of[0]) == decimal_form::nan) return same(in, of, result);
+    if (form_of(of[0]) == decimal_form::nan) return first_argument(in, of, result);
     if (!round_decimal(in, of[0], static_cast<int>(scale), result)) return false;
     datum bound;
     const auto text = "1e" + std::to_string(precision - scale);
@@ -120,10 +113,10 @@ bool fit_whole(call_context& in, const datum* of, datum& result) {
 }
 
 bool decimal_of_text(call_context& in, const datum* of, datum& result) {
-    return read_decimal(without_blanks(of[0].text()), in.memory, result) ||
+    return read_decimal(base::trim(of[0].text(), base::c_whitespace), in.memory, result) ||
            in.fail("invalid input syntax for type numeric: \"" + std::string(of[0].text()) + "\"");
 }
-bool text_of(call_context& in, const datum* of, datum& result) {
+bool text_of_numeric(call_context& in, const datum* of, datum& result) {
     result = text_datum(text_of_decimal(of[0], in.memory));
     return true;
 }
@@ -171,12 +164,12 @@ std::span<const function> numeric_functions() {
     constexpr type is = {type_id::numeric};
     constexpr type whole = {type_id::int4};
     static constexpr function rows[] = {
-        make_function("=", {is, is}, boolean_type, compare<wanted::equal>),
-        make_function("<>", {is, is}, boolean_type, compare<wanted::unequal>),
-        make_function("<", {is, is}, boolean_type, compare<wanted::less>),
-        make_function("<=", {is, is}, boolean_type, compare<wanted::less_or_equal>),
-        make_function(">", {is, is}, boolean_type, compare<wanted::greater>),
-        make_function(">=", {is, is}, boolean_type, compare<wanted::greater_or_equal>),
+        make_function("=", {is, is}, boolean_type, compare_decimals<order_test::equal>),
+        make_function("<>", {is, is}, boolean_type, compare_decimals<order_test::unequal>),
+        make_function("<", {is, is}, boolean_type, compare_decimals<order_test::less>),
+        make_function("<=", {is, is}, boolean_type, compare_decimals<order_test::less_or_equal>),
+        make_function(">", {is, is}, boolean_type, compare_decimals<order_test::greater>),
+        make_function(">=", {is, is}, boolean_type, compare_decimals<order_test::greater_or_equal>),
         make_function("+", {is, is}, is, call<add_decimals>),
         make_function("-", {is, is}, is, call<subtract_decimals>),
         make_function("*", {is, is}, is, call<multiply_decimals>),
@@ -184,10 +177,10 @@ std::span<const function> numeric_functions() {
         make_function("%", {is, is}, is, call<decimal_remainder>),
         make_function("div", {is, is}, is, whole_quotient),
         make_function("mod", {is, is}, is, call<decimal_remainder>),
-        make_function("-", {is}, is, negate),
-        make_function("+", {is}, is, same),
-        make_function("@", {is}, is, absolute),
-        make_function("abs", {is}, is, absolute),
+        make_function("-", {is}, is, negate_numeric),
+        make_function("+", {is}, is, first_argument),
+        make_function("@", {is}, is, absolute_numeric),
+        make_function("abs", {is}, is, absolute_numeric),
         make_function("sign", {is}, is, sign),
         make_function("round", {is, whole}, is, round_to),
         make_function("round", {is}, is, round_whole),
@@ -220,7 +213,7 @@ std::span<const cast> numeric_casts() {
     constexpr auto assignment = cast_context::assignment;
     static constexpr cast rows[] = {
         {id::text, id::numeric, cast_context::written, decimal_of_text},
-        {id::numeric, id::text, assignment, text_of},
+        {id::numeric, id::text, assignment, text_of_numeric},
         {id::int2, id::numeric, implicit, decimal_of_integer},
         {id::int4, id::numeric, implicit, decimal_of_integer},
         {id::int8, id::numeric, implicit, decimal_of_integer},

@@ -1,9 +1,12 @@
 // LIKE and regular expressions. Patterns are RE2's: linear in time, so without back-references and
 // look-around; a pattern that needs them is refused.
-#include <re2/re2.h>
 
 #include <algorithm>
+#include <cwctype>
 
+#include "base/text/ascii.hpp"
+#include "base/text/regex.hpp"
+#include "base/text/utf8.hpp"
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/json_value.hpp"
@@ -12,10 +15,7 @@
 namespace weir::transforms::sql {
 namespace {
 
-bool give(call_context& in, std::string_view made, datum& result) {
-    result = text_datum(in.memory.copy(made));
-    return true;
-}
+namespace data = connect::data;
 
 // ---- LIKE --------------------------------------------------------------------------------------
 
@@ -81,18 +81,16 @@ like_result matches(std::string_view text, std::string_view pattern, std::string
 }
 
 std::string_view folded(std::string_view text, connect::data::arena& memory) {
-    if (std::ranges::all_of(text, [](char each) { return (each & 0x80) == 0; })) {
+    if (base::ascii_size(text) == text.size()) {
         const auto room = memory.take_array<char>(text.size());
-        std::ranges::transform(text, room.begin(), [](char each) {
-            return static_cast<char>(each >= 'A' && each <= 'Z' ? each | 0x20 : each);
-        });
+        std::ranges::transform(text, room.begin(), [](char each) { return base::lower(each); });
         return {room.data(), room.size()};
     }
     static const locale_t unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
     reused<std::string> out;
     while (!text.empty()) {
         const auto character = first_character(text);
-        append_code(static_cast<char32_t>(towlower_l(code_of(character), unicode)), out);
+        base::append_utf8(out, static_cast<std::uint32_t>(towlower_l(code_of(character), unicode)));
         text.remove_prefix(character.size());
     }
     return memory.copy(out);
@@ -126,7 +124,7 @@ bool like_escape(call_context& in, const datum* of, datum& result) {
             out += character == "\\" ? "\\\\" : character;
         }
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 // ---- regular expressions -----------------------------------------------------------------------
@@ -135,7 +133,7 @@ bool like_escape(call_context& in, const datum* of, datum& result) {
 struct compiled_pattern : call_memory {
     std::string text;
     std::string flags;
-    std::unique_ptr<re2::RE2> made;
+    base::regex made;
     bool is_global = false;
 };
 
@@ -174,7 +172,7 @@ bool similar_pattern(call_context& in, const datum* of, datum& result) {
         out += token == "%" ? ".*" : token == "_" ? "." : token == "(" ? "(?:" : token;
         rest.remove_prefix(token.size());
     }
-    return give(in, out.append(")$"), result);
+    return give_text(in, out.append(")$"), result);
 }
 
 // Null: `in` has the error.
@@ -185,9 +183,7 @@ const compiled_pattern* pattern_of(call_context& in, std::string_view text,
     auto made = std::make_unique<compiled_pattern>();
     made->text = text;
     made->flags = flags;
-    RE2::Options options;
-    options.set_log_errors(false);
-    options.set_dot_nl(true);
+    base::regex_options options = {.dot_matches_newline = true};
     // Of Postgres's flags; $ and ^ are the ends of the text, unless n or m is given.
     std::string prefix;
     for (const char flag : flags) {
@@ -196,10 +192,10 @@ const compiled_pattern* pattern_of(call_context& in, std::string_view text,
                 made->is_global = true;
                 break;
             case 'i':
-                options.set_case_sensitive(false);
+                options.ignores_case = true;
                 break;
             case 'c':
-                options.set_case_sensitive(true);
+                options.ignores_case = false;
                 break;
             case 's':
                 break;
@@ -214,7 +210,7 @@ const compiled_pattern* pattern_of(call_context& in, std::string_view text,
                 prefix = "(?m)";
                 break;
             case 'q':
-                options.set_literal(true);
+                options.is_literal = true;
                 break;
             default:
                 (void)in.fail("invalid regular expression option: \"" + std::string(1, flag) +
@@ -222,12 +218,13 @@ const compiled_pattern* pattern_of(call_context& in, std::string_view text,
                 return nullptr;
         }
     }
-    made->made = std::make_unique<re2::RE2>(
-        options.literal() ? std::string(text) : prefix + in_re2_syntax(text), options);
-    if (!made->made->ok()) {
-        (void)in.fail("invalid regular expression: " + made->made->error());
+    auto compiled = base::regex::compile(
+        options.is_literal ? std::string(text) : prefix + in_re2_syntax(text), options);
+    if (!compiled) {
+        (void)in.fail("invalid regular expression: " + compiled.error().message);
         return nullptr;
     }
+    made->made = std::move(*compiled);
     const auto* out = made.get();
     *in.kept = std::move(made);
     return out;
@@ -237,23 +234,21 @@ template <bool Folds, bool Negates>
 bool match(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text(), Folds ? "i" : "");
     if (pattern == nullptr) return false;
-    result = boolean_datum(RE2::PartialMatch(of[0].text(), *pattern->made) != Negates);
+    result = boolean_datum(pattern->made.matches_part(of[0].text()) != Negates);
     return true;
 }
 
 struct found_match {
-    reused<std::vector<re2::StringPiece>> groups;  // the whole first
+    reused<std::vector<std::string_view>> groups;  // the whole first
     std::string_view operator[](std::size_t index) const {
         return {groups[index].data() == nullptr ? "" : groups[index].data(), groups[index].size()};
     }
     bool has(std::size_t index) const { return groups[index].data() != nullptr; }
 };
 // From byte `at` on.
-bool find_in(const re2::RE2& pattern, std::string_view text, std::size_t at, found_match& into) {
-    into.groups.assign(static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1, {});
-    return at <= text.size() &&
-           pattern.Match(text, at, text.size(), RE2::UNANCHORED, into.groups.data(),
-                         static_cast<int>(into.groups.size()));
+bool find_in(const base::regex& pattern, std::string_view text, std::size_t at, found_match& into) {
+    into.groups.resize(pattern.group_count() + 1);
+    return pattern.find(text, at, into.groups);
 }
 // Where the search goes on; behind an empty match one character further.
 std::size_t behind(const found_match& match, std::string_view text) {
@@ -285,14 +280,14 @@ void append_replacement(std::string_view with, const found_match& match, std::st
     }
 }
 
-bool replace(call_context& in, const datum* of, datum& result) {
+bool replace_matches(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text(), in.types.size() > 3 ? of[3].text() : "");
     if (pattern == nullptr) return false;
     const auto text = of[0].text();
     reused<std::string> out;
     std::size_t copied = 0;
     found_match match;
-    for (std::size_t at = 0; find_in(*pattern->made, text, at, match);) {
+    for (std::size_t at = 0; find_in(pattern->made, text, at, match);) {
         const auto begin = static_cast<std::size_t>(match[0].data() - text.data());
         out += text.substr(copied, begin - copied);
         append_replacement(of[2].text(), match, out);
@@ -300,7 +295,7 @@ bool replace(call_context& in, const datum* of, datum& result) {
         if (!pattern->is_global) break;
         at = behind(match, text);
     }
-    return give(in, out.append(text.substr(copied)), result);
+    return give_text(in, out.append(text.substr(copied)), result);
 }
 
 datum group_datum(const found_match& match, std::size_t index) {
@@ -312,7 +307,7 @@ bool part_by_pattern(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text());
     if (pattern == nullptr) return false;
     found_match match;
-    const bool is_found = find_in(*pattern->made, of[0].text(), 0, match);
+    const bool is_found = find_in(pattern->made, of[0].text(), 0, match);
     result = is_found ? group_datum(match, match.groups.size() > 1 ? 1 : 0) : null_datum();
     return true;
 }
@@ -322,7 +317,7 @@ bool first_match(call_context& in, const datum* of, datum& result) {
     if (pattern == nullptr) return false;
     if (pattern->is_global) return in.fail("regexp_match() does not support the \"global\" option");
     found_match match;
-    if (!find_in(*pattern->made, of[0].text(), 0, match)) {
+    if (!find_in(pattern->made, of[0].text(), 0, match)) {
         result = null_datum();
         return true;
     }
@@ -343,7 +338,7 @@ bool split(call_context& in, const datum* of, datum& result) {
     reused<std::vector<datum>> parts;
     std::size_t copied = 0;
     found_match match;
-    for (std::size_t at = 0; find_in(*pattern->made, text, at, match); at = behind(match, text)) {
+    for (std::size_t at = 0; find_in(pattern->made, text, at, match); at = behind(match, text)) {
         const auto begin = static_cast<std::size_t>(match[0].data() - text.data());
         // An empty match at the end of the part before it, or of the text, splits nothing.
         if (match[0].empty() && (begin == copied || begin == text.size())) continue;
@@ -357,13 +352,13 @@ bool split(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
-bool count(call_context& in, const datum* of, datum& result) {
+bool count_matches(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text());
     if (pattern == nullptr) return false;
     found_match match;
     result.integer = 0;
     const auto text = of[0].text();
-    for (std::size_t at = 0; find_in(*pattern->made, text, at, match); at = behind(match, text))
+    for (std::size_t at = 0; find_in(pattern->made, text, at, match); at = behind(match, text))
         ++result.integer;
     return true;
 }
@@ -372,7 +367,7 @@ bool is_like(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text(), in.types.size() > 2 ? of[2].text() : "");
     if (pattern == nullptr) return false;
     if (pattern->is_global) return in.fail("regexp_like() does not support the \"global\" option");
-    result = boolean_datum(RE2::PartialMatch(of[0].text(), *pattern->made));
+    result = boolean_datum(pattern->made.matches_part(of[0].text()));
     return true;
 }
 
@@ -380,22 +375,21 @@ bool whole_match(call_context& in, const datum* of, datum& result) {
     const auto* pattern = pattern_of(in, of[1].text());
     if (pattern == nullptr) return false;
     found_match match;
-    result = find_in(*pattern->made, of[0].text(), 0, match) ? text_datum(match[0]) : null_datum();
+    result = find_in(pattern->made, of[0].text(), 0, match) ? text_datum(match[0]) : null_datum();
     return true;
 }
 
 // Null: `in` has the error.
-const re2::RE2* named_pattern_of(call_context& in, std::string_view text) {
+const base::regex* named_pattern_of(call_context& in, std::string_view text) {
     const auto* pattern = pattern_of(in, text);
     if (pattern == nullptr) return nullptr;
-    if (!pattern->made->CapturingGroupNames().empty()) return pattern->made.get();
+    if (!pattern->made.group_names().empty()) return &pattern->made;
     (void)in.fail("parse_regex: the pattern has no named group; write (?<name>...)");
     return nullptr;
 }
 
 template <bool Tries>
 bool named_groups(call_context& in, const datum* of, datum& result) {
-    namespace data = connect::data;
     const auto* pattern = named_pattern_of(in, of[1].text());
     if (pattern == nullptr) return false;
     found_match match;
@@ -405,7 +399,7 @@ bool named_groups(call_context& in, const datum* of, datum& result) {
     reused<std::vector<json>> pairs;
     // Matched groups come last, so that they win where alternatives use the same name.
     for (const bool is_matched : {false, true}) {
-        for (const auto& [number, name] : pattern->CapturingGroupNames()) {
+        for (const auto& [number, name] : pattern->group_names()) {
             const auto group = static_cast<std::size_t>(number);
             if (match.has(group) != is_matched) continue;
             // The result can outlive the compiled pattern.
@@ -458,14 +452,14 @@ std::span<const function> pattern_functions() {
                        check_named_pattern),
         regex_function("try_parse_regex", {is, is}, {type_id::jsonb}, named_groups<true>,
                        check_named_pattern),
-        regex_function("regexp_replace", {is, is, is}, is, replace, check_pattern<3>),
-        regex_function("regexp_replace", {is, is, is, is}, is, replace, check_pattern<3>),
+        regex_function("regexp_replace", {is, is, is}, is, replace_matches, check_pattern<3>),
+        regex_function("regexp_replace", {is, is, is, is}, is, replace_matches, check_pattern<3>),
         regex_function("substring", {is, is}, is, part_by_pattern),
         regex_function("regexp_match", {is, is}, many, first_match),
         regex_function("regexp_match", {is, is, is}, many, first_match),
         regex_function("regexp_split_to_array", {is, is}, many, split),
         regex_function("regexp_split_to_array", {is, is, is}, many, split),
-        regex_function("regexp_count", {is, is}, {type_id::int4}, count),
+        regex_function("regexp_count", {is, is}, {type_id::int4}, count_matches),
     };
     return rows;
 }

@@ -7,6 +7,7 @@
 #include <limits>
 #include <vector>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/number_reader.hpp"
 
@@ -21,7 +22,8 @@ Real at(const datum* of, int index) {
     return static_cast<Real>(of[index].real);
 }
 
-bool give(call_context& in, double value, bool may_be_endless, bool may_be_zero, datum& result) {
+bool give_real(call_context& in, double value, bool may_be_endless, bool may_be_zero,
+               datum& result) {
     if (std::isinf(value) && !may_be_endless) return in.fail(overflow);
     if (value == 0 && !may_be_zero) return in.fail(underflow);
     result.real = value;
@@ -29,51 +31,47 @@ bool give(call_context& in, double value, bool may_be_endless, bool may_be_zero,
 }
 
 template <class Real>
-bool add(call_context& in, const datum* of, datum& result) {
+bool add_reals(call_context& in, const datum* of, datum& result) {
     const auto left = at<Real>(of, 0);
     const auto right = at<Real>(of, 1);
-    return give(in, left + right, std::isinf(left) || std::isinf(right), true, result);
+    return give_real(in, left + right, std::isinf(left) || std::isinf(right), true, result);
 }
 template <class Real>
-bool subtract(call_context& in, const datum* of, datum& result) {
+bool subtract_reals(call_context& in, const datum* of, datum& result) {
     const auto left = at<Real>(of, 0);
     const auto right = at<Real>(of, 1);
-    return give(in, left - right, std::isinf(left) || std::isinf(right), true, result);
+    return give_real(in, left - right, std::isinf(left) || std::isinf(right), true, result);
 }
 template <class Real>
-bool multiply(call_context& in, const datum* of, datum& result) {
+bool multiply_reals(call_context& in, const datum* of, datum& result) {
     const auto left = at<Real>(of, 0);
     const auto right = at<Real>(of, 1);
-    return give(in, left * right, std::isinf(left) || std::isinf(right), left == 0 || right == 0,
-                result);
+    return give_real(in, left * right, std::isinf(left) || std::isinf(right),
+                     left == 0 || right == 0, result);
 }
 template <class Real>
-bool divide(call_context& in, const datum* of, datum& result) {
+bool divide_reals(call_context& in, const datum* of, datum& result) {
     const auto left = at<Real>(of, 0);
     const auto right = at<Real>(of, 1);
     if (right == 0 && !std::isnan(left)) return in.fail("division by zero");
-    return give(in, left / right, std::isinf(left), left == 0 || std::isinf(right), result);
+    return give_real(in, left / right, std::isinf(left), left == 0 || std::isinf(right), result);
 }
-bool negate(call_context&, const datum* of, datum& result) {
+bool negate_real(call_context&, const datum* of, datum& result) {
     result.real = -of[0].real;
     return true;
 }
-bool same(call_context&, const datum* of, datum& result) {
-    result = of[0];
-    return true;
-}
-bool absolute(call_context&, const datum* of, datum& result) {
+bool absolute_real(call_context&, const datum* of, datum& result) {
     result.real = std::fabs(of[0].real);
     return true;
 }
 
 using one_argument = double (*)(double);
 template <one_argument Run>
-bool call(call_context&, const datum* of, datum& result) {
+bool call_real(call_context&, const datum* of, datum& result) {
     result.real = Run(of[0].real);
     return true;
 }
-double sign(double of) {
+double sign_of_real(double of) {
     return of > 0 ? 1 : of < 0 ? -1 : 0;
 }
 double degrees(double of) {
@@ -98,13 +96,13 @@ bool of_ratio(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
-bool square_root(call_context& in, const datum* of, datum& result) {
+bool real_square_root(call_context& in, const datum* of, datum& result) {
     if (of[0].real < 0) return in.fail("cannot take square root of a negative number");
     result.real = std::sqrt(of[0].real);
     return true;
 }
 template <one_argument Run>
-bool logarithm(call_context& in, const datum* of, datum& result) {
+bool real_logarithm(call_context& in, const datum* of, datum& result) {
     if (of[0].real == 0) return in.fail("cannot take logarithm of zero");
     if (of[0].real < 0) return in.fail("cannot take logarithm of a negative number");
     result.real = Run(of[0].real);
@@ -112,7 +110,7 @@ bool logarithm(call_context& in, const datum* of, datum& result) {
 }
 bool exponential(call_context& in, const datum* of, datum& result) {
     const auto exponent = of[0].real;
-    return give(in, std::exp(exponent), std::isinf(exponent), std::isinf(exponent), result);
+    return give_real(in, std::exp(exponent), std::isinf(exponent), std::isinf(exponent), result);
 }
 bool power(call_context& in, const datum* of, datum& result) {
     const auto base = of[0].real;
@@ -121,7 +119,7 @@ bool power(call_context& in, const datum* of, datum& result) {
     if (base < 0 && std::isfinite(exponent) && std::floor(exponent) != exponent)
         return in.fail("a negative number raised to a non-integer power yields a complex result");
     const bool is_endless = std::isinf(base) || std::isinf(exponent);
-    return give(in, std::pow(base, exponent), is_endless, is_endless || base == 0, result);
+    return give_real(in, std::pow(base, exponent), is_endless, is_endless || base == 0, result);
 }
 bool arc_tangent(call_context&, const datum* of, datum& result) {
     result.real = std::atan2(of[0].real, of[1].real);
@@ -145,7 +143,7 @@ bool is_between_two(const char* text, Real value) {
 
 // %g with as many digits as are needed; from 15 digits on (6 of a real) with an exponent.
 template <class Real>
-bool text_of(call_context& in, const datum* of, datum& result) {
+bool text_of_real(call_context& in, const datum* of, datum& result) {
     const auto value = at<Real>(of, 0);
     if (!std::isfinite(value)) {
         result = text_datum(std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity");
@@ -177,7 +175,7 @@ bool text_of(call_context& in, const datum* of, datum& result) {
 template <class Real>
 bool real_of_text(call_context& in, const datum* of, datum& result) {
     const auto* name = sizeof(Real) == 4 ? "real" : "double precision";
-    const std::string_view text(without_blanks(of[0].text()));
+    const std::string_view text(base::trim(of[0].text(), base::c_whitespace));
     Real value = 0;
     const auto error = read_number(text, value);
     if (error == number_error::range)
@@ -199,7 +197,7 @@ bool float_of_integer(call_context&, const datum* of, datum& result) {
 }
 bool float_of_double(call_context& in, const datum* of, datum& result) {
     const auto value = static_cast<float>(of[0].real);
-    return give(in, value, std::isinf(of[0].real), of[0].real == 0, result);
+    return give_real(in, value, std::isinf(of[0].real), of[0].real == 0, result);
 }
 
 // Halves to the even neighbour.
@@ -220,14 +218,14 @@ bool integer_of_real(call_context& in, const datum* of, datum& result) {
 template <class Real>
 void add_arithmetic(type_id id, std::vector<function>& into) {
     const type is = {id};
-    into.push_back(make_function("+", {is, is}, is, add<Real>));
-    into.push_back(make_function("-", {is, is}, is, subtract<Real>));
-    into.push_back(make_function("*", {is, is}, is, multiply<Real>));
-    into.push_back(make_function("/", {is, is}, is, divide<Real>));
-    into.push_back(make_function("-", {is}, is, negate));
-    into.push_back(make_function("+", {is}, is, same));
-    into.push_back(make_function("@", {is}, is, absolute));
-    into.push_back(make_function("abs", {is}, is, absolute));
+    into.push_back(make_function("+", {is, is}, is, add_reals<Real>));
+    into.push_back(make_function("-", {is, is}, is, subtract_reals<Real>));
+    into.push_back(make_function("*", {is, is}, is, multiply_reals<Real>));
+    into.push_back(make_function("/", {is, is}, is, divide_reals<Real>));
+    into.push_back(make_function("-", {is}, is, negate_real));
+    into.push_back(make_function("+", {is}, is, first_argument));
+    into.push_back(make_function("@", {is}, is, absolute_real));
+    into.push_back(make_function("abs", {is}, is, absolute_real));
 }
 
 }  // namespace
@@ -239,18 +237,30 @@ std::span<const function> real_functions() {
         add_arithmetic<double>(type_id::float8, out);
         constexpr type is = {type_id::float8};
         const std::pair<std::string_view, call_function> of_one[] = {
-            {"ceil", call<std::ceil>},      {"ceiling", call<std::ceil>},
-            {"floor", call<std::floor>},    {"round", call<std::rint>},
-            {"trunc", call<std::trunc>},    {"sign", call<sign>},
-            {"sqrt", square_root},          {"|/", square_root},
-            {"cbrt", call<std::cbrt>},      {"||/", call<std::cbrt>},
-            {"exp", exponential},           {"ln", logarithm<std::log>},
-            {"log", logarithm<std::log10>}, {"log10", logarithm<std::log10>},
-            {"degrees", call<degrees>},     {"radians", call<radians>},
-            {"sin", angle<std::sin>},       {"cos", angle<std::cos>},
-            {"tan", angle<std::tan>},       {"asin", of_ratio<std::asin>},
-            {"acos", of_ratio<std::acos>},  {"atan", call<std::atan>},
-            {"sinh", call<std::sinh>},      {"tanh", call<std::tanh>},
+            {"ceil", call_real<std::ceil>},
+            {"ceiling", call_real<std::ceil>},
+            {"floor", call_real<std::floor>},
+            {"round", call_real<std::rint>},
+            {"trunc", call_real<std::trunc>},
+            {"sign", call_real<sign_of_real>},
+            {"sqrt", real_square_root},
+            {"|/", real_square_root},
+            {"cbrt", call_real<std::cbrt>},
+            {"||/", call_real<std::cbrt>},
+            {"exp", exponential},
+            {"ln", real_logarithm<std::log>},
+            {"log", real_logarithm<std::log10>},
+            {"log10", real_logarithm<std::log10>},
+            {"degrees", call_real<degrees>},
+            {"radians", call_real<radians>},
+            {"sin", angle<std::sin>},
+            {"cos", angle<std::cos>},
+            {"tan", angle<std::tan>},
+            {"asin", of_ratio<std::asin>},
+            {"acos", of_ratio<std::acos>},
+            {"atan", call_real<std::atan>},
+            {"sinh", call_real<std::sinh>},
+            {"tanh", call_real<std::tanh>},
         };
         for (const auto& [name, run] : of_one)
             out.push_back(make_function(name, {is}, is, run));
@@ -270,8 +280,8 @@ std::span<const cast> real_casts() {
     static constexpr cast rows[] = {
         {id::text, id::float4, cast_context::written, real_of_text<float>},
         {id::text, id::float8, cast_context::written, real_of_text<double>},
-        {id::float4, id::text, assignment, text_of<float>},
-        {id::float8, id::text, assignment, text_of<double>},
+        {id::float4, id::text, assignment, text_of_real<float>},
+        {id::float8, id::text, assignment, text_of_real<double>},
         {id::float4, id::float8, implicit, nullptr},
         {id::float8, id::float4, assignment, float_of_double},
         {id::int2, id::float4, implicit, float_of_integer},

@@ -3,6 +3,8 @@
 #include <cwctype>
 #include <limits>
 
+#include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/functions/array_text.hpp"
@@ -15,10 +17,6 @@ namespace {
 // A text larger than that would hold up the others.
 constexpr std::int64_t bytes_max = 256 << 20;
 
-bool give(call_context& in, const std::string& made, datum& result) {
-    result = text_datum(in.memory.copy(made));
-    return true;
-}
 bool too_long(call_context& in) {
     return in.fail("requested length too large");
 }
@@ -29,13 +27,13 @@ bool text_of(call_context& in, type is, const datum& of, datum& result) {
     if (is == text_type || is == unknown_type) return true;
     if (is.is_array) {
         reused<std::string> out;
-        return append_array(in, is.element(), of, out) && give(in, out, result);
+        return append_array(in, is.element(), of, out) && give_text(in, out, result);
     }
     const auto* found = find_cast(is.id, type_id::text);
     return found != nullptr ? found->run(in, &of, result) : in.fail("it has no text");
 }
 
-bool join(call_context& in, const datum* of, datum& result) {
+bool join_texts(call_context& in, const datum* of, datum& result) {
     datum left;
     datum right;
     if (!text_of(in, in.types[0], of[0], left) || !text_of(in, in.types[1], of[1], right))
@@ -64,19 +62,17 @@ bool change_case(call_context& in, const datum* of, datum& result) {
     for (std::size_t index = 0; index < text.size(); ++index) {
         const char each = text[index];
         is_plain = is_plain && static_cast<signed char>(each) >= 0;
-        const bool changes =
-            Change == towupper_l ? each >= 'a' && each <= 'z' : each >= 'A' && each <= 'Z';
-        room[index] = static_cast<char>(changes ? each ^ 0x20 : each);
+        room[index] = Change == towupper_l ? base::upper(each) : base::lower(each);
     }
     result = text_datum({room.data(), room.size()});
     if (is_plain) return true;
     reused<std::string> out;
     for (auto rest = text; !rest.empty();) {
         const auto character = first_character(rest);
-        append_code(static_cast<char32_t>(Change(code_of(character), unicode())), out);
+        base::append_utf8(out, static_cast<std::uint32_t>(Change(code_of(character), unicode())));
         rest.remove_prefix(character.size());
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 bool capitalize(call_context& in, const datum* of, datum& result) {
@@ -86,11 +82,11 @@ bool capitalize(call_context& in, const datum* of, datum& result) {
         const auto character = first_character(rest);
         const auto code = static_cast<wint_t>(code_of(character));
         const auto changed = is_within ? towlower_l(code, unicode()) : towupper_l(code, unicode());
-        append_code(static_cast<char32_t>(changed), out);
+        base::append_utf8(out, static_cast<std::uint32_t>(changed));
         is_within = iswalnum_l(code, unicode()) != 0;
         rest.remove_prefix(character.size());
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 // ---- parts -------------------------------------------------------------------------------------
@@ -164,7 +160,7 @@ bool pad(call_context& in, const datum* of, datum& result) {
         fill += character;
         rest.remove_prefix(character.size());
     }
-    return give(in, Left ? fill.append(text) : fill.insert(0, text), result);
+    return give_text(in, Left ? fill.append(text) : fill.insert(0, text), result);
 }
 
 enum class side : std::uint8_t { front, back, both };
@@ -221,7 +217,7 @@ bool replace(call_context& in, const datum* of, datum& result) {
         text.remove_prefix(found + from.size());
         if (std::ssize(out) > bytes_max) return too_long(in);
     }
-    return give(in, out.append(text), result);
+    return give_text(in, out.append(text), result);
 }
 
 bool translate(call_context& in, const datum* of, datum& result) {
@@ -243,7 +239,7 @@ bool translate(call_context& in, const datum* of, datum& result) {
         const auto to = of[2].text();
         out += first_character(to.substr(byte_of_character(to, place - 1)));
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 // From 1; from the end where the number is negative.
@@ -279,7 +275,7 @@ bool repeat(call_context& in, const datum* of, datum& result) {
     reused<std::string> out;
     for (auto left = of[0].size == 0 ? 0 : times; left > 0; --left)
         out += of[0].text();
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 bool reverse(call_context& in, const datum* of, datum& result) {
@@ -290,7 +286,7 @@ bool reverse(call_context& in, const datum* of, datum& result) {
         character.copy(out.data() + rest.size() - character.size(), character.size());
         rest.remove_prefix(character.size());
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 bool code_of_first(call_context&, const datum* of, datum& result) {
@@ -306,8 +302,8 @@ bool character_of(call_context& in, const datum* of, datum& result) {
     if (code > last || is_half)
         return in.fail("requested character not valid for encoding: " + std::to_string(code));
     reused<std::string> out;
-    append_code(static_cast<char32_t>(code), out);
-    return give(in, out, result);
+    base::append_utf8(out, static_cast<std::uint32_t>(code));
+    return give_text(in, out, result);
 }
 
 // overlay(text PLACING other FROM start [FOR count])
@@ -321,7 +317,7 @@ bool overlay(call_context& in, const datum* of, datum& result) {
         return in.fail("integer out of range");
     reused<std::string> out;
     out.append(between(of[0].text(), 0, start - 1)).append(of[1].text());
-    return give(in, out.append(between(of[0].text(), start + count - 1, of[0].size)), result);
+    return give_text(in, out.append(between(of[0].text(), start + count - 1, of[0].size)), result);
 }
 
 // A value as Postgres prints it. Unlike the cast to text, this gives t and f for booleans.
@@ -350,7 +346,7 @@ void append_quoted(std::string_view text, char style, std::string& to) {
 bool quote_literal(call_context& in, const datum* of, datum& result) {
     reused<std::string> out;
     append_quoted(of[0].text(), 'L', out);
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 // What follows a % in format(): [position$][-][width]style
@@ -363,7 +359,7 @@ struct format_specifier {
 format_specifier take_specifier(std::string_view& rest) {
     const auto number = [&] {
         std::int64_t out = 0;
-        for (; !rest.empty() && rest[0] >= '0' && rest[0] <= '9'; rest.remove_prefix(1))
+        for (; !rest.empty() && base::is_digit(rest[0]); rest.remove_prefix(1))
             out = std::min(out * 10 + (rest[0] - '0'), bytes_max);
         return static_cast<std::size_t>(out);
     };
@@ -418,7 +414,7 @@ bool format(call_context& in, const datum* of, datum& result) {
         if (size < next.width)
             out.insert(next.is_left_aligned ? out.size() : begin, next.width - size, ' ');
     }
-    return give(in, out.append(rest), result);
+    return give_text(in, out.append(rest), result);
 }
 
 // Nulls are left out.
@@ -430,7 +426,7 @@ bool concat(call_context& in, const datum* of, datum& result) {
         if (!output_of(in, in.types[index], of[index], each)) return false;
         out += each.text();
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 bool concat_with(call_context& in, const datum* of, datum& result) {
     if (of[0].is_null) {
@@ -446,7 +442,7 @@ bool concat_with(call_context& in, const datum* of, datum& result) {
         if (!std::exchange(is_first, false)) out += of[0].text();
         out += each.text();
     }
-    return give(in, out, result);
+    return give_text(in, out, result);
 }
 
 // varchar(n) cuts what is too long, as an explicit cast does.
@@ -456,7 +452,7 @@ bool cut(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
-constexpr function null_taking(function of) {
+constexpr function variadic_over_any(function of) {
     of.is_strict = false;
     of.is_variadic = true;
     of.mixes_types = true;
@@ -471,9 +467,9 @@ std::span<const function> text_functions() {
     constexpr type any = {type_id::any};
     constexpr type scalar = {type_id::scalar};
     static constexpr function rows[] = {
-        make_function("||", {is, is}, is, join),
-        make_function("||", {scalar, is}, is, join),
-        make_function("||", {is, scalar}, is, join),
+        make_function("||", {is, is}, is, join_texts),
+        make_function("||", {scalar, is}, is, join_texts),
+        make_function("||", {is, scalar}, is, join_texts),
         make_function("lower", {is}, is, change_case<towlower_l>),
         make_function("upper", {is}, is, change_case<towupper_l>),
         make_function("initcap", {is}, is, capitalize),
@@ -509,9 +505,9 @@ std::span<const function> text_functions() {
         make_function("reverse", {is}, is, reverse),
         make_function("ascii", {is}, whole, code_of_first),
         make_function("chr", {whole}, is, character_of),
-        null_taking(make_function("concat", {any}, is, concat)),
-        null_taking(make_function("concat_ws", {is, any}, is, concat_with)),
-        null_taking(make_function("format", {is, any}, is, format)),
+        variadic_over_any(make_function("concat", {any}, is, concat)),
+        variadic_over_any(make_function("concat_ws", {is, any}, is, concat_with)),
+        variadic_over_any(make_function("format", {is, any}, is, format)),
         make_function("format", {is}, is, format),
         make_function("quote_literal", {is}, is, quote_literal),
         make_function("overlay", {is, is, whole}, is, overlay),

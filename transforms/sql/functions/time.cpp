@@ -16,7 +16,7 @@ constexpr type timestamp = {type_id::timestamp};
 constexpr type timestamptz = {type_id::timestamptz};
 constexpr type interval = {type_id::interval};
 constexpr type real = {type_id::float8};
-constexpr type whole = {type_id::int4};
+constexpr type int4 = {type_id::int4};
 
 bool out_of_range(call_context& in, std::string_view what) {
     return in.fail(std::string(what) + " out of range");
@@ -101,10 +101,6 @@ bool interval_of_text(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
-bool give_text(call_context& in, const std::string& text, datum& result) {
-    result = text_datum(in.memory.copy(text));
-    return true;
-}
 bool text_of_date_value(call_context& in, const datum* of, datum& result) {
     return give_text(in, text_of_date(of[0].integer), result);
 }
@@ -146,7 +142,7 @@ bool interval_of_time(call_context&, const datum* of, datum& result) {
     return true;
 }
 std::int64_t within_day(std::int64_t time) {
-    return (time % day_us + day_us) % day_us;
+    return base::floor_modulo(time, day_us);
 }
 bool time_of_interval(call_context&, const datum* of, datum& result) {
     result.integer = within_day(of[0].integer);
@@ -189,12 +185,13 @@ bool shifted(call_context& in, std::int64_t moment, const datum& by, int sign, d
     if (is_endless(moment)) return true;
     auto [days, time] = split_moment(moment);
     if (by.months != 0) {
-        auto date_parts = date_of(days);
+        auto date_parts = base::date_of_days(days);
         const auto months =
             date_parts.year * 12 + date_parts.month - 1 + std::int64_t{by.months} * sign;
-        const auto year = months / 12 - (months % 12 < 0 ? 1 : 0);
+        const auto year = base::floor_divide(months, 12);
         const auto month = static_cast<int>(months - year * 12) + 1;
-        days = days_of(year, month, std::min(date_parts.day, days_in_month(year, month)));
+        days = base::days_of_date(year, month,
+                                  std::min(date_parts.day, base::days_in_month(year, month)));
         if (days < first_day || days >= end_of_days) return out_of_range(in, "timestamp");
     }
     days += std::int64_t{by.days} * sign;
@@ -243,7 +240,7 @@ bool interval_and_interval(call_context& in, const datum* of, datum& result) {
                          __int128{of[0].days} + Sign * __int128{of[1].days},
                          __int128{of[0].integer} + Sign * __int128{of[1].integer}, result);
 }
-bool negate(call_context& in, const datum* of, datum& result) {
+bool negate_interval(call_context& in, const datum* of, datum& result) {
     return give_interval(in, -__int128{of[0].months}, -__int128{of[0].days},
                          -__int128{of[0].integer}, result);
 }
@@ -252,7 +249,7 @@ double to_microseconds(double seconds) {
     return std::rint(seconds * 1e6) / 1e6;
 }
 // What is left of a month is days of 30 to it, what is left of a day is time.
-bool scaled(call_context& in, const datum& of, double by, bool divides, datum& result) {
+bool scale_interval(call_context& in, const datum& of, double by, bool divides, datum& result) {
     const auto times = [&](double value) { return divides ? value / by : value * by; };
     const auto months = times(of.months);
     const auto days = times(of.days);
@@ -275,29 +272,21 @@ bool scaled(call_context& in, const datum& of, double by, bool divides, datum& r
                          result);
 }
 bool interval_times(call_context& in, const datum* of, datum& result) {
-    return scaled(in, of[0], of[1].real, false, result);
+    return scale_interval(in, of[0], of[1].real, false, result);
 }
 bool times_interval(call_context& in, const datum* of, datum& result) {
-    return scaled(in, of[1], of[0].real, false, result);
+    return scale_interval(in, of[1], of[0].real, false, result);
 }
 bool interval_by(call_context& in, const datum* of, datum& result) {
     if (of[1].real == 0) return in.fail("division by zero");
-    return scaled(in, of[0], of[1].real, true, result);
+    return scale_interval(in, of[0], of[1].real, true, result);
 }
 
-// A month counts as 30 days, a day as 24 hours.
-__int128 length_of(const datum& of) {
-    return (__int128{of.months} * 30 + of.days) * day_us + of.integer;
-}
-enum class wanted : std::uint8_t { equal, unequal, less, less_or_equal, greater, greater_or_equal };
-template <wanted What>
-bool compare(call_context&, const datum* of, datum& result) {
-    const auto left = length_of(of[0]);
-    const auto right = length_of(of[1]);
-    const bool is[] = {left == right, left != right, left<right, left <= right, left> right,
-                       left >= right};
-    result = boolean_datum(is[static_cast<std::size_t>(What)]);
-    return true;
+template <order_test Test>
+bool compare_intervals(call_context&, const datum* of, datum& result) {
+    const auto left = interval_length(of[0]);
+    const auto right = interval_length(of[1]);
+    return give_comparison<Test>(left < right ? -1 : left > right ? 1 : 0, result);
 }
 
 bool justify_hours(call_context& in, const datum* of, datum& result) {
@@ -332,8 +321,8 @@ bool age(call_context& in, const datum* of, datum& result) {
     const bool is_negative = of[0].integer < of[1].integer;
     const auto later = split_moment(std::max(of[0].integer, of[1].integer));
     const auto earlier = split_moment(std::min(of[0].integer, of[1].integer));
-    const auto to = date_of(later.days);
-    const auto from = date_of(earlier.days);
+    const auto to = base::date_of_days(later.days);
+    const auto from = base::date_of_days(earlier.days);
     auto time = later.time_us - earlier.time_us;
     auto days = std::int64_t{to.day} - from.day;
     auto months = (to.year - from.year) * 12 + to.month - from.month;
@@ -342,7 +331,7 @@ bool age(call_context& in, const datum* of, datum& result) {
         --days;
     }
     for (; days < 0; --months)
-        days += days_in_month(from.year, from.month);
+        days += base::days_in_month(from.year, from.month);
     if (!is_negative) return give_interval(in, months, days, time, result);
     return give_interval(in, -months, -days, -time, result);
 }
@@ -359,7 +348,7 @@ bool bin(call_context& in, const datum* of, datum& result) {
     if (is_endless(of[2].integer)) return out_of_range(in, "origin");
     if (of[0].months != 0)
         return in.fail("timestamps cannot be binned into intervals containing months or years");
-    const auto stride = length_of(of[0]);
+    const auto stride = interval_length(of[0]);
     if (stride <= 0) return in.fail("stride must be greater than zero");
     const auto rest = (__int128{of[1].integer} - of[2].integer) % stride;
     return give_moment(in, of[1].integer - (rest < 0 ? rest + stride : rest), result);
@@ -372,7 +361,7 @@ bool with_precision(call_context& in, const datum* of, datum& result) {
     std::int64_t unit = 1;
     for (auto digits = std::max<std::int64_t>(of[1].integer, 0); digits < 6; ++digits)
         unit *= 10;
-    const auto origin = days_of(2000, 1, 1) * day_us;
+    const auto origin = base::days_of_date(2000, 1, 1) * day_us;
     const auto since = __int128{of[0].integer} - origin;
     return give_moment(in, (since + (since < 0 ? -unit : unit) / 2) / unit * unit + origin, result);
 }
@@ -392,9 +381,9 @@ bool make_date(call_context& in, const datum* of, datum& result) {
     const auto year = of[0].integer < 0 ? of[0].integer + 1 : of[0].integer;
     const bool fits = of[0].integer != 0 && of[1].integer >= 1 && of[1].integer <= 12 &&
                       of[2].integer >= 1 &&
-                      of[2].integer <= days_in_month(year, static_cast<int>(of[1].integer));
+                      of[2].integer <= base::days_in_month(year, static_cast<int>(of[1].integer));
     if (!fits) return in.fail("date field value out of range");
-    return give_date(in, days_of(year, of[1].integer, of[2].integer), result);
+    return give_date(in, base::days_of_date(year, of[1].integer, of[2].integer), result);
 }
 bool make_time(call_context& in, const datum* of, datum& result) {
     const auto seconds = std::rint(of[2].real * 1e6) / 1e6;
@@ -450,7 +439,7 @@ std::optional<std::int32_t> fixed_offset(std::string_view name) {
 bool to_zone(call_context& in, const datum* of, datum& result) {
     result.integer = of[1].integer;
     if (is_endless(of[1].integer)) return true;
-    const auto seconds = of[1].integer / second_us - (of[1].integer % second_us < 0 ? 1 : 0);
+    const auto seconds = base::floor_divide(of[1].integer, second_us);
     auto offset = fixed_offset(of[0].text());
     if (!offset) {
         const auto zone = zone_named(of[0].text());
@@ -466,7 +455,7 @@ bool from_zone(call_context& in, const datum* of, datum& result) {
         return give_moment(in, __int128{of[1].integer} - __int128{*offset} * second_us, result);
     const auto zone = zone_named(of[0].text());
     if (!zone) return in.fail("time zone \"" + std::string(of[0].text()) + "\" not recognized");
-    const auto seconds = of[1].integer / second_us - (of[1].integer % second_us < 0 ? 1 : 0);
+    const auto seconds = base::floor_divide(of[1].integer, second_us);
     const auto moment = zone->time_of(seconds);
     return give_moment(in, __int128{moment} * second_us + (of[1].integer - seconds * second_us),
                        result);
@@ -481,10 +470,10 @@ constexpr function changing(function of) {
 
 std::span<const function> time_functions() {
     static constexpr function rows[] = {
-        make_function("+", {date, whole}, date, date_plus_days),
-        make_function("+", {whole, date}, date, days_plus_date),
-        make_function("-", {date, whole}, date, date_minus_days),
-        make_function("-", {date, date}, whole, date_minus_date),
+        make_function("+", {date, int4}, date, date_plus_days),
+        make_function("+", {int4, date}, date, days_plus_date),
+        make_function("-", {date, int4}, date, date_minus_days),
+        make_function("-", {date, date}, int4, date_minus_date),
         make_function("+", {date, time_of_day}, timestamp, date_plus_time),
         make_function("+", {time_of_day, date}, timestamp, time_plus_date),
         make_function("+", {date, interval}, timestamp, date_and_interval<1>),
@@ -504,16 +493,21 @@ std::span<const function> time_functions() {
         make_function("-", {time_of_day, time_of_day}, interval, time_minus_time),
         make_function("+", {interval, interval}, interval, interval_and_interval<1>),
         make_function("-", {interval, interval}, interval, interval_and_interval<-1>),
-        make_function("-", {interval}, interval, negate),
+        make_function("-", {interval}, interval, negate_interval),
         make_function("*", {interval, real}, interval, interval_times),
         make_function("*", {real, interval}, interval, times_interval),
         make_function("/", {interval, real}, interval, interval_by),
-        make_function("=", {interval, interval}, boolean_type, compare<wanted::equal>),
-        make_function("<>", {interval, interval}, boolean_type, compare<wanted::unequal>),
-        make_function("<", {interval, interval}, boolean_type, compare<wanted::less>),
-        make_function("<=", {interval, interval}, boolean_type, compare<wanted::less_or_equal>),
-        make_function(">", {interval, interval}, boolean_type, compare<wanted::greater>),
-        make_function(">=", {interval, interval}, boolean_type, compare<wanted::greater_or_equal>),
+        make_function("=", {interval, interval}, boolean_type,
+                      compare_intervals<order_test::equal>),
+        make_function("<>", {interval, interval}, boolean_type,
+                      compare_intervals<order_test::unequal>),
+        make_function("<", {interval, interval}, boolean_type, compare_intervals<order_test::less>),
+        make_function("<=", {interval, interval}, boolean_type,
+                      compare_intervals<order_test::less_or_equal>),
+        make_function(">", {interval, interval}, boolean_type,
+                      compare_intervals<order_test::greater>),
+        make_function(">=", {interval, interval}, boolean_type,
+                      compare_intervals<order_test::greater_or_equal>),
         make_function("justify_hours", {interval}, interval, justify_hours),
         make_function("justify_days", {interval}, interval, justify_days),
         make_function("age", {timestamp, timestamp}, interval, age),
@@ -523,18 +517,18 @@ std::span<const function> time_functions() {
         make_function("isfinite", {timestamptz}, boolean_type, is_finite_moment),
         make_function("isfinite", {interval}, boolean_type, always_finite),
         make_function("date", {timestamptz}, date, date_of_moment),
-        make_function("make_date", {whole, whole, whole}, date, make_date),
-        make_function("make_time", {whole, whole, real}, time_of_day, make_time),
-        make_function("make_timestamp", {whole, whole, whole, whole, whole, real}, timestamp,
+        make_function("make_date", {int4, int4, int4}, date, make_date),
+        make_function("make_time", {int4, int4, real}, time_of_day, make_time),
+        make_function("make_timestamp", {int4, int4, int4, int4, int4, real}, timestamp,
                       make_moment),
         make_function("to_timestamp", {real}, timestamptz, moment_of_seconds),
         make_function("timezone", {text_type, timestamptz}, timestamp, to_zone),
         make_function("timezone", {text_type, timestamp}, timestamptz, from_zone),
         make_function("date_bin", {interval, timestamp, timestamp}, timestamp, bin),
         make_function("date_bin", {interval, timestamptz, timestamptz}, timestamptz, bin),
-        make_function("(timestamp without time zone)", {timestamp, whole}, timestamp,
+        make_function("(timestamp without time zone)", {timestamp, int4}, timestamp,
                       with_precision),
-        make_function("(timestamp with time zone)", {timestamptz, whole}, timestamptz,
+        make_function("(timestamp with time zone)", {timestamptz, int4}, timestamptz,
                       with_precision),
         changing(make_function("age", {timestamptz}, interval, age_today)),
         changing(make_function("now", {}, timestamptz, now)),

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/moment.hpp"
@@ -40,64 +41,60 @@ struct field_name {
     std::string_view name;
     field of;
 };
-constexpr field_name names[] = {{"microseconds", field::microseconds},
-                                {"microsecond", field::microseconds},
-                                {"usec", field::microseconds},
-                                {"us", field::microseconds},
-                                {"milliseconds", field::milliseconds},
-                                {"millisecond", field::milliseconds},
-                                {"msec", field::milliseconds},
-                                {"ms", field::milliseconds},
-                                {"second", field::second},
-                                {"seconds", field::second},
-                                {"sec", field::second},
-                                {"s", field::second},
-                                {"minute", field::minute},
-                                {"minutes", field::minute},
-                                {"min", field::minute},
-                                {"m", field::minute},
-                                {"hour", field::hour},
-                                {"hours", field::hour},
-                                {"h", field::hour},
-                                {"hr", field::hour},
-                                {"day", field::day},
-                                {"days", field::day},
-                                {"d", field::day},
-                                {"week", field::week},
-                                {"weeks", field::week},
-                                {"w", field::week},
-                                {"month", field::month},
-                                {"months", field::month},
-                                {"mon", field::month},
-                                {"quarter", field::quarter},
-                                {"qtr", field::quarter},
-                                {"year", field::year},
-                                {"years", field::year},
-                                {"y", field::year},
-                                {"decade", field::decade},
-                                {"decades", field::decade},
-                                {"century", field::century},
-                                {"centuries", field::century},
-                                {"c", field::century},
-                                {"millennium", field::millennium},
-                                {"millennia", field::millennium},
-                                {"epoch", field::epoch},
-                                {"dow", field::dow},
-                                {"isodow", field::isodow},
-                                {"doy", field::doy},
-                                {"isoyear", field::isoyear},
-                                {"julian", field::julian},
-                                {"timezone", field::timezone},
-                                {"timezone_hour", field::timezone_hour},
-                                {"timezone_minute", field::timezone_minute}};
+constexpr field_name field_names[] = {{"microseconds", field::microseconds},
+                                      {"microsecond", field::microseconds},
+                                      {"usec", field::microseconds},
+                                      {"us", field::microseconds},
+                                      {"milliseconds", field::milliseconds},
+                                      {"millisecond", field::milliseconds},
+                                      {"msec", field::milliseconds},
+                                      {"ms", field::milliseconds},
+                                      {"second", field::second},
+                                      {"seconds", field::second},
+                                      {"sec", field::second},
+                                      {"s", field::second},
+                                      {"minute", field::minute},
+                                      {"minutes", field::minute},
+                                      {"min", field::minute},
+                                      {"m", field::minute},
+                                      {"hour", field::hour},
+                                      {"hours", field::hour},
+                                      {"h", field::hour},
+                                      {"hr", field::hour},
+                                      {"day", field::day},
+                                      {"days", field::day},
+                                      {"d", field::day},
+                                      {"week", field::week},
+                                      {"weeks", field::week},
+                                      {"w", field::week},
+                                      {"month", field::month},
+                                      {"months", field::month},
+                                      {"mon", field::month},
+                                      {"quarter", field::quarter},
+                                      {"qtr", field::quarter},
+                                      {"year", field::year},
+                                      {"years", field::year},
+                                      {"y", field::year},
+                                      {"decade", field::decade},
+                                      {"decades", field::decade},
+                                      {"century", field::century},
+                                      {"centuries", field::century},
+                                      {"c", field::century},
+                                      {"millennium", field::millennium},
+                                      {"millennia", field::millennium},
+                                      {"epoch", field::epoch},
+                                      {"dow", field::dow},
+                                      {"isodow", field::isodow},
+                                      {"doy", field::doy},
+                                      {"isoyear", field::isoyear},
+                                      {"julian", field::julian},
+                                      {"timezone", field::timezone},
+                                      {"timezone_hour", field::timezone_hour},
+                                      {"timezone_minute", field::timezone_minute}};
 
 field field_named(std::string_view text) {
-    std::string lower(text);
-    std::ranges::transform(lower, lower.begin(), [](char each) {
-        return each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
-    });
-    const auto* found = std::ranges::find(names, lower, &field_name::name);
-    return found == std::end(names) ? field::none : found->of;
+    const auto* found = std::ranges::find(field_names, base::lower(text), &field_name::name);
+    return found == std::end(field_names) ? field::none : found->of;
 }
 
 // The last field name at one place in a program, which is usually the only one.
@@ -120,21 +117,6 @@ bool unknown_field(call_context& in, std::string_view name, std::string_view typ
                    std::string(type_name));
 }
 
-int weekday_of(std::int64_t days) {  // 0 Sunday
-    return static_cast<int>(((days + 4) % 7 + 7) % 7);
-}
-
-struct iso_week {
-    std::int64_t year = 0;
-    std::int64_t week = 0;
-};
-// The week belongs to the year of its Thursday.
-iso_week week_of(std::int64_t days) {
-    const auto thursday = days - (weekday_of(days) + 6) % 7 + 3;
-    const auto year = date_of(thursday).year;
-    return {.year = year, .week = (thursday - days_of(year, 1, 1)) / 7 + 1};
-}
-
 datum with_scale(std::int64_t value, std::int16_t scale) {
     auto out = decimal_of(value);
     out.scale = scale;
@@ -155,7 +137,7 @@ std::int64_t decade_of(std::int64_t year) {
 }
 
 std::optional<datum> part_of_day(field of, std::int64_t days) {
-    const auto date = date_of(days);
+    const auto date = base::date_of_days(days);
     const auto give = [](std::int64_t value) { return std::optional(decimal_of(value)); };
     switch (of) {
         case field::day:
@@ -173,15 +155,15 @@ std::optional<datum> part_of_day(field of, std::int64_t days) {
         case field::millennium:
             return give(hundreds_of(date.year, 1000));
         case field::week:
-            return give(week_of(days).week);
+            return give(iso_week_of(days).week);
         case field::isoyear:
-            return give(shown_year(week_of(days).year));
+            return give(shown_year(iso_week_of(days).year));
         case field::dow:
-            return give(weekday_of(days));
+            return give(base::weekday_of_days(days));
         case field::isodow:
-            return give((weekday_of(days) + 6) % 7 + 1);
+            return give((base::weekday_of_days(days) + 6) % 7 + 1);
         case field::doy:
-            return give(days - days_of(date.year, 1, 1) + 1);
+            return give(days - base::days_of_date(date.year, 1, 1) + 1);
         default:
             return std::nullopt;
     }
@@ -361,25 +343,25 @@ bool real_part_of_interval(call_context& in, const datum* of, datum& result) {
 
 // The first day of the field's unit that has this day.
 std::int64_t cut_day(field to, std::int64_t days) {
-    const auto date = date_of(days);
+    const auto date = base::date_of_days(days);
     const auto floor_to = [](std::int64_t value, std::int64_t size) {
-        return (value / size - (value % size < 0 ? 1 : 0)) * size;
+        return base::floor_divide(value, size) * size;
     };
     switch (to) {
         case field::week:
-            return days - (weekday_of(days) + 6) % 7;
+            return days - (base::weekday_of_days(days) + 6) % 7;
         case field::month:
-            return days_of(date.year, date.month, 1);
+            return base::days_of_date(date.year, date.month, 1);
         case field::quarter:
-            return days_of(date.year, (date.month - 1) / 3 * 3 + 1, 1);
+            return base::days_of_date(date.year, (date.month - 1) / 3 * 3 + 1, 1);
         case field::year:
-            return days_of(date.year, 1, 1);
+            return base::days_of_date(date.year, 1, 1);
         case field::decade:
-            return days_of(floor_to(date.year, 10), 1, 1);
+            return base::days_of_date(floor_to(date.year, 10), 1, 1);
         case field::century:
-            return days_of(floor_to(date.year - 1, 100) + 1, 1, 1);
+            return base::days_of_date(floor_to(date.year - 1, 100) + 1, 1, 1);
         case field::millennium:
-            return days_of(floor_to(date.year - 1, 1000) + 1, 1, 1);
+            return base::days_of_date(floor_to(date.year - 1, 1000) + 1, 1, 1);
         default:
             return days;
     }
@@ -407,7 +389,7 @@ std::int64_t cut_moment(field to, std::int64_t moment) {
     return cut_day(to, parts.days) * day_us + parts.time_us / unit_us(to) * unit_us(to);
 }
 
-bool cut(call_context& in, const datum* of, datum& result) {
+bool cut_timestamp(call_context& in, const datum* of, datum& result) {
     result.integer = of[1].integer;
     if (is_endless(of[1].integer)) return true;
     const auto to = field_of(in, of[0].text());
@@ -482,22 +464,22 @@ std::span<const function> time_parts_functions() {
     constexpr type time = {type_id::time};
     constexpr type timestamp = {type_id::timestamp};
     constexpr type timestamptz = {type_id::timestamptz};
-    constexpr type interval = {type_id::interval};
+    constexpr type interval_type = {type_id::interval};
     static constexpr function rows[] = {
         make_function("extract", {text, date}, exact, part_of_date),
         make_function("extract", {text, time}, exact, part_of_time_of_day),
         make_function("extract", {text, timestamp}, exact, part_of_moment<false>),
         make_function("extract", {text, timestamptz}, exact, part_of_moment<true>),
-        make_function("extract", {text, interval}, exact, part_of_interval),
+        make_function("extract", {text, interval_type}, exact, part_of_interval),
         make_function("date_part", {text, date}, real, as_real<part_of_midnight>),
         make_function("date_part", {text, time}, real, as_real<part_of_time_of_day>),
         make_function("date_part", {text, timestamp}, real, as_real<part_of_moment<false>>),
         make_function("date_part", {text, timestamptz}, real, as_real<part_of_moment<true>>),
-        make_function("date_part", {text, interval}, real, real_part_of_interval),
-        make_function("date_trunc", {text, timestamp}, timestamp, cut),
-        make_function("date_trunc", {text, timestamptz}, timestamptz, cut),
+        make_function("date_part", {text, interval_type}, real, real_part_of_interval),
+        make_function("date_trunc", {text, timestamp}, timestamp, cut_timestamp),
+        make_function("date_trunc", {text, timestamptz}, timestamptz, cut_timestamp),
         make_function("date_trunc", {text, timestamptz, text}, timestamptz, cut_in_zone),
-        make_function("date_trunc", {text, interval}, interval, cut_interval),
+        make_function("date_trunc", {text, interval_type}, interval_type, cut_interval),
     };
     return rows;
 }

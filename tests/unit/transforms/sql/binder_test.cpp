@@ -83,5 +83,15 @@ TEST(mistakes, have_their_place) {
     EXPECT_EQ(evaluated(deep), "0! the expression is nested too deep");
 }
 
+// The parse tree is read in parts, so every kind of node must be found at every depth.
+TEST(long_chains, are_evaluated_up_to_the_limit_and_refused_beyond_it) {
+    std::string chain = "CASE WHEN 2 IN (1, 2) AND true THEN ('{7}'::int[])[1] + length('ab') END";
+    for (int links = 0; links < 5000; ++links, chain += " + 1") {
+        if (links < 40 || links == 490)
+            EXPECT_EQ(evaluated(chain), "= " + std::to_string(9 + links));
+    }
+    EXPECT_EQ(evaluated(chain), "0! the expression is nested too deep");
+}
+
 }  // namespace
 }  // namespace weir::transforms::sql
