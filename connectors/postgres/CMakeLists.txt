@@ -1,13 +1,15 @@
 # plugin.cpp has the entry symbol; it is in the plugin only.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(libpq REQUIRED IMPORTED_TARGET GLOBAL libpq)
+pkg_check_modules(libpqxx REQUIRED IMPORTED_TARGET GLOBAL libpqxx)
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 
 # A list for each folder.
 set(postgres_database_files database/catalogue.cpp database/catalogue_publications.cpp
   database/catalogue_tables.cpp database/connection.cpp database/dsn.cpp database/failure.cpp
-  database/open_transactions.cpp database/opening.cpp database/replication.cpp)
+  database/open_transactions.cpp database/opening.cpp database/replication.cpp
+  database/session.cpp)
 set(postgres_publication_files source/publication/findings.cpp source/publication/handover.cpp
   source/publication/known_tables.cpp source/publication/publication_plan.cpp
   source/publication/table_survey.cpp)
@@ -38,7 +40,7 @@ weir_connector(postgres
   ${postgres_database_files} ${postgres_pgoutput_files} ${postgres_stream_files}
   ${postgres_slot_files} ${postgres_types_files} ${postgres_events_files} ${postgres_rules_files}
   ${postgres_publication_files} ${postgres_snapshot_files} ${postgres_files}
-  LINK weir_regex OpenSSL::Crypto PkgConfig::libpq Threads::Threads)
+  LINK weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

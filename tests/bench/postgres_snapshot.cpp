@@ -62,17 +62,17 @@ int measure_snapshot(const std::string& dsn, const std::string& table, std::size
     snapshot_options options;
     options.server.dsn = dsn;
     options.threads = threads;
-    auto session = connection::open(options.server);
+    auto session = sql_session::open(options.server);
     if (!session) return fail(session.error().text);
     const auto found = read_tables(**session, [&](std::string_view schema, std::string_view name) {
         const auto its_schema = std::string(schema) + ".";
         return table == its_schema + std::string(name) || table == its_schema + "*";
     });
     if (!found) return fail(found.error().text);
-    const auto exported =
-        (*session)->query("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_export_snapshot()");
+    const auto exported = (*session)->query_row(
+        "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_export_snapshot() AS name");
     if (!exported) return fail(exported.error().text);
-    options.exported = exported->text(0, 0);
+    options.exported = exported->text("name");
     plan_options planning;
     planning.server_version = (*session)->server_version();
     const auto cpu_before = cpu_seconds();

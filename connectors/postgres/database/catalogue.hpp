@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "connectors/postgres/database/connection.hpp"
+#include "connectors/postgres/database/session.hpp"
 #include "connectors/postgres/model/lsn.hpp"
 #include "connectors/postgres/model/relation.hpp"
 
@@ -34,7 +34,7 @@ struct server_facts {
     bool pooled = false;               // between us and the server is a pooler, as PgBouncer
 };
 // Of a plain session (system_id and timeline as far as the user may).
-database_result<server_facts> read_server_facts(connection& on);
+database_result<server_facts> read_server_facts(sql_session& on);
 
 // IDENTIFY_SYSTEM, on a replication session.
 struct system_identity {
@@ -67,9 +67,11 @@ struct slot_facts {
     std::int64_t spilled_transactions = 0;  // pg_stat_replication_slots, PG14
     std::int64_t spilled_bytes = 0;
 };
-database_result<std::vector<slot_facts>> read_slots(connection& on);
+database_result<std::vector<slot_facts>> read_slots(sql_session& on);
 // Nothing when there is no such slot.
-database_result<std::optional<slot_facts>> read_slot(connection& on, const std::string& name);
+database_result<std::optional<slot_facts>> read_slot(sql_session& on, const std::string& name);
+// Fails with SQLSTATE 42704 if there is no such slot.
+database_result<void> drop_slot(sql_session& on, const std::string& name);
 
 struct user_rights {
     std::string user;
@@ -77,7 +79,7 @@ struct user_rights {
     bool replication = false;  // the attribute, or membership of rds_replication and its like
     bool create_on_database = false;
 };
-database_result<user_rights> read_rights(connection& on);
+database_result<user_rights> read_rights(sql_session& on);
 
 struct publication_facts {
     struct table {
@@ -101,7 +103,7 @@ struct publication_facts {
     std::vector<oid> members;   // that were added by name
 };
 inline constexpr std::string_view publication_comment = "made by Weir";
-database_result<std::optional<publication_facts>> read_publication(connection& on,
+database_result<std::optional<publication_facts>> read_publication(sql_session& on,
                                                                    const std::string& name);
 
 // How a publication has the tables of the database.
@@ -122,10 +124,10 @@ struct published_list {
     std::uint32_t listed_at = 0;  // transactions from this one on had not begun
 };
 // Tables and partitioned tables outside of the system's schemas, by OID.
-database_result<published_list> read_published(connection& on, const std::string& publication);
+database_result<published_list> read_published(sql_session& on, const std::string& publication);
 
 // All types of the database.
-database_result<type_map> read_types(connection& on);
+database_result<type_map> read_types(sql_session& on);
 
 struct table_facts {
     // A generated column whose values are stored: published if the publication says so (PG18).
@@ -170,10 +172,11 @@ using table_choice = std::function<bool(std::string_view schema, std::string_vie
 // Tables that `captures` takes, by schema and name: plain tables, partitioned tables, and leaves.
 // Leaves of a partitioned table that it takes are there, too, to be read for it (`captured` false
 // if their own names are not taken).
-database_result<std::vector<table_facts>> read_tables(connection& on, const table_choice& captures);
+database_result<std::vector<table_facts>> read_tables(sql_session& on,
+                                                      const table_choice& captures);
 
 // One table as it is now; nothing when it is gone.
-database_result<std::optional<table_facts>> read_table(connection& on, oid id);
+database_result<std::optional<table_facts>> read_table(sql_session& on, oid id);
 
 // What rows and changes are named after: plain tables and leaves, or with via_root plain tables and
 // roots (and leaves whose roots are not taken).

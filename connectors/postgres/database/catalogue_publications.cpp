@@ -1,30 +1,28 @@
 // Publications, and since when they have which tables.
 #include "connectors/postgres/database/catalogue.hpp"
-#include "connectors/postgres/database/cells.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 using std::string;
 
-database_result<void> read_lists(connection& on, publication_facts& into) {
+database_result<void> read_lists(sql_session& on, publication_facts& into) {
     const bool has_lists = on.server_version() >= 150000;
-    const string parameters[] = {into.name};
-    const auto got =
-        on.query(string("SELECT c.oid, t.schemaname, t.tablename, ") +
-                     (has_lists ? "t.attnames, t.rowfilter " : "NULL, NULL ") +
-                     "FROM pg_publication_tables t "
-                     "JOIN pg_namespace n ON n.nspname = t.schemaname "
-                     "JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename "
-                     "WHERE t.pubname = $1 ORDER BY 2, 3",
-                 parameters);
+    const auto got = on.query(
+        string("SELECT c.oid, t.schemaname, t.tablename, ") +
+            (has_lists ? "t.attnames, t.rowfilter " : "NULL AS attnames, NULL AS rowfilter ") +
+            "FROM pg_publication_tables t "
+            "JOIN pg_namespace n ON n.nspname = t.schemaname "
+            "JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename "
+            "WHERE t.pubname = $1 ORDER BY t.schemaname, t.tablename",
+        {into.name});
     if (!got) return std::unexpected(got.error());
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        into.tables.push_back({.id = number_at<oid>(*got, row, 0),
-                               .schema = string(got->text(row, 1)),
-                               .name = string(got->text(row, 2)),
-                               .columns = array_at(*got, row, 3),
-                               .filter = string(got->text(row, 4))});
+    for (const auto& row : *got) {
+        into.tables.push_back({.id = row.number<oid>("oid"),
+                               .schema = row.string("schemaname"),
+                               .name = row.string("tablename"),
+                               .columns = row.array("attnames"),
+                               .filter = row.string("rowfilter")});
     }
     return {};
 }
@@ -64,61 +62,62 @@ string published_query(std::int32_t version) {
            "ORDER BY each.id, age(each.since) DESC) "
            "SELECT l.oid, l.nspname, l.relname, l.relispartition, "
            "CASE WHEN NOT l.logged THEN '0' WHEN a.puballtables THEN '1' "
-           "ELSE coalesce(p.since::text, '0') END, l.made, l.written = l.made AND l.logged AND "
-           "age(CASE WHEN a.puballtables THEN a.since ELSE p.since END) >= age(l.made), "
-           "(SELECT pg_snapshot_xmin(pg_current_snapshot())::text::int8 & 4294967295), "
-           "has_table_privilege(l.oid, 'SELECT'), l.logged "
+           "ELSE coalesce(p.since::text, '0') END AS since, l.made, "
+           "l.written = l.made AND l.logged AND "
+           "age(CASE WHEN a.puballtables THEN a.since ELSE p.since END) >= age(l.made) AS whole, "
+           "(SELECT pg_snapshot_xmin(pg_current_snapshot())::text::int8 & 4294967295) "
+           "AS listed_at, has_table_privilege(l.oid, 'SELECT') AS can_select, l.logged "
            "FROM listed l LEFT JOIN published p ON p.id = l.oid LEFT JOIN publication a ON true "
-           "ORDER BY 1";
+           "ORDER BY l.oid";
 }
 
 }  // namespace
 
-database_result<std::optional<publication_facts>> read_publication(connection& on,
+database_result<std::optional<publication_facts>> read_publication(sql_session& on,
                                                                    const string& name) {
-    const string parameters[] = {name};
     const auto got = on.query(
-        "SELECT pg_has_role(pubowner, 'USAGE'), puballtables, pubviaroot, pubinsert, pubupdate, "
-        "pubdelete, pubtruncate, oid, obj_description(oid, 'pg_publication'), "
-        "ARRAY(SELECT prrelid FROM pg_publication_rel WHERE prpubid = p.oid) "
+        "SELECT pg_has_role(pubowner, 'USAGE') AS owned, puballtables, pubviaroot, pubinsert, "
+        "pubupdate, pubdelete, pubtruncate, oid, obj_description(oid, 'pg_publication') AS "
+        "comment, "
+        "ARRAY(SELECT prrelid FROM pg_publication_rel WHERE prpubid = p.oid) AS members "
         "FROM pg_publication p WHERE pubname = $1",
-        parameters);
+        {name});
     if (!got) return std::unexpected(got.error());
-    if (got->size() == 0) return std::nullopt;
-    publication_facts out = {.id = number_at<oid>(*got, 0, 7),
+    if (got->empty()) return std::nullopt;
+    const auto& row = got->front();
+    publication_facts out = {.id = row.number<oid>("oid"),
                              .name = name,
-                             .owned = truth_at(*got, 0, 0),
-                             .is_weirs = got->text(0, 8).starts_with(publication_comment),
-                             .all_tables = truth_at(*got, 0, 1),
-                             .via_root = truth_at(*got, 0, 2),
-                             .inserts = truth_at(*got, 0, 3),
-                             .updates = truth_at(*got, 0, 4),
-                             .deletes = truth_at(*got, 0, 5),
-                             .truncates = truth_at(*got, 0, 6),
+                             .owned = row.is_true("owned"),
+                             .is_weirs = row.text("comment").starts_with(publication_comment),
+                             .all_tables = row.is_true("puballtables"),
+                             .via_root = row.is_true("pubviaroot"),
+                             .inserts = row.is_true("pubinsert"),
+                             .updates = row.is_true("pubupdate"),
+                             .deletes = row.is_true("pubdelete"),
+                             .truncates = row.is_true("pubtruncate"),
                              .tables = {},
                              .members = {}};
-    for (const auto& each : array_at(*got, 0, 9))
+    for (const auto& each : row.array("members"))
         out.members.push_back(static_cast<oid>(std::stoul(each)));
     if (const auto read = read_lists(on, out); !read) return std::unexpected(read.error());
     return out;
 }
 
-database_result<published_list> read_published(connection& on, const string& publication) {
-    const string parameters[] = {publication};
-    const auto got = on.query(published_query(on.server_version()), parameters);
+database_result<published_list> read_published(sql_session& on, const string& publication) {
+    const auto got = on.query(published_query(on.server_version()), {publication});
     if (!got) return std::unexpected(got.error());
     published_list out;
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        out.tables.push_back({.id = number_at<oid>(*got, row, 0),
-                              .schema = string(got->text(row, 1)),
-                              .name = string(got->text(row, 2)),
-                              .is_partition = truth_at(*got, row, 3),
-                              .logged = truth_at(*got, row, 9),
-                              .can_select = truth_at(*got, row, 8),
-                              .published_since = number_at<std::uint32_t>(*got, row, 4),
-                              .made_by = number_at<std::uint32_t>(*got, row, 5),
-                              .is_published_whole = truth_at(*got, row, 6)});
-        out.listed_at = number_at<std::uint32_t>(*got, row, 7);
+    for (const auto& row : *got) {
+        out.tables.push_back({.id = row.number<oid>("oid"),
+                              .schema = row.string("nspname"),
+                              .name = row.string("relname"),
+                              .is_partition = row.is_true("relispartition"),
+                              .logged = row.is_true("logged"),
+                              .can_select = row.is_true("can_select"),
+                              .published_since = row.number<std::uint32_t>("since"),
+                              .made_by = row.number<std::uint32_t>("made"),
+                              .is_published_whole = row.is_true("whole")});
+        out.listed_at = row.number<std::uint32_t>("listed_at");
     }
     return out;
 }

@@ -5,7 +5,6 @@
 #include <unordered_set>
 
 #include "connectors/postgres/database/catalogue.hpp"
-#include "connectors/postgres/database/cells.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -14,9 +13,10 @@ using std::string;
 
 constexpr std::string_view table_columns =
     "c.oid, n.nspname, c.relname, c.relkind, c.relispartition, c.relreplident, c.relpersistence, "
-    "c.reltuples, has_schema_privilege(n.oid, 'USAGE'), pg_has_role(c.relowner, 'USAGE'), "
+    "c.reltuples, has_schema_privilege(n.oid, 'USAGE') AS may_enter, "
+    "pg_has_role(c.relowner, 'USAGE') AS owned, "
     "CASE WHEN c.relispartition THEN ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid)) "
-    "END ";
+    "END AS ancestors ";
 constexpr std::string_view table_sources =
     "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('r', 'p') ";
 
@@ -40,22 +40,22 @@ replica_identity identity_from(char letter) {
     }
 }
 
-listed_table listed_at(const rows& from, std::size_t row) {
+listed_table listed_from(const named_row& row) {
     listed_table out;
     auto& facts = out.facts;
-    facts.of.id = number_at<oid>(from, row, 0);
-    facts.of.schema = from.text(row, 1);
-    facts.of.table = from.text(row, 2);
-    facts.kind = letter_at(from, row, 3, 'r');
-    out.is_partition = truth_at(from, row, 4);
+    facts.of.id = row.number<oid>("oid");
+    facts.of.schema = row.text("nspname");
+    facts.of.table = row.text("relname");
+    facts.kind = row.letter("relkind", 'r');
+    out.is_partition = row.is_true("relispartition");
     facts.is_leaf = out.is_partition && facts.kind == 'r';
-    facts.of.identity = identity_from(letter_at(from, row, 5, 'd'));
-    facts.logged = letter_at(from, row, 6, 'p') == 'p';
-    facts.rows = number_at<double>(from, row, 7, -1);
-    facts.may_enter = truth_at(from, row, 8);
+    facts.of.identity = identity_from(row.letter("relreplident", 'd'));
+    facts.logged = row.letter("relpersistence", 'p') == 'p';
+    facts.rows = row.number<double>("reltuples", -1);
+    facts.may_enter = row.is_true("may_enter");
     facts.can_select = facts.may_enter;
-    facts.owned = truth_at(from, row, 9);
-    out.ancestors = array_at(from, row, 10);
+    facts.owned = row.is_true("owned");
+    out.ancestors = row.array("ancestors");
     return out;
 }
 
@@ -68,54 +68,52 @@ string oid_array(const std::vector<table_facts>& tables) {
 
 using tables_by_id = std::unordered_map<oid, table_facts*>;
 
-database_result<void> read_sizes(connection& on, const string& ids, const tables_by_id& into) {
-    const string parameters[] = {ids};
+database_result<void> read_sizes(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
-        "SELECT c.oid, pg_relation_size(c.oid), "
-        "pg_relation_size(c.oid) / current_setting('block_size')::int8, "
-        "pg_relation_filenode(c.oid) "
+        "SELECT c.oid, pg_relation_size(c.oid) AS bytes, "
+        "pg_relation_size(c.oid) / current_setting('block_size')::int8 AS pages, "
+        "pg_relation_filenode(c.oid) AS file "
         "FROM pg_class c WHERE c.oid = ANY ($1::oid[]) AND c.relkind = 'r'",
-        parameters);
+        {ids});
     if (!got) return std::unexpected(got.error());
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        const auto found = into.find(number_at<oid>(*got, row, 0));
+    for (const auto& row : *got) {
+        const auto found = into.find(row.number<oid>("oid"));
         if (found == into.end()) continue;
-        found->second->bytes = number_at<std::int64_t>(*got, row, 1);
-        found->second->pages = number_at<std::int64_t>(*got, row, 2);
-        found->second->file = number_at<std::uint32_t>(*got, row, 3);
+        found->second->bytes = row.number<std::int64_t>("bytes");
+        found->second->pages = row.number<std::int64_t>("pages");
+        found->second->file = row.number<std::uint32_t>("file");
     }
     return {};
 }
 
-database_result<void> read_columns(connection& on, const string& ids, const tables_by_id& into) {
-    const string parameters[] = {ids};
+database_result<void> read_columns(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
         "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, "
-        "a.attgenerated, pg_get_expr(d.adbin, d.adrelid), "
-        "has_column_privilege(a.attrelid, a.attnum, 'SELECT') FROM pg_attribute a "
+        "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
+        "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute a "
         "LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum "
         "WHERE a.attrelid = ANY ($1::oid[]) AND a.attnum > 0 AND NOT a.attisdropped "
         "ORDER BY a.attrelid, a.attnum",
-        parameters);
+        {ids});
     if (!got) return std::unexpected(got.error());
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        const auto found = into.find(number_at<oid>(*got, row, 0));
+    for (const auto& row : *got) {
+        const auto found = into.find(row.number<oid>("attrelid"));
         if (found == into.end()) continue;
         column each;
-        each.name = got->text(row, 1);
-        each.type = number_at<oid>(*got, row, 2);
-        each.modifier = number_at<std::int32_t>(*got, row, 3, -1);
-        each.not_null = truth_at(*got, row, 4);
+        each.name = row.text("attname");
+        each.type = row.number<oid>("atttypid");
+        each.modifier = row.number<std::int32_t>("atttypmod", -1);
+        each.not_null = row.is_true("attnotnull");
         auto& table = *found->second;
-        const auto generated = got->text(row, 5);
+        const auto generated = row.text("attgenerated");
         if (!generated.empty()) {
             each.generated = true;
             table.generated.push_back(each.name);
             if (generated == "s") table.stored.push_back({table.of.columns.size(), each});
             continue;
         }
-        if (const auto initial = got->at(row, 6)) each.initial = string(*initial);
-        if (!truth_at(*got, row, 7)) {
+        if (const auto initial = row.at("initial")) each.initial = string(*initial);
+        if (!row.is_true("can_select")) {
             table.unreadable.push_back(each.name);
             table.can_select = false;
         }
@@ -156,31 +154,31 @@ void mark_keys(table_facts& table) {
 
 // The first unique index is Debezium's: one that the table is clustered by, then by name. One of
 // some rows or of expressions does not tell all rows apart.
-database_result<void> read_keys(connection& on, const string& ids, const tables_by_id& into) {
-    const string parameters[] = {ids};
+database_result<void> read_keys(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
         "SELECT i.indrelid, i.indisprimary, i.indisreplident, a.attname, i.indisunique AND "
-        "i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL, i.indexrelid, i.indimmediate "
+        "i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL AS is_unique, "
+        "i.indexrelid, i.indimmediate "
         "FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid "
         "CROSS JOIN LATERAL unnest(i.indkey::int2[]) WITH ORDINALITY AS k(number, place) "
         "JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.number "
         "WHERE i.indrelid = ANY ($1::oid[]) AND (i.indisunique OR i.indisreplident) "
         "AND k.place <= i.indnkeyatts "
         "ORDER BY i.indrelid, i.indisclustered DESC, x.relname, k.place",
-        parameters);
+        {ids});
     if (!got) return std::unexpected(got.error());
     std::unordered_map<oid, oid> first_unique;  // by table
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        const auto found = into.find(number_at<oid>(*got, row, 0));
+    for (const auto& row : *got) {
+        const auto found = into.find(row.number<oid>("indrelid"));
         if (found == into.end()) continue;
         auto& table = *found->second;
-        const auto name = string(got->text(row, 3));
-        const bool is_primary = truth_at(*got, row, 1);
+        const auto name = row.string("attname");
+        const bool is_primary = row.is_true("indisprimary");
         if (is_primary) table.primary_key.push_back(name);
-        if (is_primary) table.is_key_deferrable = !truth_at(*got, row, 6);
-        if (truth_at(*got, row, 2)) table.identity_key.push_back(name);
-        if (is_primary || !truth_at(*got, row, 4)) continue;
-        const auto index = number_at<oid>(*got, row, 5);
+        if (is_primary) table.is_key_deferrable = !row.is_true("indimmediate");
+        if (row.is_true("indisreplident")) table.identity_key.push_back(name);
+        if (is_primary || !row.is_true("is_unique")) continue;
+        const auto index = row.number<oid>("indexrelid");
         if (first_unique.try_emplace(found->first, index).first->second == index)
             table.unique_key.push_back(name);
     }
@@ -189,7 +187,7 @@ database_result<void> read_keys(connection& on, const string& ids, const tables_
     return {};
 }
 
-database_result<void> read_details(connection& on, std::vector<table_facts>& tables) {
+database_result<void> read_details(sql_session& on, std::vector<table_facts>& tables) {
     if (tables.empty()) return {};
     tables_by_id by_id;
     for (auto& each : tables)
@@ -203,16 +201,16 @@ database_result<void> read_details(connection& on, std::vector<table_facts>& tab
 
 }  // namespace
 
-database_result<std::vector<table_facts>> read_tables(connection& on,
+database_result<std::vector<table_facts>> read_tables(sql_session& on,
                                                       const table_choice& captures) {
     const auto got = on.query("SELECT " + string(table_columns) + string(table_sources) +
                               "AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' "
-                              "ORDER BY 2, 3");
+                              "ORDER BY n.nspname, c.relname");
     if (!got) return std::unexpected(got.error());
     std::vector<listed_table> listed;
     std::unordered_set<string> roots;  // partitioned tables that are taken
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        auto each = listed_at(*got, row);
+    for (const auto& row : *got) {
+        auto each = listed_from(row);
         each.facts.captured = captures(each.facts.of.schema, each.facts.of.table);
         if (each.facts.captured && each.facts.kind == 'p')
             roots.insert(std::to_string(each.facts.of.id));
@@ -233,14 +231,13 @@ database_result<std::vector<table_facts>> read_tables(connection& on,
     return out;
 }
 
-database_result<std::optional<table_facts>> read_table(connection& on, oid id) {
-    const string parameters[] = {std::to_string(id)};
+database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) {
     const auto got =
         on.query("SELECT " + string(table_columns) + string(table_sources) + "AND c.oid = $1::oid",
-                 parameters);
+                 {std::to_string(id)});
     if (!got) return std::unexpected(got.error());
-    if (got->size() == 0) return std::nullopt;
-    std::vector<table_facts> out = {std::move(listed_at(*got, 0).facts)};
+    if (got->empty()) return std::nullopt;
+    std::vector<table_facts> out = {std::move(listed_from(got->front()).facts)};
     if (auto read = read_details(on, out); !read) return std::unexpected(read.error());
     return std::move(out[0]);
 }

@@ -1,4 +1,4 @@
-// cells: values of a query's rows as what they are. Pure.
+// cells: converts the text of a result's cell to a value. Pure.
 #pragma once
 
 #include <charconv>
@@ -6,31 +6,14 @@
 #include <string_view>
 #include <vector>
 
-#include "connectors/postgres/database/connection.hpp"
-#include "connectors/postgres/model/lsn.hpp"
-
 namespace weir::connectors::postgres {
 
-// Null or no number: `otherwise`.
+// `otherwise` if the text is empty or not a number.
 template <class Number>
-Number number_at(const rows& from, std::size_t row, std::size_t column, Number otherwise = 0) {
-    const auto text = from.text(row, column);
+Number number_from(std::string_view text, Number otherwise = 0) {
     Number out = otherwise;
     const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
     return read.ec == std::errc() ? out : otherwise;
-}
-
-inline bool truth_at(const rows& from, std::size_t row, std::size_t column) {
-    return from.text(row, column) == "t";
-}
-
-inline char letter_at(const rows& from, std::size_t row, std::size_t column, char otherwise) {
-    const auto text = from.text(row, column);
-    return text.empty() ? otherwise : text[0];
-}
-
-inline lsn lsn_at(const rows& from, std::size_t row, std::size_t column) {
-    return lsn_from(from.text(row, column)).value_or(lsn{});
 }
 
 // The items of an array's text, "{a,\"b c\"}"; one dimension, without nulls.
@@ -51,10 +34,6 @@ inline std::vector<std::string> array_items(std::string_view text) {
         }
     }
     return out;
-}
-
-inline std::vector<std::string> array_at(const rows& from, std::size_t row, std::size_t column) {
-    return array_items(from.text(row, column));
 }
 
 }  // namespace weir::connectors::postgres

@@ -97,10 +97,6 @@ waited wait_for(int descriptor, short events, clock::time_point until, wake_up* 
     }
 }
 
-database_error interrupted_error() {
-    return {.text = "interrupted", .retriable = true};
-}
-
 }  // namespace
 
 struct rows::state {
@@ -116,19 +112,14 @@ std::size_t rows::size() const {
     return state_ ? static_cast<std::size_t>(PQntuples(state_->result.get())) : 0;
 }
 
-std::optional<std::string_view> rows::at(std::size_t row, std::size_t column) const {
+std::string_view rows::text(std::size_t row, std::size_t column) const {
     if (row >= size() || column >= static_cast<std::size_t>(PQnfields(state_->result.get())))
-        return std::nullopt;
+        return {};
     const auto* result = state_->result.get();
     const auto line = static_cast<int>(row);
     const auto field = static_cast<int>(column);
-    if (PQgetisnull(result, line, field) != 0) return std::nullopt;
-    return std::string_view(PQgetvalue(result, line, field),
-                            static_cast<std::size_t>(PQgetlength(result, line, field)));
-}
-
-std::string_view rows::text(std::size_t row, std::size_t column) const {
-    return at(row, column).value_or(std::string_view());
+    return {PQgetvalue(result, line, field),
+            static_cast<std::size_t>(PQgetlength(result, line, field))};
 }
 
 rows::origin rows::origin_of(std::size_t column) const {
@@ -295,7 +286,11 @@ database_result<std::unique_ptr<connection>> connection::open(const connection_o
 database_result<rows> connection::query(const std::string& sql) {
     if (PQsendQuery(state_->session.get(), sql.c_str()) == 0)
         return std::unexpected(state_->broken());
-    return last_rows();
+    auto last = state_->last_result();
+    if (!last) return std::unexpected(last.error());
+    rows out;
+    out.state_ = std::make_unique<rows::state>(std::move(*last));
+    return out;
 }
 
 database_result<rows> connection::query(const std::string& sql, const patience& with) {
@@ -307,24 +302,20 @@ database_result<rows> connection::query(const std::string& sql, const patience& 
     return out;
 }
 
-database_result<rows> connection::query(const std::string& sql,
-                                        std::span<const std::string> parameters) {
-    std::vector<const char*> texts;
-    texts.reserve(parameters.size());
-    for (const auto& each : parameters)
-        texts.push_back(each.c_str());
-    if (PQsendQueryParams(state_->session.get(), sql.c_str(), static_cast<int>(texts.size()),
-                          nullptr, texts.data(), nullptr, nullptr, 0) == 0)
-        return std::unexpected(state_->broken());
-    return last_rows();
+pg_conn* connection::handle() const {
+    return state_->session.get();
 }
 
-database_result<rows> connection::last_rows() {
-    auto last = state_->last_result();
-    if (!last) return std::unexpected(last.error());
-    rows out;
-    out.state_ = std::make_unique<rows::state>(std::move(*last));
-    return out;
+database_error connection::last_error() const {
+    return state_->broken();
+}
+
+database_error connection::error_of(const pg_result* result) const {
+    return state_->error_of(result);
+}
+
+database_error connection::error_from(std::string_view message) const {
+    return {.text = one_line(message, state_->secrets)};
 }
 
 std::int32_t connection::server_version() const {

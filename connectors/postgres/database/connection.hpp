@@ -1,5 +1,6 @@
-// connection: a session with a Postgres server, the gateway to libpq. Blocking, with deadlines; one
-// thread at a time. What the server or the network says is an error value, never an exception.
+// connection: a libpq session with a Postgres server, for replication and the snapshot readers.
+// Other SQL uses session.hpp. Blocking, with deadlines; one thread at a time. Errors of the server
+// and the network are values, never exceptions.
 //
 // Rules: Postgres manual, "libpq"; SQLSTATE classes, appendix A.
 #pragma once
@@ -10,7 +11,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <span>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -47,8 +47,7 @@ class rows {
     ~rows();
 
     std::size_t size() const;
-    std::optional<std::string_view> at(std::size_t row, std::size_t column) const;  // null: nothing
-    std::string_view text(std::size_t row, std::size_t column) const;               // null: empty
+    std::string_view text(std::size_t row, std::size_t column) const;  // null: empty
 
     // Which column of which table it is, as the server has them now; 0: it was computed.
     struct origin {
@@ -94,8 +93,6 @@ class connection {
         std::function<std::chrono::milliseconds()> meanwhile;
     };
     database_result<rows> query(const std::string& sql, const patience& with);
-    // One statement with $1, $2 ...; parameters are texts.
-    database_result<rows> query(const std::string& sql, std::span<const std::string> parameters);
     std::int32_t server_version() const;  // 150018
     const server_place& place() const;
     std::int32_t process() const;  // as whoever took the session says: the server, or a pooler
@@ -122,10 +119,16 @@ class connection {
     void hang_up();
 
   private:
+    // It lends the handle to libpqxx, and reports errors in the same words.
+    friend class sql_session;
+    pg_conn* handle() const;
+    database_error last_error() const;
+    database_error error_of(const pg_result* result) const;
+    database_error error_from(std::string_view message) const;
+
     struct state;
     explicit connection(std::unique_ptr<state> state);
     static void note_skipped(void* to, const pg_result* notice);
-    database_result<rows> last_rows();  // of what was sent
     std::unique_ptr<state> state_;
 };
 

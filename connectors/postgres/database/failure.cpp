@@ -101,4 +101,8 @@ database_error failure_of_statement(std::string_view sqlstate, std::string_view 
     return out;
 }
 
+database_error interrupted_error() {
+    return {.text = "interrupted", .retriable = true};
+}
+
 }  // namespace weir::connectors::postgres

@@ -23,6 +23,9 @@ database_error failure_of(std::string_view message, std::span<const std::string>
 database_error failure_of_statement(std::string_view sqlstate, std::string_view message,
                                     std::span<const std::string> secrets);
 
+// The error of a call that interrupt() ended.
+database_error interrupted_error();
+
 // On one line, each secret replaced, bounded.
 std::string one_line(std::string_view text, std::span<const std::string> secrets);
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "connectors/postgres/database/cells.hpp"
-
 namespace weir::connectors::postgres {
 namespace {
 
@@ -35,36 +33,41 @@ std::string text_of(const open_transaction& of) {
 
 }  // namespace
 
-database_result<holders> read_holders(connection& on, const std::optional<std::string>& before) {
+database_result<holders> read_holders(sql_session& on, const std::optional<std::string>& before) {
     // Whoever is no monitor sees of others that there is a transaction, not since when.
     const auto began_before = [&](const std::string& transaction, const std::string& began) {
-        if (before) return "age(" + transaction + ") > age('" + *before + "'::xid8::xid)";
+        if (before) return "age(" + transaction + ") > age($1::xid8::xid)";
         return "coalesce(" + began + " < now() - interval '2 seconds', true)";
     };
+    sql_session::parameter_list parameters;
+    if (before) parameters.push_back(*before);
     const auto got = on.query(
-        "SELECT pg_is_in_recovery(), pid, gid, usr, app, db, state, "
-        "to_char(began AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS \"UTC\"'), count(*) OVER () "
+        "SELECT pg_is_in_recovery() AS in_recovery, pid, gid, usr, app, db, state, "
+        "to_char(began AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS \"UTC\"') AS since, "
+        "count(*) OVER () AS total "
         "FROM (SELECT pid, NULL AS gid, usename AS usr, application_name AS app, datname AS db, "
         "state, xact_start AS began, age(backend_xid) AS age FROM pg_stat_activity "
         "WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid() AND " +
-        began_before("backend_xid", "xact_start") +
-        " UNION ALL SELECT 0, gid, owner, NULL, database, 'prepared', prepared, age(transaction) "
-        "FROM pg_prepared_xacts WHERE " +
-        began_before("transaction", "prepared") +
-        ") t RIGHT JOIN (SELECT) one ON true ORDER BY age DESC NULLS LAST LIMIT 5");
+            began_before("backend_xid", "xact_start") +
+            " UNION ALL SELECT 0, gid, owner, NULL, database, 'prepared', prepared, "
+            "age(transaction) "
+            "FROM pg_prepared_xacts WHERE " +
+            began_before("transaction", "prepared") +
+            ") t RIGHT JOIN (SELECT) one ON true ORDER BY age DESC NULLS LAST LIMIT 5",
+        parameters);
     if (!got) return std::unexpected(got.error());
     holders out;
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        out.in_recovery = truth_at(*got, row, 0);
-        if (!got->at(row, 1)) break;  // none
-        out.some.push_back({.process = number_at<std::int32_t>(*got, row, 1),
-                            .prepared = std::string(got->text(row, 2)),
-                            .user = std::string(got->text(row, 3)),
-                            .application = std::string(got->text(row, 4)),
-                            .database = std::string(got->text(row, 5)),
-                            .state = std::string(got->text(row, 6)),
-                            .since = std::string(got->text(row, 7))});
-        out.count = number_at<std::int64_t>(*got, row, 8);
+    for (const auto& row : *got) {
+        out.in_recovery = row.is_true("in_recovery");
+        if (!row.at("pid")) break;  // none
+        out.some.push_back({.process = row.number<std::int32_t>("pid"),
+                            .prepared = row.string("gid"),
+                            .user = row.string("usr"),
+                            .application = row.string("app"),
+                            .database = row.string("db"),
+                            .state = row.string("state"),
+                            .since = row.string("since")});
+        out.count = row.number<std::int64_t>("total");
     }
     return out;
 }
@@ -82,7 +85,7 @@ std::string text_of(const holders& from) {
     return out;
 }
 
-std::chrono::milliseconds waiting_notice::tell(connection& on,
+std::chrono::milliseconds waiting_notice::tell(sql_session& on,
                                                const std::optional<std::string>& before) {
     const auto found = read_holders(on, before);
     const auto waited = std::chrono::floor<std::chrono::seconds>(clock::now() - began_);

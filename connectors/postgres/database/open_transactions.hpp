@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "connectors/postgres/database/connection.hpp"
+#include "connectors/postgres/database/session.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -30,7 +30,7 @@ struct holders {
 };
 
 // Transactions that write and began before transaction `before` (an xid8), or some seconds ago.
-database_result<holders> read_holders(connection& on, const std::optional<std::string>& before);
+database_result<holders> read_holders(sql_session& on, const std::optional<std::string>& before);
 
 // Their names and how to end them; one line. Pure.
 std::string text_of(const holders& from);
@@ -45,7 +45,7 @@ class waiting_notice {
     static constexpr std::chrono::milliseconds first{5'000};
     bool is_due() const { return clock::now() >= next_; }
     // Asks `on`; gives how long to be silent.
-    std::chrono::milliseconds tell(connection& on, const std::optional<std::string>& before);
+    std::chrono::milliseconds tell(sql_session& on, const std::optional<std::string>& before);
 
   private:
     using clock = std::chrono::steady_clock;

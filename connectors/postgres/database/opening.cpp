@@ -151,8 +151,7 @@ class attempts {
         PQsetNoticeProcessor(opening, [](void*, const char*) {}, nullptr);
         auto step = PGRES_POLLING_WRITING;
         while (PQstatus(opening) != CONNECTION_BAD && step != PGRES_POLLING_OK) {
-            if (options_.stop.stop_requested())
-                return std::unexpected(database_error{.text = "interrupted", .retriable = true});
+            if (options_.stop.stop_requested()) return std::unexpected(interrupted_error());
             const auto now = clock::now();
             const short events = step == PGRES_POLLING_READING ? POLLIN : POLLOUT;
             pollfd waits = {PQsocket(opening), events, 0};

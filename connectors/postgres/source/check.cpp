@@ -80,7 +80,7 @@ class judgement {
                 "slot.name",
                 "slot " + name +
                     " exists but does not use pgoutput; choose another name, or drop it: " +
-                    drop_slot(name));
+                    drop_slot_statement(name));
         }
         if (slot->database != found_.server.database) {
             return error("slot.name", "slot " + name + " belongs to database " + slot->database +
@@ -135,7 +135,7 @@ class judgement {
                 continue;
             warn("", "slot " + each.name + " is inactive and retains " +
                          mebibytes(each.kept_bytes) + " of WAL; if it is no longer needed, run " +
-                         drop_slot(each.name));
+                         drop_slot_statement(each.name));
         }
     }
 
@@ -188,7 +188,7 @@ bool keep(database_result<T> got, T& into, string& trouble) {
 }
 
 // What could be read; why it stopped in `trouble`.
-server_survey survey(connection& on, const source_settings& settings,
+server_survey survey(sql_session& on, const source_settings& settings,
                      const std::vector<string>& globs, string& trouble) {
     server_survey out;
     const auto captures = [&](std::string_view schema, std::string_view table) {
@@ -211,7 +211,7 @@ server_survey survey(connection& on, const source_settings& settings,
 void reach_out(const source_settings& settings, const sdk::settings& given, sdk::problems& into) {
     const string address = given.has("dsn") ? "dsn" : "database.hostname";
     auto options = server_of(settings, {});
-    const auto session = connection::open(options);
+    const auto session = sql_session::open(options);
     if (!session) return into.add(address, explain(session.error()));
     if ((*session)->server_version() < oldest_version) {
         return into.add(address, "the server is too old; Postgres 13 or newer is needed");

@@ -44,32 +44,35 @@ void heartbeat::run(const std::stop_token& stop) {
 
 std::optional<database_error> heartbeat::beat() {
     if (!session_) {
-        auto opened = connection::open(options_.server);
+        auto opened = sql_session::open(options_.server);
         if (!opened) return opened.error();
         // The statement is the user's, who writes names as in a session of their own.
         if (!options_.statement.empty()) {
-            auto set = (*opened)->query("SET search_path TO DEFAULT");
+            auto set = (*opened)->execute("SET search_path TO DEFAULT");
             if (!set) return set.error();
         }
         session_ = std::move(*opened);
     }
     const std::stop_callback interrupts(options_.server.stop, [this] { session_->interrupt(); });
     if (!options_.statement.empty()) {
-        auto ran = session_->query(options_.statement);
+        auto ran = session_->execute(options_.statement);
         if (!ran) return ran.error();
         return std::nullopt;
     }
     // A standby's log is not for us to write into.
-    auto now = session_->query(
+    auto now = session_->query_row(
         "SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN NULL "
-        "ELSE pg_catalog.pg_current_wal_lsn() END");
+        "ELSE pg_catalog.pg_current_wal_lsn() END AS wal_now");
     if (!now) return now.error();
-    const auto at = lsn_from(now->text(0, 0));
+    const auto at = lsn_from(now->text("wal_now"));
     const auto last = lsn_from(last_);
     if (!at || (last && at->bytes - last->bytes < own_bytes)) return std::nullopt;
-    auto written = session_->query(heartbeat_statement());
+    // A transaction that changes nothing, and that the stream delivers.
+    auto written =
+        session_->query_row("SELECT pg_catalog.pg_logical_emit_message(true, $1, '') AS written_at",
+                            {std::string(heartbeat_prefix)});
     if (!written) return written.error();
-    last_ = written->text(0, 0);
+    last_ = written->text("written_at");
     return std::nullopt;
 }
 

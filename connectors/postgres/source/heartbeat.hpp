@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "connect/sdk/host.hpp"
-#include "connectors/postgres/database/connection.hpp"
+#include "connectors/postgres/database/session.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -35,7 +35,7 @@ class heartbeat {
 
     sdk::host host_;
     heartbeat_options options_;
-    std::unique_ptr<connection> session_;
+    std::unique_ptr<sql_session> session_;
     std::string last_;  // place in the log behind the last message
     std::mutex mutex_;
     std::condition_variable_any woken_;

@@ -8,7 +8,6 @@
 
 #include "base/text/ascii.hpp"
 #include "base/time/clock.hpp"
-#include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/check.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
@@ -62,7 +61,7 @@ std::string standing_in_the_way(const std::string& slot) {
            "\" already exists and was not created by this source. A snapshot would have to "
            "recreate it, which would discard changes that another consumer has not read. Set "
            "slot.name to another name; or drop the slot if it is unused: " +
-           drop_slot(slot) +
+           drop_slot_statement(slot) +
            "; or set snapshot.mode = \"never\" to continue from the slot without a snapshot";
 }
 
@@ -95,7 +94,7 @@ class opener {
     step connect() {
         if (auto unknown = mark_.unknown_format(); !unknown.empty()) return for_good(unknown);
         auto server = server_of(settings_, request_.stop);
-        auto plain = connection::open(server);
+        auto plain = sql_session::open(server);
         if (!plain) return failed(plain.error(), "no connection");
         auto rights = read_rights(**plain);
         if (!rights) return failed(rights.error(), "cannot read the user's privileges");
@@ -226,9 +225,14 @@ class opener {
     // A node that froze or lost its network keeps the slot until wal_sender_timeout, if that is
     // set.
     void end_silent_reader(std::int64_t pid) {
-        const auto silence = settings_.status_interval + std::chrono::seconds(2);
-        const auto ended = out_.catalogue->query(end_silent_sender(pid, silence));
-        if (!ended || ended->size() == 0) return;
+        const std::chrono::milliseconds silence =
+            settings_.status_interval + std::chrono::seconds(2);
+        const auto ended = out_.catalogue->query(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid = $1 "
+            "AND usename = session_user AND application_name = current_setting('application_name') "
+            "AND greatest(reply_time, backend_start) < clock_timestamp() - $2::interval",
+            {std::to_string(pid), std::to_string(silence.count()) + " ms"});
+        if (!ended || ended->empty()) return;
         host_.warn("terminated process " + std::to_string(pid) +
                    " on the server: it held the slot for an earlier run of this source, which no "
                    "longer answers");
@@ -342,7 +346,7 @@ class opener {
 
     step replace_slot(bool exported) {
         if (out_.replaces_slot) {
-            const auto dropped = out_.catalogue->query(drop_slot(settings_.slot.name));
+            const auto dropped = drop_slot(*out_.catalogue, settings_.slot.name);
             if (!dropped) return failed(dropped.error(), "cannot drop the slot");
         }
         auto begin = create(*out_.replication,
@@ -428,18 +432,22 @@ class opener {
 
     step look_at_snapshot() {
         // Debezium gives a snapshot's rows a transaction of their own.
-        const auto id = out_.catalogue->query(
-            "SELECT CASE WHEN pg_is_in_recovery() THEN 0 ELSE txid_current() & 4294967295 END");
+        const auto id = out_.catalogue->query_row(
+            "SELECT CASE WHEN pg_is_in_recovery() THEN 0 ELSE txid_current() & 4294967295 END "
+            "AS xid");
         if (!id) return failed(id.error(), "cannot get a transaction ID for the snapshot");
-        out_.snapshot_transaction = number_at<std::uint32_t>(*id, 0, 0);
-        const auto seen = out_.catalogue->query(
-            "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT " +
-            connection::literal(out_.exported) + "; SELECT txid_current_snapshot()");
+        out_.snapshot_transaction = id->number<std::uint32_t>("xid");
+        if (auto began = out_.catalogue->begin(transaction_mode::read_only_snapshot); !began)
+            return failed(began.error(), "cannot read the exported snapshot");
+        // SET takes no parameters.
+        const auto seen = out_.catalogue->query_row("SET TRANSACTION SNAPSHOT " +
+                                                    connection::literal(out_.exported) +
+                                                    "; SELECT txid_current_snapshot() AS snapshot");
         if (!seen) return failed(seen.error(), "cannot read the exported snapshot");
-        const auto visible = visible_transactions::from_text(seen->text(0, 0));
+        const auto visible = visible_transactions::from_text(seen->text("snapshot"));
         out_.sight = sight_of(visible);
         if (visible) out_.begins_after = static_cast<std::uint32_t>(visible->next);
-        const auto ended = out_.catalogue->query("COMMIT");
+        const auto ended = out_.catalogue->commit();
         if (!ended) return failed(ended.error(), "cannot read the exported snapshot");
         return {};
     }

@@ -32,7 +32,7 @@ struct open_request {
 };
 
 struct opened_stream {
-    std::unique_ptr<connection> catalogue;    // a plain session
+    std::unique_ptr<sql_session> catalogue;
     std::unique_ptr<connection> replication;  // start_stream() begins
     server_facts server;
     type_map types;

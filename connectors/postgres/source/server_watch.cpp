@@ -9,10 +9,8 @@
 #include <thread>
 #include <utility>
 
-#include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
 #include "connectors/postgres/source/publication/table_survey.hpp"
-#include "connectors/postgres/source/slot/statements.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -47,7 +45,7 @@ struct server_watch::state {
     std::stop_source stop;
     mutable std::mutex mutex;
     std::condition_variable changed;
-    std::unique_ptr<connection> session;  // itself under the mutex
+    std::unique_ptr<sql_session> session;  // itself under the mutex
     std::optional<slot_facts> slot;
     std::optional<ending> ended;
     std::optional<std::uint64_t> taken;  // the state of the tables
@@ -157,14 +155,13 @@ database_result<void> server_watch::state::judge_lag(const slot_facts& of) {
 
 // Whoever streams from it ends first: the source may be waiting for the broker for ever.
 database_result<void> server_watch::state::drop() {
-    const std::string parameters[] = {slot_name};
     for (int round = 0;; ++round) {
-        const auto left = session->query(
+        const auto left = session->execute(
             "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots "
             "WHERE slot_name = $1 AND active",
-            parameters);
+            {slot_name});
         if (!left) return std::unexpected(left.error());
-        const auto dropped = session->query(drop_slot(slot_name));
+        const auto dropped = drop_slot(*session, slot_name);
         if (dropped || dropped.error().sqlstate == "42704") break;  // it is gone already
         const bool is_in_use = dropped.error().sqlstate == "55006";
         if (!is_in_use || round == drop_tries || wait(drop_again))
@@ -193,7 +190,7 @@ database_result<void> server_watch::state::open() {
         const std::scoped_lock lock(mutex);
         where = at;
     }
-    auto opened = connection::open(server_of(settings, stop.get_token(), std::move(where)));
+    auto opened = sql_session::open(server_of(settings, stop.get_token(), std::move(where)));
     if (!opened) return std::unexpected(opened.error());
     const std::scoped_lock lock(mutex);
     session = std::move(*opened);
@@ -207,8 +204,9 @@ database_result<void> server_watch::state::look() {
     }
     const auto found = read_slot(*session, slot_name);
     if (!found) return std::unexpected(found.error());
-    const auto keep = session->query(
-        "SELECT setting::int8 * 1048576 FROM pg_settings WHERE name = 'max_slot_wal_keep_size'");
+    const auto keep = session->query_row(
+        "SELECT setting::int8 * 1048576 AS bytes FROM pg_settings "
+        "WHERE name = 'max_slot_wal_keep_size'");
     if (!keep) return std::unexpected(keep.error());
     {
         const std::scoped_lock lock(mutex);
@@ -218,7 +216,7 @@ database_result<void> server_watch::state::look() {
         const auto& of = **found;
         log_end = of.confirmed_flush.bytes + static_cast<std::uint64_t>(of.lag_bytes);
         publish(of);
-        warn_of(of, number_at<std::int64_t>(*keep, 0, 0, -1));
+        warn_of(of, keep->number<std::int64_t>("bytes", -1));
         if (auto judged = judge_lag(of); !judged) return judged;
     }
     return look_for_tables();
@@ -235,7 +233,7 @@ void server_watch::state::work() {
         const auto looked = look();
         // It ended our session, or takes none: 57P01 to 57P03.
         server_ends = !looked && looked.error().sqlstate.starts_with("57P0");
-        std::unique_ptr<connection> gone;
+        std::unique_ptr<sql_session> gone;
         {
             const std::scoped_lock lock(mutex);
             if (stopped) return;

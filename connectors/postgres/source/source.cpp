@@ -6,7 +6,6 @@
 #include "base/time/clock.hpp"
 #include "connectors/postgres/source/check.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
-#include "connectors/postgres/source/slot/statements.hpp"
 #include "connectors/postgres/source/table_reading.hpp"
 
 namespace weir::connectors::postgres {
@@ -69,9 +68,9 @@ postgres_source::~postgres_source() {
     const bool drops = settings_.slot.drop_on_stop && was_opened_;
     close();
     if (!drops) return;
-    auto session = connection::open(server_of(settings_, {}));
-    const auto dropped = session ? (*session)->query(drop_slot(settings_.slot.name))
-                                 : std::unexpected(session.error());
+    auto session = sql_session::open(server_of(settings_, {}));
+    const auto dropped =
+        session ? drop_slot(**session, settings_.slot.name) : std::unexpected(session.error());
     if (!dropped)
         host_.warn("replication slot " + settings_.slot.name +
                    " could not be dropped and still retains WAL: " + dropped.error().text);
@@ -409,7 +408,7 @@ void postgres_source::begin_backfill() {
 
 std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
     auto session =
-        connection::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
+        sql_session::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
     if (!session) return failed(session.error(), "no connection");
     const std::stop_callback interrupts(stop_.get_token(), [&] { (*session)->interrupt(); });
     return survey_tables(host_, settings_, **session,

@@ -13,7 +13,7 @@ source_settings settings_from(const sdk::settings& given) {
 }
 
 std::string by_hand(const source_settings& settings) {
-    auto out = drop_slot(settings.slot.name) + ";";
+    auto out = drop_slot_statement(settings.slot.name) + ";";
     if (settings.publication.mode != publication_mode::existing)
         out += " DROP PUBLICATION " + connection::identifier(settings.publication.name) + ";";
     return out;
@@ -27,7 +27,7 @@ bool is_this_sources_alone(const source_settings& settings, const publication_fa
            });
 }
 
-void drop_publication(const sdk::host& host, const source_settings& settings, connection& on) {
+void drop_publication(const sdk::host& host, const source_settings& settings, sql_session& on) {
     const auto& name = settings.publication.name;
     if (settings.publication.mode == publication_mode::existing) return;
     const auto found = read_publication(on, name);
@@ -37,7 +37,7 @@ void drop_publication(const sdk::host& host, const source_settings& settings, co
         return host.warn(
             "publication " + name +
             " was kept because other consumers may use it. If it is unused, run: " + statement);
-    const auto gone = found ? on.query(statement) : std::unexpected(found.error());
+    const auto gone = found ? on.execute(statement) : std::unexpected(found.error());
     if (!gone) host.warn("publication " + name + " could not be dropped: " + gone.error().text);
 }
 
@@ -64,9 +64,9 @@ sdk::outcome postgres_source::deleted(const sdk::host& host, const sdk::settings
                   by_hand(settings));
         return sdk::ok();
     }
-    auto session = connection::open(server_of(settings, {}));
+    auto session = sql_session::open(server_of(settings, {}));
     if (!session) return sdk::retry("cannot drop the slot: " + session.error().text);
-    const auto dropped = (*session)->query(drop_slot(settings.slot.name));
+    const auto dropped = drop_slot(**session, settings.slot.name);
     if (!dropped && dropped.error().sqlstate != "42704")  // it is gone already
         return sdk::retry("cannot drop the slot: " + dropped.error().text);
     drop_publication(host, settings, **session);

@@ -43,7 +43,7 @@ void stream_events::start(const position& from) {
     assembler_.start(from.at, after_commit ? std::optional(from.at) : std::nullopt);
 }
 
-void stream_events::attach(replication& stream, connection& catalogue,
+void stream_events::attach(replication& stream, sql_session& catalogue,
                            const opened_stream& opened) {
     stream_ = &stream;
     catalogue_ = &catalogue;

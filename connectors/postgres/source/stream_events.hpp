@@ -39,7 +39,7 @@ class stream_events {
     // The first stream of the task.
     void start(const position& from);
     // A stream that begins at resume_at(). `opened` says which tables are captured.
-    void attach(replication& stream, connection& catalogue, const opened_stream& opened);
+    void attach(replication& stream, sql_session& catalogue, const opened_stream& opened);
     void detach();
     // Gives nothing that was committed from there on; none: goes on.
     void stop_at(lsn place);
@@ -96,7 +96,7 @@ class stream_events {
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
     replication* stream_ = nullptr;
-    connection* catalogue_ = nullptr;
+    sql_session* catalogue_ = nullptr;
     std::unordered_set<oid> captured_;
     std::unordered_map<const relation*, table_state> tables_;
     const relation* last_relation_ = nullptr;

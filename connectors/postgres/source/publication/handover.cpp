@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "connectors/postgres/database/cells.hpp"
-
 namespace weir::connectors::postgres {
 namespace {
 
@@ -14,39 +12,38 @@ const published_table* find(const published_list& in, oid id) {
 
 // Of a position from before publications were stored, the former one has the slot's name by
 // default.
-database_result<std::optional<streamed_publication>> find_former(connection& on,
+database_result<std::optional<streamed_publication>> find_former(sql_session& on,
                                                                  const publication_facts& now,
                                                                  const position& stored) {
     const bool is_stored = stored.publication_id != 0;
-    const std::string parameters[] = {is_stored ? std::to_string(stored.publication_id)
-                                                : stored.slot};
+    const auto key = is_stored ? std::to_string(stored.publication_id) : stored.slot;
     const auto got = on.query(std::string("SELECT oid, pubname FROM pg_publication WHERE ") +
                                   (is_stored ? "oid = $1::oid" : "pubname = $1"),
-                              parameters);
+                              {key});
     if (!got) return std::unexpected(got.error());
-    if (got->size() == 0 || number_at<oid>(*got, 0, 0) == now.id) return std::nullopt;
-    return streamed_publication{.id = number_at<oid>(*got, 0, 0),
-                                .name = std::string(got->text(0, 1)),
+    if (got->empty() || got->front().number<oid>("oid") == now.id) return std::nullopt;
+    return streamed_publication{.id = got->front().number<oid>("oid"),
+                                .name = got->front().string("pubname"),
                                 .is_former = true,
                                 .until = {},
                                 .gap = {}};
 }
 
 // Whether the slot's place may lie before it was made (or altered: nothing tells them apart).
-database_result<bool> may_be_newer(connection& on, const publication_facts& now,
+database_result<bool> may_be_newer(sql_session& on, const publication_facts& now,
                                    const std::string& slot) {
-    const std::string parameters[] = {std::to_string(now.id), slot};
     const auto got = on.query(
-        "SELECT age(p.xmin) < age(s.catalog_xmin) FROM pg_publication p, pg_replication_slots s "
+        "SELECT age(p.xmin) < age(s.catalog_xmin) AS is_newer "
+        "FROM pg_publication p, pg_replication_slots s "
         "WHERE p.oid = $1::oid AND s.slot_name = $2",
-        parameters);
+        {std::to_string(now.id), slot});
     if (!got) return std::unexpected(got.error());
-    return got->size() > 0 && truth_at(*got, 0, 0);
+    return !got->empty() && got->front().is_true("is_newer");
 }
 
 }  // namespace
 
-database_result<streamed_publication> choose_publication(connection& on,
+database_result<streamed_publication> choose_publication(sql_session& on,
                                                          const publication_facts& now,
                                                          const position& stored, bool is_missing) {
     streamed_publication out = {
@@ -75,23 +72,22 @@ database_result<streamed_publication> choose_publication(connection& on,
     return out;
 }
 
-database_result<std::optional<lsn>> place_behind(connection& on, const publication_facts& now) {
-    const std::string parameters[] = {std::to_string(now.id)};
+database_result<std::optional<lsn>> place_behind(sql_session& on, const publication_facts& now) {
     // The place is read after the transactions.
     const auto is_over = on.query(
-        "SELECT age(xmin) > age(pg_snapshot_xmin(pg_current_snapshot())::xid) "
+        "SELECT age(xmin) > age(pg_snapshot_xmin(pg_current_snapshot())::xid) AS is_over "
         "FROM pg_publication WHERE oid = $1::oid",
-        parameters);
+        {std::to_string(now.id)});
     if (!is_over) return std::unexpected(is_over.error());
-    if (is_over->size() == 0 || !truth_at(*is_over, 0, 0)) return std::nullopt;
-    const auto place = on.query(
+    if (is_over->empty() || !is_over->front().is_true("is_over")) return std::nullopt;
+    const auto place = on.query_row(
         "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() "
-        "ELSE pg_current_wal_lsn() END");
+        "ELSE pg_current_wal_lsn() END AS wal_now");
     if (!place) return std::unexpected(place.error());
-    return lsn_at(*place, 0, 0);
+    return place->log_position("wal_now");
 }
 
-database_result<void> hand_over(connection& on, const std::string& former, const std::string& now,
+database_result<void> hand_over(sql_session& on, const std::string& former, const std::string& now,
                                 known_tables& tables) {
     const auto before = read_published(on, former);
     if (!before) return std::unexpected(before.error());

@@ -23,15 +23,15 @@ struct streamed_publication {
     std::string gap;  // why changes are missing; empty: none are
 };
 // `is_missing`: the server said that it does not know `now` at the position.
-database_result<streamed_publication> choose_publication(connection& on,
+database_result<streamed_publication> choose_publication(sql_session& on,
                                                          const publication_facts& now,
                                                          const position& stored, bool is_missing);
 
 // Where all transactions that began before `now` was made are over; none: one is not.
-database_result<std::optional<lsn>> place_behind(connection& on, const publication_facts& now);
+database_result<std::optional<lsn>> place_behind(sql_session& on, const publication_facts& now);
 
 // What was published by the former publication up to now, and is by `now`, was so all the time.
-database_result<void> hand_over(connection& on, const std::string& former, const std::string& now,
+database_result<void> hand_over(sql_session& on, const std::string& former, const std::string& now,
                                 known_tables& tables);
 
 }  // namespace weir::connectors::postgres

@@ -24,7 +24,7 @@ bool is_race(const database_error& error) {
 
 class surveyor {
   public:
-    surveyor(const sdk::host& host, const source_settings& settings, connection& on,
+    surveyor(const sdk::host& host, const source_settings& settings, sql_session& on,
              const std::vector<oid>& added)
         : host_(host), settings_(settings), on_(on), added_(added) {}
 
@@ -75,7 +75,7 @@ class surveyor {
         }
         for (const auto& each : plan.statements) {
             host_.info(each);
-            const auto ran = on_.query(each);
+            const auto ran = on_.execute(each);
             if (ran) continue;
             if (is_race(ran.error()) && !is_last) return {};
             return refuse(ran.error());
@@ -129,7 +129,7 @@ class surveyor {
 
     const sdk::host& host_;
     const source_settings& settings_;
-    connection& on_;
+    sql_session& on_;
     std::vector<oid> added_;
     published_list listed_;
     std::optional<publication_facts> found_;
@@ -141,12 +141,12 @@ class surveyor {
 
 std::expected<surveyed_tables, open_failure> survey_tables(const sdk::host& host,
                                                            const source_settings& settings,
-                                                           connection& on,
+                                                           sql_session& on,
                                                            const std::vector<oid>& added) {
     return surveyor(host, settings, on, added).run();
 }
 
-database_result<void> read_again(const source_settings& settings, connection& on,
+database_result<void> read_again(const source_settings& settings, sql_session& on,
                                  surveyed_tables& tables) {
     const auto publication = read_publication(on, settings.publication.name);
     if (!publication) return std::unexpected(publication.error());

@@ -28,12 +28,12 @@ struct surveyed_tables {
 // The tables of now, after those that came since were published. `added` as it was before.
 std::expected<surveyed_tables, open_failure> survey_tables(const sdk::host& host,
                                                            const source_settings& settings,
-                                                           connection& on,
+                                                           sql_session& on,
                                                            const std::vector<oid>& added);
 
 // The same tables as they are by now: a slot may have been waited for. Those that came meanwhile
 // are for the next survey.
-database_result<void> read_again(const source_settings& settings, connection& on,
+database_result<void> read_again(const source_settings& settings, sql_session& on,
                                  surveyed_tables& tables);
 
 // Another number whenever a table that may be captured came, went, got another name, or is

@@ -24,16 +24,8 @@ std::string create_slot_for_reading(std::string_view name, std::int32_t server_v
            (server_version < 150000 ? "EXPORT_SNAPSHOT" : "(SNAPSHOT 'export')");
 }
 
-std::string drop_slot(std::string_view name) {
+std::string drop_slot_statement(std::string_view name) {
     return "SELECT pg_drop_replication_slot(" + connection::literal(name) + ")";
-}
-
-std::string end_silent_sender(std::int64_t pid, std::chrono::milliseconds silence) {
-    return "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid = " +
-           std::to_string(pid) +
-           " AND usename = session_user AND application_name = current_setting('application_name')"
-           " AND greatest(reply_time, backend_start) < clock_timestamp() - interval '" +
-           std::to_string(silence.count()) + " ms'";
 }
 
 std::string start_replication(const source_settings& settings, std::int32_t server_version,
@@ -64,11 +56,6 @@ std::string start_replication(const source_settings& settings, std::int32_t serv
         out += (index > 0 ? ", " : "") + in_quotes(name) + " " + connection::literal(value);
     }
     return out + ")";
-}
-
-std::string heartbeat_statement() {
-    return "SELECT pg_catalog.pg_logical_emit_message(true, " +
-           connection::literal(heartbeat_prefix) + ", '')";
 }
 
 }  // namespace weir::connectors::postgres

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/time/backoff.hpp"
-#include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
 #include "connectors/postgres/source/snapshot/plan.hpp"
@@ -159,7 +158,7 @@ void chunk_reader::work() {
         }
         note(done.error());
         {
-            std::unique_ptr<connection> gone;
+            std::unique_ptr<sql_session> gone;
             const std::scoped_lock lock(mutex_);
             gone = std::move(session_);
         }
@@ -170,7 +169,7 @@ void chunk_reader::work() {
         if (wait(is_first ? milliseconds(0) : pause)) break;
         backoff = base::next_backoff(backoff, backoff_first, backoff_max);
     }
-    std::unique_ptr<connection> gone;
+    std::unique_ptr<sql_session> gone;
     const std::scoped_lock lock(mutex_);
     gone = std::move(session_);
 }
@@ -187,8 +186,9 @@ database_result<void> chunk_reader::step() {
 }
 
 database_result<void> chunk_reader::open() {
-    auto session = open_reading_session(options_.server, false);
+    auto session = sql_session::open(options_.server);
     if (!session) return std::unexpected(session.error());
+    if (auto set = prepare_for_reading((*session)->underlying(), false); !set) return set;
     if ((*session)->server_version() < messages_since) {
         return std::unexpected(
             database_error{.sqlstate = {},
@@ -196,14 +196,15 @@ database_result<void> chunk_reader::open() {
                                    "separate source to take a snapshot of them",
                            .retriable = false});
     }
-    const auto named = (*session)->query(
-        "SELECT pg_backend_pid() || '.' || (extract(epoch FROM clock_timestamp()) * 1000)::int8");
+    const auto named = (*session)->query_row(
+        "SELECT pg_backend_pid() || '.' || (extract(epoch FROM clock_timestamp()) * 1000)::int8 "
+        "AS run");
     if (!named) return std::unexpected(named.error());
     std::vector<std::uint64_t> unsure;
     {
         const std::scoped_lock lock(mutex_);
         if (stopped_) return std::unexpected(stopped());
-        if (run_.empty()) run_ = named->text(0, 0);
+        if (run_.empty()) run_ = named->text("run");
         session_ = std::move(*session);
         for (const auto& each : ready_)
             unsure.push_back(each.number);
@@ -218,23 +219,22 @@ database_result<void> chunk_reader::open() {
 
 // Writes a watermark; gives the transaction that it was written by.
 database_result<std::string> chunk_reader::emit(const std::string& content) {
-    const std::string parameters[] = {std::string(backfill::message_prefix), run() + ":" + content};
-    const auto got = session_->query(
-        "SELECT pg_logical_emit_message(true, $1, $2), pg_current_xact_id()", parameters);
+    const auto got = session_->query_row(
+        "SELECT pg_logical_emit_message(true, $1, $2), pg_current_xact_id() AS xid",
+        {std::string(backfill::message_prefix), run() + ":" + content});
     if (!got) return std::unexpected(got.error());
-    return std::string(got->text(0, 1));
+    return got->string("xid");
 }
 
 // As it is published; nothing when it is gone.
 database_result<std::optional<table_facts>> chunk_reader::find_table() {
-    const std::string parameters[] = {table_->schema, table_->name};
     const auto got = session_->query(
         "SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
         "WHERE n.nspname = $1 AND c.relname = $2 AND c.relkind IN ('r', 'p')",
-        parameters);
+        {table_->schema, table_->name});
     if (!got) return std::unexpected(got.error());
-    if (got->size() == 0) return std::nullopt;
-    auto found = read_table(*session_, number_at<oid>(*got, 0, 0));
+    if (got->empty()) return std::nullopt;
+    auto found = read_table(*session_, got->front().number<oid>("oid"));
     if (!found || !*found) return found;
     if (options_.publication.empty()) {
         if (options_.keep) keep_columns(**found, options_.keep);
@@ -321,21 +321,20 @@ database_result<bool> chunk_reader::write_low() {
 
 // Until all transactions before this one are over.
 database_result<bool> chunk_reader::wait_for_older(const std::string& transaction) {
-    const std::string parameters[] = {transaction};
     waiting_notice notice("back-fill of " + table_->schema + "." + table_->name,
                           [this](const std::string& line) { host_.warn(line); });
     for (int round = 0;; ++round) {
-        const auto got = session_->query(
-            "SELECT pg_snapshot_xmin(pg_current_snapshot()) > $1::xid8", parameters);
+        const auto got = session_->query_row(
+            "SELECT pg_snapshot_xmin(pg_current_snapshot()) > $1::xid8 AS is_over", {transaction});
         if (!got) return std::unexpected(got.error());
-        if (got->text(0, 0) == "t") return true;
+        if (got->is_true("is_over")) return true;
         if (notice.is_due()) notice.tell(*session_, transaction);
         if (wait(milliseconds(round < 20 ? 20 : 500))) return std::unexpected(stopped());
     }
 }
 
 database_result<void> chunk_reader::read_chunk() {
-    const auto began = session_->query("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    const auto began = session_->begin(transaction_mode::read_only_snapshot);
     if (!began) return std::unexpected(began.error());
     auto found = find_table();
     if (!found) return std::unexpected(found.error());
@@ -344,7 +343,7 @@ database_result<void> chunk_reader::read_chunk() {
     if (is_other_key) table_->after.clear();
     if (is_other_key || types_of(*key_columns_, (*found)->of) != key_types_) {
         is_prepared_ = false;
-        return end_transaction("COMMIT");
+        return session_->commit();
     }
     const auto& facts = *found;
     const auto recorded = as_recorded(*facts);
@@ -352,18 +351,18 @@ database_result<void> chunk_reader::read_chunk() {
     const auto locked = lock_table(*facts, place.select);
     if (!locked) return std::unexpected(locked.error());
     // It was altered after the transaction's snapshot was taken: with another one.
-    if (!*locked) return end_transaction("ROLLBACK");
-    const std::string parameters[] = {std::to_string(facts->of.id)};
-    const auto now =
-        session_->query("SELECT pg_current_snapshot(), pg_relation_filenode($1::oid)", parameters);
+    if (!*locked) return session_->rollback();
+    const auto now = session_->query_row(
+        "SELECT pg_current_snapshot() AS snapshot, pg_relation_filenode($1::oid) AS file",
+        {std::to_string(facts->of.id)});
     if (!now) return std::unexpected(now.error());
-    const auto seen = visible_transactions::from_text(now->text(0, 0));
+    const auto seen = visible_transactions::from_text(now->text("snapshot"));
     if (!seen)
         return std::unexpected(
             database_error{{}, "the server returned an invalid transaction snapshot", false});
     place.after = table_->after;
     place.rows = rows_next_;
-    place.file = now->text(0, 1);
+    place.file = now->text("file");
     place.server_version = session_->server_version();
     place.key_types = order_.types;
     place.by_pages = !order_.is_total;
@@ -373,25 +372,20 @@ database_result<void> chunk_reader::read_chunk() {
     chunk.seen = *seen;
     std::size_t rows_dropped = 0;
     if (auto read = read_rows(query, chunk, rows_dropped); !read) return read;
-    if (auto ended = end_transaction("COMMIT"); !ended) return ended;
+    if (auto ended = session_->commit(); !ended) return ended;
     has_trouble_ = false;
     chunk.ends_table = query.key.empty() ? query.is_last_by_pages
                                          : rows_dropped == 0 && chunk.rows.rows() < query.rows_max;
     return write_high(std::move(chunk));
 }
 
-database_result<void> chunk_reader::end_transaction(const std::string& how) {
-    const auto ended = session_->query(how);
-    return ended ? database_result<void>() : std::unexpected(ended.error());
-}
-
 // Until the transaction ends. False: the table is not any more what the transaction's snapshot has.
 database_result<bool> chunk_reader::lock_table(const table_facts& table,
                                                const std::string& select) {
-    const auto before = session_->query(before_query({table.of.id}));
+    const auto before = session_->underlying().query(before_query({table.of.id}));
     if (!before) return std::unexpected(before.error());
     const auto source = source_of_chunks(table, select);
-    const auto answer = session_->query(probe_of(source));
+    const auto answer = session_->underlying().query(probe_of(source));
     if (answer) return !alteration_in(*answer, before_in(*before), source, table.of);
     if (select.empty() && is_unknown_name(answer.error())) return false;
     return std::unexpected(answer.error());
@@ -400,10 +394,11 @@ database_result<bool> chunk_reader::lock_table(const table_facts& table,
 // Rows beyond the chunk's bytes are read and dropped: the next chunk has them.
 database_result<void> chunk_reader::read_rows(const chunk_query& query, table_chunk& into,
                                               std::size_t& rows_dropped) {
-    if (auto started = session_->start_copy_out(query.statement); !started) return started;
+    if (auto started = session_->underlying().start_copy_out(query.statement); !started)
+        return started;
     std::string last_row;
     while (true) {
-        auto next = session_->next_copy_row();
+        auto next = session_->underlying().next_copy_row();
         if (!next) return std::unexpected(std::move(next.error()));
         if (!*next) break;
         const bool is_full = into.rows.rows() > 0 && !query.key.empty() &&

@@ -63,7 +63,6 @@ class chunk_reader {
     database_result<bool> wait_for_older(const std::string& transaction);
     database_result<void> read_chunk();
     database_result<bool> lock_table(const table_facts& table, const std::string& select);
-    database_result<void> end_transaction(const std::string& how);
     database_result<void> read_rows(const chunk_query& query, table_chunk& into,
                                     std::size_t& rows_dropped);
     database_result<void> write_high(table_chunk chunk);
@@ -79,7 +78,7 @@ class chunk_reader {
 
     mutable std::mutex mutex_;
     std::condition_variable changed_;
-    std::unique_ptr<connection> session_;  // itself under the mutex; used by the thread alone
+    std::unique_ptr<sql_session> session_;  // itself under the mutex; used by the thread alone
     std::optional<backfill_state::table> requested_;
     std::deque<table_chunk> ready_;
     std::optional<std::vector<std::string>> key_;

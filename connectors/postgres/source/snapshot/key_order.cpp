@@ -2,20 +2,19 @@
 
 #include <algorithm>
 
-#include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/source/snapshot/chunk_query.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 // A row for each column of the index. 403 is btree, 5 its strategy ">".
-std::string query_of(oid table, bool by_identity) {
+std::string query_of(bool by_identity) {
     return "SELECT a.attname, CASE WHEN b.oid <> a.atttypid OR b.typtype = 'c' THEN "
-           "quote_ident(s.nspname) || '.' || quote_ident(b.typname) END, "
+           "quote_ident(s.nspname) || '.' || quote_ident(b.typname) END AS type, "
            "k.sorted = a.attcollation AND c.opcdefault AND (c.opcintype = b.oid OR NOT EXISTS "
            "(SELECT FROM pg_opclass d WHERE d.opcmethod = 403 AND d.opcdefault "
-           "AND d.opcintype = b.oid)), "
-           "CASE WHEN n.nspname <> 'pg_catalog' THEN quote_ident(n.nspname) END "
+           "AND d.opcintype = b.oid)) AS is_total, "
+           "CASE WHEN n.nspname <> 'pg_catalog' THEN quote_ident(n.nspname) END AS schema "
            "FROM pg_index i CROSS JOIN LATERAL "
            "unnest(i.indkey::int2[], i.indclass::oid[], i.indcollation::oid[]) "
            "WITH ORDINALITY AS k(number, class, sorted, place) "
@@ -28,41 +27,39 @@ std::string query_of(oid table, bool by_identity) {
            "JOIN pg_amop g ON g.amopfamily = c.opcfamily AND g.amoplefttype = c.opcintype "
            "AND g.amoprighttype = c.opcintype AND g.amopstrategy = 5 "
            "JOIN pg_operator o ON o.oid = g.amopopr JOIN pg_namespace n ON n.oid = o.oprnamespace "
-           "WHERE i.indrelid = " +
-           std::to_string(table) + " AND i." + (by_identity ? "indisreplident" : "indisprimary") +
+           "WHERE i.indrelid = $1::oid AND i." +
+           std::string(by_identity ? "indisreplident" : "indisprimary") +
            " AND k.place <= i.indnkeyatts";
 }
 
 }  // namespace
 
-database_result<key_order> read_key_order(connection& on, const table_facts& table) {
+database_result<key_order> read_key_order(sql_session& on, const table_facts& table) {
     key_order out;
     const auto key = key_of(table);
     out.types.resize(key.size());
     if (key.empty()) return out;
-    const auto got = on.query(query_of(table.of.id, table.of.identity == replica_identity::index));
+    const auto got = on.query(query_of(table.of.identity == replica_identity::index),
+                              {std::to_string(table.of.id)});
     if (!got) return std::unexpected(got.error());
-    for (std::size_t row = 0; row < got->size(); ++row) {
-        const auto at = std::ranges::find(key, got->text(row, 0)) - key.begin();
+    for (const auto& row : *got) {
+        const auto at = std::ranges::find(key, row.text("attname")) - key.begin();
         if (at == std::ssize(key)) continue;
-        out.types[static_cast<std::size_t>(at)] = got->text(row, 1);
-        out.is_total &= truth_at(*got, row, 2);
-        const auto schema = got->text(row, 3);
+        out.types[static_cast<std::size_t>(at)] = row.text("type");
+        out.is_total &= row.is_true("is_total");
+        const auto schema = row.text("schema");
         if (!schema.empty()) out.schemas.append(out.schemas.empty() ? "" : ", ").append(schema);
     }
     return out;
 }
 
-database_result<void> set_path(connection& on, const key_order& order, bool with_user_path) {
-    std::string set = with_user_path ? "SET search_path TO DEFAULT" : "SET search_path = ''";
-    if (!order.schemas.empty())
-        set +=
-            "; SELECT set_config('search_path', concat_ws(', ', "
-            "nullif(current_setting('search_path'), ''), " +
-            connection::literal(order.schemas) + "), false)";
-    const auto done = on.query(set);
-    if (!done) return std::unexpected(done.error());
-    return {};
+database_result<void> set_path(sql_session& on, const key_order& order, bool with_user_path) {
+    auto reset = on.execute(with_user_path ? "SET search_path TO DEFAULT" : "SET search_path = ''");
+    if (!reset || order.schemas.empty()) return reset;
+    return on.execute(
+        "SELECT set_config('search_path', concat_ws(', ', "
+        "nullif(current_setting('search_path'), ''), $1::text), false)",
+        {order.schemas});
 }
 
 }  // namespace weir::connectors::postgres

@@ -22,9 +22,9 @@ struct key_order {
 };
 
 // Of the key that key_of() gives.
-database_result<key_order> read_key_order(connection& on, const table_facts& table);
+database_result<key_order> read_key_order(sql_session& on, const table_facts& table);
 
 // Sets search_path; the user's own is for SQL of the user's.
-database_result<void> set_path(connection& on, const key_order& order, bool with_user_path);
+database_result<void> set_path(sql_session& on, const key_order& order, bool with_user_path);
 
 }  // namespace weir::connectors::postgres

@@ -33,18 +33,14 @@ bool is_snapshot_gone(const database_error& error) {
 
 }  // namespace
 
-database_result<std::unique_ptr<connection>> open_reading_session(connection_options server,
-                                                                  bool with_user_path) {
-    server.replication = false;
-    auto session = connection::open(server);
-    if (!session) return session;
+database_result<void> prepare_for_reading(connection& session, bool with_user_path) {
     std::string settings =
         "SET row_security = off; SET synchronize_seqscans = off; "
         "SET max_parallel_workers_per_gather = 0";
     if (with_user_path) settings += "; SET search_path TO DEFAULT";
-    const auto set = (*session)->query(settings);
+    const auto set = session.query(settings);
     if (!set) return std::unexpected(set.error());
-    return session;
+    return {};
 }
 
 void reader::run() {
@@ -91,8 +87,9 @@ bool reader::read_range(std::size_t index) {
 }
 
 database_result<void> reader::open() {
-    auto session = open_reading_session(shared_.server, shared_.plan.has_user_sql);
+    auto session = connection::open(shared_.server);
     if (!session) return std::unexpected(session.error());
+    if (auto set = prepare_for_reading(**session, shared_.plan.has_user_sql); !set) return set;
     const std::scoped_lock lock(mutex_);
     session_ = std::move(*session);
     if (shared_.queue.is_closed()) return std::unexpected(stopped());

@@ -21,8 +21,7 @@ namespace weir::connectors::postgres {
 
 // Rows come in the same order each time, and a policy that would hide some is an error. Names
 // without a schema in SQL of the user's are found with `with_user_path` alone.
-database_result<std::unique_ptr<connection>> open_reading_session(connection_options server,
-                                                                  bool with_user_path);
+database_result<void> prepare_for_reading(connection& session, bool with_user_path);
 
 // What the readers of a snapshot share. Outlives them.
 struct reading {

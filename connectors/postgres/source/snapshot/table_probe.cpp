@@ -39,9 +39,9 @@ tables_before before_in(const rows& answer) {
     tables_before out;
     out.reserve(answer.size());
     for (std::size_t row = 0; row < answer.size(); ++row) {
-        out.emplace(number_at<oid>(answer, row, 0),
+        out.emplace(number_from<oid>(answer.text(row, 0)),
                     table_before{.file = std::string(answer.text(row, 1)),
-                                 .columns = array_at(answer, row, 2)});
+                                 .columns = array_items(answer.text(row, 2))});
     }
     return out;
 }
@@ -58,7 +58,7 @@ std::optional<std::string> alteration_in(const rows& answer, const tables_before
     const auto found = before.find(table.id);
     if (found == before.end()) return "was recreated";
     const auto& [file, columns] = found->second;
-    if (answer.text(0, 0) != file || !truth_at(answer, 0, 1)) return "was rewritten";
+    if (answer.text(0, 0) != file || answer.text(0, 1) != "t") return "was rewritten";
     for (std::size_t index = 0; index < of.columns.size(); ++index) {
         const auto now = answer.origin_of(first_column + index);
         if (now.number <= 0) continue;
@@ -90,7 +90,7 @@ std::string fate_query(oid table) {
 
 table_fate fate_in(const rows& answer) {
     if (answer.size() == 0) return {.is_gone = true};
-    return {.is_gone = truth_at(answer, 0, 0), .had_row_security = truth_at(answer, 0, 1)};
+    return {.is_gone = answer.text(0, 0) == "t", .had_row_security = answer.text(0, 1) == "t"};
 }
 
 }  // namespace weir::connectors::postgres

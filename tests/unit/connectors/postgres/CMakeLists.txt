@@ -1,5 +1,5 @@
 weir_test(postgres_database_test database/failure_test.cpp database/dsn_test.cpp
-  LINK weir_connector_postgres)
+  database/sql_session_test.cpp private_server.cpp LINK weir_connector_postgres)
 weir_test(postgres_copy_text_test source/snapshot/copy_text_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_snapshot_parts_test source/snapshot/snapshot_parts_test.cpp
   LINK weir_connector_postgres)

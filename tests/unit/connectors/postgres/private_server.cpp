@@ -7,6 +7,12 @@
 #include <filesystem>
 #include <fstream>
 
+// libpqxx 6.4 does not free the result of a query during which the connection breaks.
+// NOLINTNEXTLINE(bugprone-reserved-identifier): the sanitizer looks for this name
+extern "C" const char* __lsan_default_suppressions() {
+    return "leak:PQmakeEmptyPGresult\n";
+}
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -88,6 +94,18 @@ std::unique_ptr<connection> private_server::connect(const std::string& database,
     // The connector's sessions have none.
     if (!replication) must(**out, "SET search_path TO public");
     return std::move(*out);
+}
+
+std::unique_ptr<sql_session> private_server::open_session(const std::string& database) const {
+    auto out = sql_session::open({.dsn = dsn(database)});
+    EXPECT_TRUE(out) << out.error().text;
+    if (!out) return nullptr;
+    must(**out, "SET search_path TO public");
+    return std::move(*out);
+}
+
+std::string must(sql_session& on, const std::string& sql) {
+    return must(on.underlying(), sql);
 }
 
 std::string must(connection& on, const std::string& sql) {

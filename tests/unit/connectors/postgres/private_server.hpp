@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "connectors/postgres/database/connection.hpp"
+#include "connectors/postgres/database/session.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -21,6 +21,7 @@ class private_server {
     std::string make_database(const std::string& name);
     std::string dsn(const std::string& database, const std::string& user = "postgres") const;
     std::unique_ptr<connection> connect(const std::string& database, bool replication = false);
+    std::unique_ptr<sql_session> open_session(const std::string& database) const;
 
   private:
     private_server() = default;
@@ -34,5 +35,6 @@ class private_server {
 
 // Runs SQL that must work; gives the first value.
 std::string must(connection& on, const std::string& sql);
+std::string must(sql_session& on, const std::string& sql);
 
 }  // namespace weir::connectors::postgres

@@ -150,7 +150,7 @@ TEST_F(sessions, who_waits_long_looks_around) {
 }
 
 TEST_F(sessions, open_transactions_are_named_with_what_ends_them) {
-    const auto looking = open();
+    const auto looking = server_->open_session("sessions");
     const auto writing = open();
     const auto preparing = open();
     ASSERT_TRUE(looking && writing && preparing);

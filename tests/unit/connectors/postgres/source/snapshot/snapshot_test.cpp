@@ -21,7 +21,7 @@ class snapshot_of_server : public testing::Test {
         server_ = private_server::get();
         if (server_ == nullptr) GTEST_SKIP() << "no Postgres is installed";
         server_->make_database("snapshots");
-        session_ = server_->connect("snapshots");
+        session_ = server_->open_session("snapshots");
     }
 
     std::vector<table_facts> tables() {
@@ -53,7 +53,7 @@ class snapshot_of_server : public testing::Test {
     }
 
     private_server* server_ = nullptr;
-    std::unique_ptr<connection> session_;
+    std::unique_ptr<sql_session> session_;
     std::unique_ptr<connection> exporter_;
 };
 
