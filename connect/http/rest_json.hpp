@@ -1,5 +1,4 @@
-// rest_json: the JSON bodies of the REST API, in Kafka Connect's format. Pure. Gateway to
-// nlohmann-json: its types stay in rest_json.cpp.
+// rest_json: the JSON bodies of the REST API, in Kafka Connect's format. Pure.
 #pragma once
 
 #include <string>

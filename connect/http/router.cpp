@@ -5,28 +5,10 @@
 #include <algorithm>
 #include <exception>
 
-#include "base/text/utf8.hpp"
+#include "base/json/escape.hpp"
 #include "connect/http/target.hpp"
 
 namespace weir::connect::http {
-namespace {
-
-void add_json_string(std::string& out, std::string_view text) {
-    out += '"';
-    for (const char each : base::to_valid_utf8(text)) {
-        if (each == '"' || each == '\\') {
-            out += '\\';
-            out += each;
-        } else if (static_cast<unsigned char>(each) < 0x20) {
-            out += fmt::format("\\u{:04x}", static_cast<unsigned>(each));
-        } else {
-            out += each;
-        }
-    }
-    out += '"';
-}
-
-}  // namespace
 
 bool request::asks(std::string_view name, std::string_view value) const {
     return std::ranges::any_of(
@@ -42,7 +24,7 @@ std::optional<std::string_view> request::header(std::string_view name) const {
 
 response error_response(int status, std::string_view message) {
     response out{.status = status, .body = fmt::format(R"({{"error_code":{},"message":)", status)};
-    add_json_string(out.body, message);
+    base::json::append_quoted(out.body, message, base::json::escape_style::numeric);
     out.body += '}';
     return out;
 }

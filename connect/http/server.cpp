@@ -14,7 +14,8 @@
 #include <thread>
 
 #include "base/log.hpp"
-#include "connect/http/client.hpp"
+#include "base/text/ascii.hpp"
+#include "connect/http/client/get.hpp"
 #include "connect/http/target.hpp"
 
 namespace weir::connect::http {
@@ -34,14 +35,6 @@ constexpr std::size_t refused_max = 32;
 // What a connection reads beyond a header: the beginning of the body, or requests sent ahead.
 constexpr std::size_t reads_ahead_max = 64 * 1024;
 constexpr auto pause_after_accept_error = std::chrono::milliseconds(100);
-
-std::string lower(std::string_view text) {
-    std::string out(text);
-    for (auto& each : out) {
-        if (each >= 'A' && each <= 'Z') each = static_cast<char>(each - 'A' + 'a');
-    }
-    return out;
-}
 
 // A page of another site may make a browser send requests here, but not without saying so.
 bool is_of_other_site(const request& asked) {
@@ -181,8 +174,9 @@ request server::connection::take_request() {
     request out;
     out.method = message.method_string();
     for (const auto& each : message) {
-        out.headers.emplace_back(lower({each.name_string().data(), each.name_string().size()}),
-                                 std::string(each.value().data(), each.value().size()));
+        out.headers.emplace_back(
+            base::lower({each.name_string().data(), each.name_string().size()}),
+            std::string(each.value().data(), each.value().size()));
     }
     out.body = std::move(message.body());
     return out;
@@ -262,7 +256,7 @@ std::expected<void, std::string> server::state::listen() {
         return std::unexpected(
             fmt::format("cannot listen on {}: {}", options.listen, error.message()));
     };
-    const auto where = parse_address(options.listen);
+    const auto where = client::parse_address(options.listen);
     if (!where) return std::unexpected(fmt::format("cannot listen: {}", where.error()));
     error_code error;
     tcp::resolver resolver(loop);

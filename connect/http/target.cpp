@@ -1,14 +1,9 @@
 #include "connect/http/target.hpp"
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connect::http {
 namespace {
-
-int digit_of(char letter) {
-    if (letter >= '0' && letter <= '9') return letter - '0';
-    if (letter >= 'a' && letter <= 'f') return letter - 'a' + 10;
-    if (letter >= 'A' && letter <= 'F') return letter - 'A' + 10;
-    return -1;
-}
 
 // Cuts `text` up to `mark` off its front; all of it when there is none.
 std::string_view take_until(std::string_view& text, char mark) {
@@ -54,8 +49,8 @@ std::optional<std::string> percent_decoded(std::string_view text, plus_is plus) 
             out += text[at];
         } else {
             if (text.size() - at < 3) return std::nullopt;
-            const int high = digit_of(text[at + 1]);
-            const int low = digit_of(text[at + 2]);
+            const int high = base::hex_value(text[at + 1]);
+            const int low = base::hex_value(text[at + 2]);
             if (high < 0 || low < 0) return std::nullopt;
             out += static_cast<char>(high * 16 + low);
             at += 2;

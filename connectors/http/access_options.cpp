@@ -1,6 +1,9 @@
 #include "connectors/http/access_options.hpp"
 
 #include <algorithm>
+#include <set>
+
+#include "base/text/base64.hpp"
 
 namespace weir::connectors::http {
 
@@ -17,6 +20,10 @@ void need(const sdk::settings& given, std::string_view option, std::string_view 
 }
 
 }  // namespace
+
+std::string basic_credentials(std::string_view user, std::string_view password) {
+    return "Basic " + base::to_base64(std::string(user) + ":" + std::string(password));
+}
 
 auth_options read_auth(const sdk::settings& given, const report_function& report) {
     auth_options out;
@@ -57,6 +64,17 @@ client_options read_client(const sdk::settings& given, const report_function& re
     if (out.tls_cert.empty() != out.tls_key.empty())
         report("tls.key", "tls.cert and tls.key must be set together");
     return out;
+}
+
+void log_proxies(const sdk::host& host, const client_options& options,
+                 std::span<const url> destinations) {
+    std::set<std::string> logged;
+    for (const auto& each : destinations) {
+        // Each request reports an invalid proxy URL.
+        const auto proxy = proxy_for(options.proxies, each).value_or(std::nullopt);
+        if (proxy && logged.insert(proxy->origin()).second)
+            host.info("sends requests through proxy " + proxy->origin());
+    }
 }
 
 }  // namespace weir::connectors::http

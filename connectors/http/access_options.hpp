@@ -1,13 +1,13 @@
-// access_options: the credential, TLS and timeout options shared by all HTTP connectors. Pure.
+// access_options: the credential, TLS and timeout options shared by all HTTP connectors.
 #pragma once
 
 #include <array>
 #include <functional>
+#include <span>
 #include <string_view>
 
 #include "connect/sdk/plugin.hpp"
-#include "connect/http/client/client.hpp"
-#include "connectors/http/credentials.hpp"
+#include "connectors/http/client_names.hpp"
 
 namespace weir::connectors::http {
 
@@ -50,11 +50,32 @@ inline constexpr std::array access_option_table = {
                 .text = "Maximum time to connect, including the TLS handshake."},
 };
 
+enum class auth_kind : std::uint8_t { none, basic, bearer, oauth2 };
+
+struct auth_options {
+    auth_kind kind = auth_kind::none;
+    std::string user;
+    std::string password;
+    std::string token;
+    url token_url;
+    std::string client_id;
+    std::string client_secret;
+    std::string scope;
+    bool credentials_in_body = false;  // else in the Authorization header of the token request
+};
+
+// "Basic ..."
+std::string basic_credentials(std::string_view user, std::string_view password);
+
 // Told of each problem: the option, and what is wrong.
 using report_function = std::function<void(std::string_view, std::string)>;
 
 auth_options read_auth(const sdk::settings& given, const report_function& report);
 client_options read_client(const sdk::settings& given, const report_function& report);
+
+// Logs each proxy that requests to these URLs use, once.
+void log_proxies(const sdk::host& host, const client_options& options,
+                 std::span<const url> destinations);
 
 // A table that has another one at its end.
 template <std::size_t First, std::size_t Second>

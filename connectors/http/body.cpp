@@ -2,14 +2,13 @@
 
 #include <cstring>
 
+#include "base/text/ascii.hpp"
 #include "connectors/http/hash.hpp"
 #include "connectors/http/json_text.hpp"
 
 namespace weir::connectors::http {
 
 namespace {
-
-constexpr std::string_view hex_digits = "0123456789abcdef";
 
 std::string_view content_of(const weir_record& record, const joined_shape& shape) {
     return record.value.kind == WEIR_NULL ? shape.null_text : bytes_of(record.value);
@@ -103,13 +102,15 @@ std::string idempotency_key(std::span<const weir_record> records,
     std::string out;
     append_place(first, out);
     out += '-';
-    append_number(records[numbers.back()].offset, out);
+    base::append_number(out, records[numbers.back()].offset);
     if (is_run) return out;
     for (const auto number : numbers)
         hash = hash_of_place(records[number], hash);
     out += '-';
-    for (int shift = 60; shift >= 0; shift -= 4)
-        out += hex_digits[(hash >> static_cast<unsigned>(shift)) & 15];
+    for (int shift = 56; shift >= 0; shift -= 8) {
+        const auto byte = static_cast<char>(hash >> static_cast<unsigned>(shift));
+        out += base::to_hex({&byte, 1});
+    }
     return out;
 }
 

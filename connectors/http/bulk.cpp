@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "base/time/time_text.hpp"
 #include "connectors/http/json_text.hpp"
 
 namespace weir::connectors::http {
@@ -20,21 +22,22 @@ void append_time_member(const weir_record& of, std::string& into) {
     into += '"';
     into += time_member;
     into += "\":\"";
-    append_iso_time(time_of(of), into);
+    base::append_iso_timestamp(into, std::min(time_of(of), timestamp_ms_max));
     into += '"';
 }
 
 // `json` is one valid document.
 void append_document(const weir_record& of, std::string_view json, bool needs_time,
                      std::string& into) {
-    const auto begin = std::min(json.find_first_not_of(" \t\r\n"), json.size());
+    const auto begin = std::min(json.find_first_not_of(base::whitespace), json.size());
     json.remove_prefix(begin);
     if (json.starts_with('{')) {
         if (!needs_time || has_member(json, time_member)) {
             into += json;
             return;
         }
-        const auto rest = json.substr(std::min(json.find_first_not_of(" \t\r\n", 1), json.size()));
+        const auto rest =
+            json.substr(std::min(json.find_first_not_of(base::whitespace, 1), json.size()));
         into += '{';
         append_time_member(of, into);
         if (!rest.starts_with('}')) into += ',';

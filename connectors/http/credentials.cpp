@@ -13,28 +13,6 @@ constexpr std::int64_t margin_ms_max = 30'000;
 
 }  // namespace
 
-std::string base64(std::string_view bytes) {
-    constexpr std::string_view letters =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    std::string out;
-    out.reserve((bytes.size() + 2) / 3 * 4);
-    for (std::size_t at = 0; at < bytes.size(); at += 3) {
-        std::uint32_t group = 0;
-        const auto size = std::min<std::size_t>(bytes.size() - at, 3);
-        for (std::size_t index = 0; index < 3; ++index) {
-            const auto byte = index < size ? static_cast<unsigned char>(bytes[at + index]) : 0U;
-            group = group << 8 | byte;
-        }
-        for (std::size_t index = 0; index < 4; ++index)
-            out += index <= size ? letters[group >> (18 - 6 * index) & 63] : '=';
-    }
-    return out;
-}
-
-std::string basic_credentials(std::string_view user, std::string_view password) {
-    return "Basic " + base64(std::string(user) + ":" + std::string(password));
-}
-
 std::string token_request_body(const auth_options& options) {
     std::string out = "grant_type=client_credentials";
     const auto add = [&out](std::string_view name, std::string_view value) {

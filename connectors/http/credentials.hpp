@@ -1,34 +1,17 @@
-// credentials: what stands in the Authorization header, and OAuth2's client credentials grant: when
-// a token is fetched, kept and renewed. Pure; times are passed in. Nothing here is ever shown.
+// credentials: OAuth2's client credentials grant: when a token is fetched, kept and renewed. Pure;
+// times are passed in. Nothing here is ever shown.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "connectors/http/access_options.hpp"
 #include "connectors/http/json_reply.hpp"
 #include "connectors/http/retry_policy.hpp"
-#include "connect/http/client/url.hpp"
 
 namespace weir::connectors::http {
 
-enum class auth_kind : std::uint8_t { none, basic, bearer, oauth2 };
-
-struct auth_options {
-    auth_kind kind = auth_kind::none;
-    std::string user;
-    std::string password;
-    std::string token;
-    url token_url;
-    std::string client_id;
-    std::string client_secret;
-    std::string scope;
-    bool credentials_in_body = false;  // else in the Authorization header of the token request
-};
-
-std::string base64(std::string_view bytes);
-// "Basic ..."
-std::string basic_credentials(std::string_view user, std::string_view password);
 // The body of the token request (RFC 6749, 4.4.2).
 std::string token_request_body(const auth_options& options);
 // Its Authorization header; empty when the credentials are in the body.

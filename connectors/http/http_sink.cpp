@@ -1,15 +1,18 @@
 #include "connectors/http/http_sink.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
+#include "base/text/base64.hpp"
+#include "base/time/clock.hpp"
 #include "connectors/http/gzip.hpp"
 #include "connectors/http/hash.hpp"
 
 namespace weir::connectors::http {
 
 namespace {
+
+using base::steady_ms;
 
 constexpr std::uint64_t token_id = UINT64_MAX;
 // A put() without any progress gives its records back after this time, any put() after that one:
@@ -20,20 +23,10 @@ constexpr std::int64_t put_ms_max = 120'000;
 constexpr std::int64_t stop_grace_ms = 2'000;
 constexpr std::int64_t warn_every_ms = 10'000;
 
-std::int64_t now_ms() {
-    const auto now = std::chrono::steady_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
-
-std::int64_t now_unix_ms() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
-
 // Secret pieces of the configuration that a server might repeat.
 std::vector<std::string> secrets_of(const auth_options& auth) {
     std::vector<std::string> out = {auth.password, auth.token, auth.client_secret};
-    if (!auth.password.empty()) out.push_back(base64(auth.user + ":" + auth.password));
+    if (!auth.password.empty()) out.push_back(base::to_base64(auth.user + ":" + auth.password));
     return out;
 }
 
@@ -54,6 +47,9 @@ sdk::outcome http_sink::create(const sdk::host& host, const sdk::settings& given
     if (!problems.empty()) return sdk::fatal(problems);
     auto over = client::make(options.client);
     if (!over) return sdk::fatal(over.error());
+    std::vector<url> destinations = {options.fixed_target};
+    if (options.auth.kind == auth_kind::oauth2) destinations.push_back(options.auth.token_url);
+    log_proxies(host, options.client, destinations);
     const auto batch = options.limits.records_max;
     // Enough for all requests in flight to be followed by others a few times.
     const auto round = std::uint64_t{batch} * options.limits.lanes_max * 4;
@@ -92,7 +88,7 @@ http_sink::http_sink(const sdk::host& host, sink_options options, std::unique_pt
     : host_(host),
       options_(std::move(options)),
       client_(std::move(over)),
-      dispatch_(options_.retry, static_cast<std::uint64_t>(now_unix_ms()) | 1),
+      dispatch_(options_.retry, static_cast<std::uint64_t>(base::wall_ms()) | 1),
       secrets_(secrets_of(options_.auth)),
       authorization_(fixed_authorization(options_.auth)),
       finder_(options_) {}
@@ -159,11 +155,11 @@ sdk::outcome http_sink::put(std::span<const weir_record> records, std::span<weir
 }
 
 void http_sink::run() {
-    const auto began_ms = now_ms();
+    const auto began_ms = steady_ms();
     progress_ms_ = began_ms;
     std::int64_t stopping_ms = INT64_MAX;  // since when nothing more is sent
     while (!dispatch_.is_settled()) {
-        const auto now = now_ms();
+        const auto now = steady_ms();
         const bool is_over = now - progress_ms_ >= stalled_ms_max || now - began_ms >= put_ms_max;
         if (stopping_ms == INT64_MAX && (is_stopped_ || is_over)) {
             stopping_ms = now;
@@ -195,7 +191,7 @@ void http_sink::apply(const dispatch_event& event) {
     while (!events_.empty()) {
         const auto next = std::move(events_.front());
         events_.pop_front();
-        const auto effects = dispatch_.step(next, now_ms());
+        const auto effects = dispatch_.step(next, steady_ms());
         // send() may find more to tell; that is applied after these.
         for (const auto& each : effects)
             carry_out(each);
@@ -204,17 +200,17 @@ void http_sink::apply(const dispatch_event& event) {
 
 void http_sink::carry_out(const dispatch_effect& effect) {
     if (const auto* sent = std::get_if<send_request>(&effect)) {
-        const bool needs_token = uses_token() && !token_.is_usable(now_ms());
+        const bool needs_token = uses_token() && !token_.is_usable(steady_ms());
         if (needs_token) {
             parked_.push_back(sent->request);
         } else {
             send(sent->request);
         }
-        if (uses_token() && token_.wants_fetch(now_ms())) fetch_token();
+        if (uses_token() && token_.wants_fetch(steady_ms())) fetch_token();
         return;
     }
     if (const auto* halved = std::get_if<halve_request>(&effect)) {
-        progress_ms_ = now_ms();
+        progress_ms_ = steady_ms();
         return divide(halved->request, plan_.records_of(halved->request).size() / 2);
     }
     settle(std::get<settle_request>(effect));
@@ -262,7 +258,7 @@ void http_sink::send(std::uint32_t request) {
 }
 
 void http_sink::settle(const settle_request& what) {
-    progress_ms_ = what.what == fate::again ? progress_ms_ : now_ms();
+    progress_ms_ = what.what == fate::again ? progress_ms_ : steady_ms();
     const auto numbers = plan_.records_of(what.request);
     if (what.what == fate::done) {
         counted_.records += static_cast<double>(numbers.size());
@@ -304,7 +300,7 @@ void http_sink::take_answer(const answer& given) {
 
 verdict http_sink::judge_answer(std::uint32_t request, const answer& given) {
     const bool may_have_worked = dispatch_.past_of(request).may_have_worked;
-    if (!options_.is_bulk()) return judge(given, may_have_worked, options_.retry, now_unix_ms());
+    if (!options_.is_bulk()) return judge(given, may_have_worked, options_.retry, base::wall_ms());
     const auto& shape = options_.body.bulk;
     std::vector<bulk_action> actions;
     for (const auto number : plan_.records_of(request)) {
@@ -314,7 +310,7 @@ verdict http_sink::judge_answer(std::uint32_t request, const answer& given) {
         const bool may_create = shape.operation == bulk_operation::index && !shape.id_is_key;
         actions.push_back({is_delete, creates, is_ours, may_create});
     }
-    auto each = judge_bulk(given, actions, options_.retry, now_unix_ms());
+    auto each = judge_bulk(given, actions, options_.retry, base::wall_ms());
     if (!each.items.empty()) take_items(request, each);
     if (each.wants_create) {
         options_.body.bulk.operation = bulk_operation::create;
@@ -354,7 +350,7 @@ void http_sink::take_items(std::uint32_t request, bulk_verdict& how) {
             ++counted_.records;
         }
     }
-    progress_ms_ = left.size() < numbers.size() ? now_ms() : progress_ms_;
+    progress_ms_ = left.size() < numbers.size() ? steady_ms() : progress_ms_;
     plan_.keep(request, left);
 }
 
@@ -376,16 +372,17 @@ void http_sink::take_token_answer(const answer& given) {
     if (given.status / 100 == 2) {
         const auto reply = parse_token_reply(given.body);
         if (reply) {
-            token_.fetched(*reply, now_ms());
+            token_.fetched(*reply, steady_ms());
             secrets_.resize(secrets_of(options_.auth).size());
             secrets_.push_back(reply->access_token);
             for (const auto request : std::exchange(parked_, {}))
                 send(request);
             return apply(woken{});
         }
-        token_.failed("cannot get an OAuth2 token: " + reply.error(), options_.retry, now_ms());
+        token_.failed("cannot get an OAuth2 token: " + reply.error(), options_.retry, steady_ms());
     } else {
-        token_.failed("cannot get an OAuth2 token: " + reason_of(given), options_.retry, now_ms());
+        token_.failed("cannot get an OAuth2 token: " + reason_of(given), options_.retry,
+                      steady_ms());
     }
     auto reason = token_.reason();
     scrub(reason, secrets_);
@@ -477,8 +474,8 @@ void http_sink::warn(const std::string& reason) {
     scrub(text, secrets_);
     host_.retrying(text);
     publish();
-    if (warned_ms_ != INT64_MIN && now_ms() - warned_ms_ < warn_every_ms) return;
-    warned_ms_ = now_ms();
+    if (warned_ms_ != INT64_MIN && steady_ms() - warned_ms_ < warn_every_ms) return;
+    warned_ms_ = steady_ms();
     host_.warn("retrying: " + text);
 }
 

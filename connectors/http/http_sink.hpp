@@ -11,7 +11,8 @@
 #include <vector>
 
 #include "connect/sdk/plugin.hpp"
-#include "connect/http/client/client.hpp"
+#include "connectors/http/client_names.hpp"
+#include "connectors/http/credentials.hpp"
 #include "connectors/http/dispatch.hpp"
 #include "connectors/http/fact_finder.hpp"
 #include "connectors/http/judge.hpp"

@@ -1,5 +1,4 @@
-// json_reply: what servers answer in JSON, read without a tree of it: the results of _bulk and of
-// OAuth2's token endpoint. The gateway to nlohmann-json. Pure; nothing is thrown.
+// json_reply: reads the replies of _bulk and of OAuth2's token endpoint. Pure.
 #pragma once
 
 #include <cstdint>

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::http {
 
 namespace {
@@ -57,10 +59,7 @@ std::string reason_of(const answer& given) {
     const auto begin = out.size();
     out.append(given.body, 0, head_bytes_max);
     // One line, whatever a server sends.
-    for (auto at = begin; at < out.size(); ++at) {
-        const auto code = static_cast<unsigned char>(out[at]);
-        if (code < 0x20 || code == 0x7f) out[at] = ' ';
-    }
+    std::ranges::replace_if(std::span(out).subspan(begin), base::is_control, ' ');
     return out;
 }
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "connect/http/client/client.hpp"
+#include "connectors/http/client_names.hpp"
 #include "connectors/http/dispatch.hpp"
 #include "connectors/http/json_reply.hpp"
 

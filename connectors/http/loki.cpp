@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "base/text/ascii.hpp"
 #include "connectors/http/json_text.hpp"
 
 namespace weir::connectors::http {
@@ -20,7 +21,7 @@ constexpr std::size_t stream_around = 24;
 
 void append_entry(const weir_record& of, std::string& into) {
     into += "[\"";
-    append_number(time_of(of), into);
+    base::append_number(into, time_of(of));
     into += "000000\",\"";
     append_json_text(bytes_of(of.value), into);
     into += "\"]";
@@ -44,13 +45,10 @@ void append_stream(std::span<const weir_record> records, stream& of, std::string
 }  // namespace
 
 bool is_label_name(std::string_view text) {
-    const auto is_letter = [](char letter) {
-        return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-               letter == '_' || letter == ':';
-    };
-    return !text.empty() && is_letter(text.front()) && std::ranges::all_of(text, [&](char letter) {
-        return is_letter(letter) || (letter >= '0' && letter <= '9');
-    });
+    return !text.empty() && !base::is_digit(text.front()) &&
+           std::ranges::all_of(text, [](char letter) {
+               return base::is_alphanumeric(letter) || letter == '_' || letter == ':';
+           });
 }
 
 void append_labels(const weir_record& of, const loki_shape& shape, std::string& into) {

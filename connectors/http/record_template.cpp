@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 
-#include "connectors/http/json_text.hpp"
-#include "connect/http/client/url.hpp"
+#include "base/text/ascii.hpp"
+#include "base/text/placeholders.hpp"
+#include "base/time/time_text.hpp"
+#include "connectors/http/client_names.hpp"
 
 namespace weir::connectors::http {
 
@@ -13,23 +14,14 @@ namespace {
 
 constexpr std::string_view time_letters = "YmdHMSj%";
 
-void append_padded(std::int64_t number, std::size_t width, std::string& into) {
-    const auto begin = into.size();
-    append_number(number, into);
-    const auto size = into.size() - begin;
-    if (size < width) into.insert(begin, width - size, '0');
-}
-
 void append_escaped(std::string_view text, escape how, std::string& into) {
     if (how == escape::url) return percent_encode(text, into);
     for (const char letter : text) {
         const auto code = static_cast<unsigned char>(letter);
         if (how == escape::header && (code < 0x20 || code >= 0x7f)) {
             percent_encode({&letter, 1}, into);
-        } else if (how == escape::index && letter >= 'A' && letter <= 'Z') {
-            into += static_cast<char>(letter - 'A' + 'a');
         } else {
-            into += letter;
+            into += how == escape::index ? base::lower(letter) : letter;
         }
     }
 }
@@ -51,8 +43,7 @@ std::string from_java_format(std::string_view format) {
         const auto* found = std::ranges::find_if(
             words, [&](const auto& each) { return format.starts_with(each.first); });
         const char letter = format.front();
-        const bool is_letter = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
-        if (found == words.end() && is_letter) return {};
+        if (found == words.end() && base::is_letter(letter)) return {};
         out += found == words.end() ? std::string_view(&letter, 1) : found->second;
         format.remove_prefix(found == words.end() ? 1 : found->first.size());
     }
@@ -70,49 +61,6 @@ bool is_time_format(std::string_view format) {
 }
 
 }  // namespace
-
-void format_time(std::int64_t timestamp_ms, std::string_view format, std::string& into) {
-    using namespace std::chrono;
-    // Within the years 0 to 9999, where the calendar of <chrono> holds.
-    const auto ms = std::clamp<std::int64_t>(timestamp_ms, -62167219200000, 253402300799999);
-    const sys_time<milliseconds> time{milliseconds(ms)};
-    const auto day = floor<days>(time);
-    const year_month_day date(day);
-    const hh_mm_ss clock(floor<seconds>(time - day));
-    for (std::size_t at = 0; at < format.size(); ++at) {
-        if (format[at] != '%' || at + 1 == format.size()) {
-            into += format[at];
-            continue;
-        }
-        switch (format[++at]) {
-            case 'Y':
-                append_padded(static_cast<int>(date.year()), 4, into);
-                break;
-            case 'm':
-                append_padded(static_cast<unsigned>(date.month()), 2, into);
-                break;
-            case 'd':
-                append_padded(static_cast<unsigned>(date.day()), 2, into);
-                break;
-            case 'H':
-                append_padded(clock.hours().count(), 2, into);
-                break;
-            case 'M':
-                append_padded(clock.minutes().count(), 2, into);
-                break;
-            case 'S':
-                append_padded(clock.seconds().count(), 2, into);
-                break;
-            case 'j': {
-                const sys_days first = date.year() / January / 1;
-                append_padded((day - first).count() + 1, 3, into);
-                break;
-            }
-            default:
-                into += format[at];
-        }
-    }
-}
 
 std::string with_date_places(std::string_view text) {
     const bool has_year = text.find("%Y") != std::string_view::npos;
@@ -143,24 +91,18 @@ std::string with_date_places(std::string_view text) {
 }
 
 std::expected<record_template, std::string> record_template::compile(std::string_view text) {
+    const auto parts = base::split_template(text, base::literal_braces::doubled);
+    if (!parts && parts.error() == base::unmatched_brace::closing)
+        return std::unexpected("unmatched }; write }} for a literal brace");
+    if (!parts) return std::unexpected("unmatched {; write {{ for a literal brace");
     record_template out;
-    while (!text.empty()) {
-        const auto brace = text.find_first_of("{}");
-        out.add_literal(text.substr(0, brace));
-        if (brace == std::string_view::npos) break;
-        text.remove_prefix(brace);
-        if (text.size() > 1 && text[1] == text[0]) {
-            out.add_literal(text.substr(0, 1));
-            text.remove_prefix(2);
+    for (const auto& each : *parts) {
+        if (!each.is_placeholder) {
+            out.add_literal(each.text);
             continue;
         }
-        const auto end = text.find('}');
-        if (text[0] == '}') return std::unexpected("unmatched }; write }} for a literal brace");
-        if (end == std::string_view::npos)
-            return std::unexpected("unmatched {; write {{ for a literal brace");
-        const auto added = out.add_place(text.substr(1, end - 1));
+        const auto added = out.add_place(each.text);
         if (!added) return std::unexpected(added.error());
-        text.remove_prefix(end + 1);
     }
     return out;
 }
@@ -222,10 +164,10 @@ std::expected<void, std::string> record_template::expand(const weir_record& of, 
                 append_escaped(sdk::view(of.topic), how, into);
                 break;
             case place::partition:
-                append_number(of.partition, into);
+                base::append_number(into, of.partition);
                 break;
             case place::offset:
-                append_number(of.offset, into);
+                base::append_number(into, of.offset);
                 break;
             case place::key:
                 if (of.key.kind == WEIR_NULL && how != escape::header && how != escape::label)
@@ -235,7 +177,7 @@ std::expected<void, std::string> record_template::expand(const weir_record& of, 
             case place::time:
                 if (of.timestamp_ms < 0)
                     return std::unexpected("{ts}: the record has no timestamp");
-                format_time(of.timestamp_ms, each.text, into);
+                base::append_strftime(into, each.text, std::min(of.timestamp_ms, timestamp_ms_max));
                 break;
         }
     }

@@ -56,8 +56,8 @@ class record_template {
 // and Filebeat.
 std::string with_date_places(std::string_view text);
 
-// UTC; %Y %m %d %H %M %S %j and %%.
-void format_time(std::int64_t timestamp_ms, std::string_view format, std::string& into);
+// Later times are written as this one, the end of the year 9999.
+inline constexpr std::int64_t timestamp_ms_max = 253'402'300'799'999;
 
 // The bytes of a key or value of the forms that a sink can wish for; empty for null.
 inline std::string_view bytes_of(const weir_value& of) {

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <limits>
+
+#include "base/text/ascii.hpp"
+#include "base/time/backoff.hpp"
+#include "base/time/calendar.hpp"
 
 namespace weir::connectors::http {
 
@@ -38,7 +41,7 @@ std::optional<std::int64_t> parse_seconds_ms(std::string_view text) {
     const auto whole_ms = std::min(*whole, retry_after_ms_max) * 1000;
     if (dot == text.size()) return whole_ms;
     const auto fraction = text.substr(dot + 1);
-    const bool has_digits = fraction.find_first_not_of("0123456789") == std::string_view::npos;
+    const bool has_digits = std::ranges::all_of(fraction, base::is_digit);
     if (fraction.empty() || !has_digits) return {};
     std::string digits(fraction.substr(0, 3));
     digits.resize(3, '0');
@@ -94,11 +97,8 @@ bool retry_policy::covers(int status) const {
 }
 
 std::int64_t retry_policy::backoff_ms(std::uint32_t failures, std::uint64_t random) const {
-    const auto doublings = std::min<std::uint32_t>(failures == 0 ? 0 : failures - 1, 32);
-    auto wait = backoff_min_ms;
-    for (std::uint32_t count = 0; count < doublings && wait < backoff_max_ms; ++count)
-        wait *= 2;
-    wait = std::min(wait, backoff_max_ms);
+    const auto wait =
+        base::backoff(failures == 0 ? 0 : failures - 1, backoff_min_ms, backoff_max_ms);
     const auto half = wait / 2;
     const auto spread = static_cast<std::uint64_t>(wait - half) + 1;
     return half + static_cast<std::int64_t>(random % spread);
@@ -127,7 +127,6 @@ std::expected<std::pair<std::int64_t, std::int64_t>, std::string> parse_backoff(
 }
 
 std::optional<std::int64_t> parse_http_date(std::string_view text) {
-    using namespace std::chrono;
     if (text.size() > 40) return {};
     date_parts parts;
     bool is_first = true;
@@ -141,18 +140,13 @@ std::optional<std::int64_t> parse_http_date(std::string_view text) {
         is_first = false;
     }
     if (!parts.day || !parts.month || !parts.year || !parts.seconds) return {};
-    if (*parts.year < 1900 || *parts.year > 9999 || *parts.day > 31) return {};
-    const year_month_day date(year(static_cast<int>(*parts.year)), month(*parts.month),
-                              day(static_cast<unsigned>(*parts.day)));
-    if (!date.ok()) return {};
-    return sys_days(date).time_since_epoch() / seconds(1) + *parts.seconds;
+    if (*parts.year < 1900 || *parts.year > 9999) return {};
+    if (!base::is_date(*parts.year, *parts.month, *parts.day)) return {};
+    return base::days_of_date(*parts.year, *parts.month, *parts.day) * 86'400 + *parts.seconds;
 }
 
 std::optional<std::int64_t> parse_retry_after(std::string_view text, std::int64_t now_unix_ms) {
-    while (text.starts_with(' '))
-        text.remove_prefix(1);
-    while (text.ends_with(' '))
-        text.remove_suffix(1);
+    text = base::trim(text, " ");
     if (const auto seconds = parse_seconds_ms(text)) return std::min(*seconds, retry_after_ms_max);
     const auto date = parse_http_date(text);
     if (!date) return {};

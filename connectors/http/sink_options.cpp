@@ -4,6 +4,8 @@
 #include <array>
 #include <tuple>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::http {
 
 namespace {
@@ -142,28 +144,15 @@ constexpr auto loki_options = with_mode("loki");
 constexpr std::array reserved_headers = {"host", "content-length", "transfer-encoding",
                                          "connection", "content-encoding"};
 
-std::string lower(std::string_view text) {
-    std::string out(text);
-    for (auto& letter : out) {
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-    }
-    return out;
-}
-
 bool is_header_name(std::string_view text) {
     return !text.empty() && text.size() <= 200 && std::ranges::all_of(text, [](char letter) {
-        const bool is_letter = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
-        const bool is_digit = letter >= '0' && letter <= '9';
         constexpr std::string_view marks = "!#$%&'*+-.^_`|~";
-        return is_letter || is_digit || marks.find(letter) != std::string_view::npos;
+        return base::is_alphanumeric(letter) || marks.contains(letter);
     });
 }
 
 bool is_header_value(std::string_view text) {
-    return std::ranges::all_of(text, [](char letter) {
-        const auto code = static_cast<unsigned char>(letter);
-        return code >= 0x20 && code != 0x7f;
-    });
+    return std::ranges::none_of(text, base::is_control);
 }
 
 // Whether a brace stands in front of the host, where no place may be.
@@ -204,8 +193,8 @@ void read_target(const sdk::settings& given, const report_function& report, sink
 
 void read_headers(const sdk::settings& given, const report_function& report, sink_options& into) {
     for (const auto& [name, value] : given.map("headers")) {
-        const bool is_reserved =
-            std::ranges::find(reserved_headers, lower(name)) != std::ranges::end(reserved_headers);
+        const bool is_reserved = std::ranges::find(reserved_headers, base::lower(name)) !=
+                                 std::ranges::end(reserved_headers);
         if (!is_header_name(name)) report("headers", name + " is not a valid header name");
         if (is_reserved) report("headers", name + " is set by the sink itself");
         auto compiled = record_template::compile(value);

@@ -1,3 +1,5 @@
-weir_connector(prometheus exposition.cpp scrape_records.cpp prometheus_source.cpp
-  LINK weir_connector_http)
+# `weir top` uses this parser too.
+weir_plugin_library(weir_exposition exposition.cpp LINK weir_text)
+weir_connector(prometheus scrape_records.cpp prometheus_source.cpp
+  LINK weir_exposition weir_http_access)
 # plugin.cpp is in the plugin only.

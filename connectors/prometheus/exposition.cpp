@@ -7,22 +7,19 @@
 #include <limits>
 #include <optional>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::prometheus {
 
 namespace {
 
 bool is_name_letter(char letter, bool is_first) {
-    const bool is_letter = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
-    const bool is_digit = letter >= '0' && letter <= '9';
-    return is_letter || letter == '_' || letter == ':' || (is_digit && !is_first);
-}
-
-bool is_blank(char letter) {
-    return letter == ' ' || letter == '\t';
+    return base::is_letter(letter) || letter == '_' || letter == ':' ||
+           (base::is_digit(letter) && !is_first);
 }
 
 void skip_blanks(std::string_view& line) {
-    while (!line.empty() && is_blank(line.front()))
+    while (!line.empty() && base::is_blank(line.front()))
         line.remove_prefix(1);
 }
 
@@ -44,13 +41,7 @@ std::string_view take_word(std::string_view& line) {
     return out;
 }
 
-bool equals_without_case(std::string_view text, std::string_view lower) {
-    return std::ranges::equal(text, lower, [](char left, char right) {
-        return (left >= 'A' && left <= 'Z' ? static_cast<char>(left - 'A' + 'a') : left) == right;
-    });
-}
-
-std::optional<double> parse_value(std::string_view text) {
+std::optional<double> parse_value(std::string_view text, const exposition_limits& limits) {
     bool is_negative = false;
     if (!text.empty() && (text[0] == '+' || text[0] == '-')) {
         is_negative = text[0] == '-';
@@ -58,15 +49,17 @@ std::optional<double> parse_value(std::string_view text) {
     }
     if (text.empty() || text[0] == '+' || text[0] == '-') return {};
     double value = 0;
-    if (equals_without_case(text, "nan")) {
+    if (base::equals_ignoring_case(text, "nan")) {
         value = std::numeric_limits<double>::quiet_NaN();
-    } else if (equals_without_case(text, "inf") || equals_without_case(text, "infinity")) {
+    } else if (base::equals_ignoring_case(text, "inf") ||
+               base::equals_ignoring_case(text, "infinity")) {
         value = std::numeric_limits<double>::infinity();
     } else {
         const auto* end = text.data() + text.size();
         const auto parsed = std::from_chars(text.data(), end, value);
-        const bool is_out_of_range = parsed.ec == std::errc::result_out_of_range;
-        if (parsed.ptr != end || (parsed.ec != std::errc{} && !is_out_of_range)) return {};
+        const bool is_tolerated =
+            parsed.ec == std::errc::result_out_of_range && !limits.rejects_out_of_range;
+        if (parsed.ptr != end || (parsed.ec != std::errc{} && !is_tolerated)) return {};
     }
     return is_negative ? -value : value;
 }
@@ -141,7 +134,7 @@ const char* reader::take_comment(std::string_view line) {
     if (keyword != "TYPE" && keyword != "HELP") return nullptr;
     const auto name = take_name(line);
     if (name.empty()) return "invalid metric name";
-    if (!line.empty() && !is_blank(line.front())) return "invalid metric name";
+    if (!line.empty() && !base::is_blank(line.front())) return "invalid metric name";
     skip_blanks(line);
     if (into_.families.size() >= limits_.samples_max) return "too many metrics";
     if (keyword == "HELP") {
@@ -197,7 +190,7 @@ const char* reader::take_labels(std::string_view& line, sample& of) {
 }
 
 const char* reader::take_timestamp(std::string_view text, sample& of) {
-    const auto number = parse_value(text);
+    const auto number = parse_value(text, limits_);
     constexpr double ms_max = 253402300799999.0;  // the year 9999
     const auto ms = number ? *number * (is_openmetrics_ ? 1000 : 1) : 0;
     if (!number || !std::isfinite(ms) || std::abs(ms) > ms_max) return "invalid timestamp";
@@ -211,13 +204,13 @@ const char* reader::take_sample(std::string_view line) {
     sample out;
     out.name = take_name(line);
     if (out.name.empty()) return "invalid metric name";
-    if (!line.empty() && !is_blank(line.front()) && line.front() != '{')
+    if (!line.empty() && !base::is_blank(line.front()) && line.front() != '{')
         return "invalid metric name";
     skip_blanks(line);
     if (line.starts_with('{')) {
         if (const auto* wrong = take_labels(line, out)) return wrong;
     }
-    const auto value = parse_value(take_word(line));
+    const auto value = parse_value(take_word(line), limits_);
     if (!value) return "missing or invalid value";
     out.value = *value;
     // What follows a # is an exemplar, which belongs to a trace and not to the sample.

@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/time/clock.hpp"
+
 namespace weir::connectors::prometheus {
 
 namespace {
@@ -49,16 +51,6 @@ constexpr std::array own_options = {
 };
 
 constexpr auto all_options = http::joined(own_options, http::access_option_table);
-
-std::int64_t wall_ms() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
-
-std::int64_t steady_ms() {
-    const auto now = std::chrono::steady_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
 
 // Of a topic whose largest record is not known.
 constexpr std::size_t record_bytes_assumed = 900'000;
@@ -142,6 +134,7 @@ sdk::outcome prometheus_source::create(const sdk::host& host, const sdk::setting
     if (!problems.empty()) return sdk::fatal(problems);
     auto over = http::client::make(options.client);
     if (!over) return sdk::fatal(over.error());
+    http::log_proxies(host, options.client, options.targets);
     task = std::make_unique<prometheus_source>(host, std::move(options), std::move(*over));
     return sdk::ok();
 }
@@ -196,7 +189,7 @@ void prometheus_source::begin_scrapes(std::int64_t now_unix_ms) {
 
 // Why the scrape did not work; empty when it did.
 std::string prometheus_source::problem_of(const http::answer& given, target_state& target) {
-    if (given.status == 0) return given.failure;
+    if (!given.failure.empty()) return given.failure;
     if (given.status != 200) {
         const auto note = given.note.empty() ? std::string() : " (" + given.note + ")";
         return "HTTP " + std::to_string(given.status) + note;
@@ -246,19 +239,19 @@ void prometheus_source::add_records(target_state& target, const scrape_origin& f
 
 sdk::outcome prometheus_source::poll(std::chrono::milliseconds timeout, sdk::source_batch& into) {
     records_.clear();
-    const auto deadline = steady_ms() + timeout.count();
+    const auto deadline = base::steady_ms() + timeout.count();
     const auto interval = options_.interval_ms;
     while (records_.records().empty() && !is_stopped_) {
-        const auto wall = wall_ms();
+        const auto wall = base::wall_ms();
         if (wall >= next_ms_ || next_ms_ - wall > interval) {
             // Also when the clock went back.
             if (next_ms_ != 0 && wall >= next_ms_) begin_scrapes(wall);
             next_ms_ = (wall / interval + 1) * interval;
         }
-        const auto left = std::min(deadline - steady_ms(), next_ms_ - wall_ms());
+        const auto left = std::min(deadline - base::steady_ms(), next_ms_ - base::wall_ms());
         for (const auto& each : client_->wait(std::max<std::int64_t>(left, 0)))
             take(each);
-        if (steady_ms() >= deadline) break;
+        if (base::steady_ms() >= deadline) break;
     }
     into.records = records_.records();
     into.drained = true;

@@ -12,7 +12,7 @@
 
 #include "connect/sdk/plugin.hpp"
 #include "connectors/http/access_options.hpp"
-#include "connect/http/client/client.hpp"
+#include "connectors/http/client_names.hpp"
 #include "connectors/prometheus/exposition.hpp"
 #include "connectors/prometheus/scrape_records.hpp"
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/utf8.hpp"
 #include "connectors/http/json_text.hpp"
 
 namespace weir::connectors::prometheus {
@@ -12,11 +13,7 @@ constexpr std::size_t piece_values = 4096;
 
 // Without the half of a character at its end.
 std::string_view cut(std::string_view text, std::size_t bytes_max) {
-    if (text.size() <= bytes_max) return text;
-    auto size = bytes_max;
-    while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80)
-        --size;
-    return text.substr(0, size);
+    return text.size() <= bytes_max ? text : base::first_characters(text, bytes_max);
 }
 
 // In JSON: {"name":"","labels":{"":""},"value":-1.7976931348623157e+308,"timestamp":1700000000000},

@@ -2,7 +2,7 @@
 // another process, which reads and answers 204. Prints records/s and the CPU time of this process
 // for a million records (the server's is not in it).
 //
-//   weir_http_sink_bench [RECORDS] [json_array|json_lines] [keys]
+//   weir_http_sink_bench [RECORDS] [json_array|json_lines] [KEYS] [BATCH_MAX]
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -94,13 +94,14 @@ record_list records_of_200_bytes(std::size_t count, int keys) {
     return out;
 }
 
-int run(std::size_t total, const char* body, int keys) {
+int run(std::size_t total, const char* body, int keys, const char* batch) {
     unsigned short port = 0;
     const auto server = start_server(port);
     const auto url = "http://127.0.0.1:" + std::to_string(port) + "/in";
     int status = 0;
     {
-        sink_task<http_sink> sink(http_option_table(), {{"url", url}, {"body", body}});
+        sink_task<http_sink> sink(http_option_table(),
+                                  {{"url", url}, {"body", body}, {"batch.max", batch}});
         auto records = records_of_200_bytes(sink.wish.records_max, keys);
         const auto cpu_begin = cpu_s();
         const auto begin = std::chrono::steady_clock::now();
@@ -127,5 +128,5 @@ int run(std::size_t total, const char* body, int keys) {
 int main(int count, char** arguments) {
     const auto total = count > 1 ? std::stoul(arguments[1]) : 1'000'000;
     return run(total, count > 2 ? arguments[2] : "json_array",
-               count > 3 ? std::stoi(arguments[3]) : 1000);
+               count > 3 ? std::stoi(arguments[3]) : 1000, count > 4 ? arguments[4] : "500");
 }

@@ -1,11 +1,11 @@
 // What servers and pipeline files say to the HTTP sink: replies of _bulk and of token endpoints,
 // Retry-After, URLs, redirects, templates and what records put into them. Input: which, then text.
 #include "connectors/http/body.hpp"
+#include "connectors/http/client_names.hpp"
 #include "connectors/http/json_reply.hpp"
 #include "connectors/http/json_text.hpp"
 #include "connectors/http/record_template.hpp"
 #include "connectors/http/retry_policy.hpp"
-#include "connect/http/client/url.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {

@@ -2,6 +2,7 @@
 truly, whatever a server does. Method: a small host (sink_driver) feeds it; the stub server fails in
 many ways and keeps what it got; both sides are compared and the differences counted."""
 import collections
+import gzip
 import json
 import os
 import subprocess
@@ -10,6 +11,7 @@ import tempfile
 import threading
 
 from counting import compare
+from http_peers import Http2Server, Tunnel
 from http_stub import BulkIndex, Reply, Stub, Tokens, self_signed, trouble
 
 DRIVER = os.environ.get("WEIR_SINK_DRIVER", "build/release/tests/sink_driver")
@@ -17,9 +19,12 @@ PLUGIN = os.environ.get("WEIR_HTTP_PLUGIN", "build/release/bin/connectors/http.s
 QUICK = ["retry.backoff=5ms..50ms", "batch.max=20", "timeout.request=500ms"]
 
 
-def start(kind, records, keys, settings, patience=60):
+def start(kind, records, keys, settings, patience=60, variables=None):
+    environment = {name: value for name, value in os.environ.items()
+                   if not name.lower().endswith("_proxy")} | (variables or {})
     return subprocess.Popen([DRIVER, PLUGIN, kind, str(records), str(keys), str(patience),
-                             *settings], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+                             *settings], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+                            env=environment)
 
 
 def finish(process):
@@ -30,8 +35,8 @@ def finish(process):
     return {each["n"]: each for each in fates}, errors
 
 
-def drive(kind, records, keys, settings, patience=60):
-    return finish(start(kind, records, keys, settings, patience))
+def drive(kind, records, keys, settings, patience=60, variables=None):
+    return finish(start(kind, records, keys, settings, patience, variables))
 
 
 def ok_of(fates):
@@ -163,6 +168,10 @@ def tls_with_an_authority_of_our_own():
         fates, _ = drive("http", 5, 5, settings, patience=0)
         assert not ok_of(fates)
         assert all("certificate verify failed" in fate["reason"] for fate in fates.values()), fates
+        # ::1, the other address of localhost, refuses; that must not hide the cause.
+        assert "certificate verify failed" in reasons_of([f"url={named}"], {})
+        fates, _ = drive("http", 5, 5, settings, variables={"SSL_CERT_FILE": pair[0]})
+        assert len(ok_of(fates)) == 5
         fates, _ = drive("http", 5, 5, [*settings, "tls.verify=false"])
         assert len(ok_of(fates)) == 5
         stub.stop()
@@ -186,6 +195,13 @@ def clients_show_their_certificate():
         for shown in ([], strange):
             fates, _ = drive("http", 5, 5, [*settings, *shown], patience=0)
             assert not ok_of(fates) and not stub.requests, fates
+        certificate, key = pairs["client"]
+        for option, files in (("ca", [f"tls.ca={key}"]), ("ca", [f"tls.ca={directory}/none"]),
+                              ("cert", [f"tls.cert={key}", f"tls.key={key}"]),
+                              ("key", [f"tls.cert={certificate}", strange[1]])):
+            process = start("http", 5, 5, [f"url={stub.url}", *files], patience=0)
+            errors = process.communicate(timeout=60)[1]
+            assert process.returncode != 0 and f"tls.{option}: " in errors, (files, errors)
         fates, _ = drive("http", 500, 5, [*settings, f"tls.cert={pairs['client'][0]}",
                                           f"tls.key={pairs['client'][1]}"])
         stub.stop()
@@ -258,12 +274,80 @@ def bulk_keeps_the_last_document_of_a_key():
     assert stale == 0 and len(ok_of(fates)) == 1000
 
 
+def compressed_replies_are_read():
+    index = BulkIndex(lambda _id, document: (400, "wrong") if document["n"] == 7 else None)
+
+    def answer(request):
+        assert request["headers"]["accept-encoding"] == "gzip"
+        return Reply(200, gzip.compress(index.answer(request).body), {"Content-Encoding": "gzip"})
+
+    stub = Stub(answer).start()
+    fates, _ = drive("elasticsearch", 100, 10, [f"url={stub.url}", *QUICK])
+    stub.stop()
+    assert ok_of(fates) == set(range(100)) - {7}
+
+
+def http2_replaces_a_connection_that_hangs():
+    taken = Taken()
+    with tempfile.TemporaryDirectory() as directory:
+        pair = self_signed(directory)
+        server = Http2Server(taken.take, pair, hangs_at=3)
+        settings = [f"url=https://127.0.0.1:{server.port}/in", f"tls.ca={pair[0]}", "in_flight=1",
+                    "retry.backoff=5ms..50ms", "timeout.request=3s", "batch.max=5000"]
+        fates, _ = drive("http", 40000, 50, settings)
+    assert len(ok_of(fates)) == 40000 and server.connections == 2, server.connections
+    taken.compare("http/2", fates)
+
+
+def reasons_of(settings, variables):
+    fates, _ = drive("http", 5, 5, [*settings, "retry.for=50ms", *QUICK], 0, variables)
+    assert not any(fate["status"] in ("ok", "bad") for fate in fates.values()), fates
+    return " ".join(fate["reason"] for fate in fates.values())
+
+
+def plain_requests_go_through_the_proxy():
+    login = "Basic bWU6aHVzaC1odXNo"
+    proxy = Stub(lambda request: Reply(
+        200 if request["headers"].get("proxy-authorization") == login else 407)).start()
+    direct = Stub(lambda _request: Reply()).start()
+    variables = {"HTTP_PROXY": proxy.url.replace("//", "//me:hush-hush@")}
+    fates, errors = drive("http", 5, 5, [f"url={direct.url}"], variables=variables)
+    direct.stop()
+    assert len(ok_of(fates)) == 5 and not proxy.requests and "proxy" not in errors
+    target = "http://sink.invalid/in?a=b"
+    fates, errors = drive("http", 100, 5, [f"url={target}", *QUICK], variables=variables)
+    assert len(ok_of(fates)) == 100 and errors.count(f"through proxy {proxy.url}") == 1, errors
+    assert {each["path"] for each in proxy.requests} == {target}
+    reasons = reasons_of([f"url={target}"], {"http_proxy": proxy.url, **variables})
+    assert f"HTTP 407 (through proxy {proxy.url})" in reasons, reasons
+    proxy.stop()
+    reasons = reasons_of([f"url={target}"], variables)
+    assert f"Connection refused (through proxy {proxy.url})" in reasons, reasons
+
+
+def tls_goes_through_a_tunnel():
+    with tempfile.TemporaryDirectory() as directory:
+        pair = self_signed(directory)
+        stub = Stub(lambda _request: Reply(), tls=pair).start()
+        proxy = Tunnel("sink.test:443", stub.port)
+        variables = {"https_proxy": f"me:hush-hush@127.0.0.1:{proxy.port}"}
+        trust = f"tls.ca={pair[0]}"
+        fates, _ = drive("http", 100, 5, ["url=https://sink.test/in", trust], variables=variables)
+        assert len(ok_of(fates)) == 100 and stub.server_names == {"sink.test"}
+        assert not any("proxy-authorization" in each["headers"] for each in stub.requests)
+        reasons = reasons_of(["url=https://other.test/in", trust], variables)
+        assert f"HTTP 403 (through proxy http://127.0.0.1:{proxy.port})" in reasons, reasons
+        stub.stop()
+
+
 def main():
     for each in (errors_of_every_kind, bad_records_are_told_with_the_answer,
                  a_server_that_goes_away_and_comes_back, hanging_requests_are_tried_again,
                  tls_with_an_authority_of_our_own, clients_show_their_certificate,
                  tokens_are_renewed_when_they_run_out, bulk_items_fail_one_by_one,
-                 bulk_keeps_the_last_document_of_a_key):
+                 bulk_keeps_the_last_document_of_a_key, compressed_replies_are_read,
+                 http2_replaces_a_connection_that_hangs, plain_requests_go_through_the_proxy,
+                 tls_goes_through_a_tunnel):
         print(each.__name__.replace("_", " "), flush=True)
         each()
 

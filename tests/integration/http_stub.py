@@ -218,7 +218,8 @@ def self_signed(directory):
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
                     "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", key, "-out", certificate,
                     "-days", "2", "-subj", "/CN=localhost", "-addext",
-                    "subjectAltName=IP:127.0.0.1,DNS:localhost"], check=True, capture_output=True)
+                    "subjectAltName=IP:127.0.0.1,DNS:localhost,DNS:sink.test"],
+                   check=True, capture_output=True)
     return certificate, key
 
 

@@ -1,178 +1,380 @@
 #include "connect/http/client/client.hpp"
 
-#include <openssl/ssl.h>
+#include <curl/curl.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <boost/asio/awaitable.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/connect.hpp>
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/redirect_error.hpp>
-#include <boost/asio/ssl.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <boost/beast/core.hpp>
-#include <boost/beast/http.hpp>
-#include <boost/beast/ssl.hpp>
-#include <chrono>
-#include <exception>
+#include <cerrno>
+#include <climits>
+#include <cstdlib>
+#include <cstring>
+#include <deque>
+#include <fstream>
 #include <map>
-#include <optional>
-#include <set>
-#include <utility>
+#include <span>
+#include <system_error>
 
+#include "base/text/ascii.hpp"
 #include "base/time/attempts.hpp"
+#include "base/time/clock.hpp"
 
-namespace weir::connectors::http {
-
+namespace weir::connect::http::client {
 namespace {
 
-namespace asio = boost::asio;
-namespace ssl = asio::ssl;
-namespace beast = boost::beast;
-using tcp = asio::ip::tcp;
-using error_code = boost::system::error_code;
-using clock = std::chrono::steady_clock;
-using milliseconds = std::chrono::milliseconds;
-
 constexpr int redirects_max = 3;
-constexpr std::uint32_t header_bytes_max = 64 * 1024;
+constexpr std::size_t header_bytes_max = 64 * 1024;
 // A body that is dropped is read to its end up to here: a new connection costs more.
 constexpr std::size_t dropped_bytes_max = 1 << 20;
-constexpr std::size_t idle_max = 64;  // of one origin
+constexpr long kept_connections_max = 65'536;
+constexpr long upload_buffer_bytes = 256L * 1024;
+constexpr std::int64_t never = INT64_MAX;
 
-auto into(error_code& failed) {
-    return asio::redirect_error(asio::use_awaitable, failed);
+template <auto Free>
+struct freed_by {
+    void operator()(auto* pointer) const { Free(pointer); }
+};
+using easy_handle = std::unique_ptr<CURL, freed_by<curl_easy_cleanup>>;
+using text_list = std::unique_ptr<curl_slist, freed_by<curl_slist_free_all>>;
+
+void append(text_list& list, const std::string& text) {
+    auto* head = curl_slist_append(list.get(), text.c_str());
+    if (!list) list.reset(head);
 }
 
-struct connection {
-    connection(asio::io_context& context, ssl::context& tls, bool is_secure) {
-        if (is_secure) {
-            secure.emplace(context, tls);
-        } else {
-            plain.emplace(context);
-        }
-    }
-    beast::tcp_stream& lowest() { return secure ? secure->next_layer() : *plain; }
-
-    std::optional<beast::tcp_stream> plain;
-    std::optional<beast::ssl_stream<beast::tcp_stream>> secure;
-    beast::flat_buffer buffer;
-    std::size_t address = 0;    // which of the server's name
-    std::size_t addresses = 1;  // how many it has
-    bool was_used = false;
+struct socket_address {
+    sockaddr_storage bytes{};
+    unsigned size = 0;
+    std::string ip;
 };
 
-// What came of one exchange over one connection.
-struct exchange_result {
+// What is known about an origin. With a proxy, the addresses are the proxy's.
+struct route {
+    std::string origin;
+    std::expected<std::optional<url>, std::string> proxy;
+    std::vector<socket_address> addresses;
+    base::address_turns turns;
+    text_list fixed_addresses;  // from client_options::look_up
+
+    bool has_proxy() const { return proxy && *proxy; }
+};
+
+enum class attempt_kind : std::uint8_t {
+    reuse,    // sends over a kept connection; without one, the same as look_up
+    look_up,  // collects the addresses and connects to none
+    open,     // connects to one address and sends
+};
+
+struct attempt {
+    attempt_kind kind = attempt_kind::reuse;
+    std::size_t address = 0;
+    std::int64_t deadline_ms = never;
+    bool has_socket = false;
+    int socket_error = 0;
+    std::size_t header_bytes = 0;
+    std::size_t dropped_bytes = 0;
     answer got;
-    std::string location;
-    std::string phase;  // what was being done when `failed` happened
-    error_code failed;
-    bool has_begun = false;  // some of a response came
-    bool keeps = false;      // the connection
 };
 
-using request_message = beast::http::request<beast::http::span_body<char>>;
+// A request in progress. It is reused with its handle for later requests.
+struct transfer {
+    easy_handle easy{curl_easy_init()};
+    const client_options* options = nullptr;
+    request what;  // a redirect changes `to`
+    text_list headers;
+    route* via = nullptr;
+    std::vector<socket_address> addresses;  // of the last look-up
+    std::size_t addresses_left = 0;
+    answer furthest;  // the first of their failures in the latest phase
+    int redirects = 0;
+    std::int64_t began_ms = 0;
+    std::int64_t connect_end_ms = never;
+    std::int64_t request_end_ms = never;
+    attempt current;
+    std::array<char, CURL_ERROR_SIZE> error{};
 
-request_message message_of(const request& what, const url& to) {
-    request_message out;
-    out.version(11);
-    out.method_string(what.method);
-    out.target(to.target);
-    out.set(beast::http::field::host, to.authority());
-    out.set(beast::http::field::user_agent, "weir");
-    for (const auto& [name, value] : what.headers)
-        out.set(name, value);
-    if (what.body) {
-        // Only read, although span_body could be written to.
-        out.body() = beast::span<char>(const_cast<char*>(what.body->data()), what.body->size());
-        out.content_length(what.body->size());
-    } else if (what.method != "GET" && what.method != "HEAD") {
-        out.content_length(0);
+    template <class Value>
+    void set(CURLoption option, Value value) {
+        curl_easy_setopt(easy.get(), option, value);
     }
-    return out;
-}
-
-std::string text_of(const beast::http::fields& fields, beast::http::field name) {
-    const auto value = fields[name];
-    return {value.data(), value.size()};
-}
-
-using parser = beast::http::response_parser<beast::http::buffer_body>;
-
-template <class Stream>
-asio::awaitable<void> read_body(Stream& stream, beast::flat_buffer& buffer, parser& response,
-                                std::size_t kept_max, exchange_result& out) {
-    std::array<char, 16 * 1024> piece;
-    std::size_t dropped = 0;
-    while (!response.is_done()) {
-        auto& body = response.get().body();
-        body.data = piece.data();
-        body.size = piece.size();
-        body.more = true;
-        co_await beast::http::async_read(stream, buffer, response, into(out.failed));
-        if (out.failed == beast::http::error::need_buffer) out.failed = {};
-        const auto size = piece.size() - response.get().body().size;
-        const auto kept = std::min(size, kept_max - out.got.body.size());
-        out.got.body.append(piece.data(), kept);
-        dropped += size - kept;
-        if (out.failed) co_return;
-        if (dropped > dropped_bytes_max) break;
+    int info(CURLINFO name) const {
+        long value = 0;
+        curl_easy_getinfo(easy.get(), name, &value);
+        return static_cast<int>(value);
     }
-    out.got.is_cut = dropped > 0;
-    out.keeps = response.is_done() && response.keep_alive();
-}
-
-template <class Stream>
-asio::awaitable<void> exchange(Stream& stream, beast::flat_buffer& buffer, request_message& message,
-                               std::size_t kept_max, exchange_result& out) {
-    out.got.has_reached = true;
-    out.phase = "send";
-    co_await beast::http::async_write(stream, message, into(out.failed));
-    // A server may answer before it has read everything, and close: the answer is what counts.
-    const auto write_failed = out.failed;
-    out.failed = {};
-    out.phase = "receive";
-    for (int interim = 0; interim < 8; ++interim) {
-        parser response;
-        response.header_limit(header_bytes_max);
-        response.body_limit(boost::none);
-        response.skip(message.method() == beast::http::verb::head);
-        co_await beast::http::async_read_header(stream, buffer, response, into(out.failed));
-        out.has_begun = response.got_some();
-        if (out.failed && write_failed) out.failed = write_failed;
-        if (out.failed) co_return;
-        const auto status = static_cast<int>(response.get().result_int());
-        if (status / 100 == 1 && status != 101) continue;
-        const auto& fields = response.get().base();
-        out.got.status = status;
-        out.got.retry_after = text_of(fields, beast::http::field::retry_after);
-        out.got.content_type = text_of(fields, beast::http::field::content_type);
-        out.location = text_of(fields, beast::http::field::location);
-        co_await read_body(stream, buffer, response, kept_max, out);
-        out.keeps = out.keeps && !write_failed;
-        co_return;
+    std::string header(const char* name) const {
+        curl_header* found = nullptr;
+        const auto code = curl_easy_header(easy.get(), name, 0, CURLH_HEADER, -1, &found);
+        return code == CURLHE_OK ? found->value : "";
     }
-    out.failed = beast::http::error::bad_status;
+};
+
+// ---- libcurl's callbacks ------------------------------------------------------------------------
+
+// libcurl offers each address in turn until it gets a socket that connects.
+curl_socket_t on_socket(void* context, curlsocktype, curl_sockaddr* offered) {
+    auto& self = *static_cast<transfer*>(context);
+    if (self.current.kind != attempt_kind::open) {
+        std::array<char, NI_MAXHOST> ip{};
+        ::getnameinfo(&offered->addr, offered->addrlen, ip.data(), ip.size(), nullptr, 0,
+                      NI_NUMERICHOST);
+        auto& added = self.addresses.emplace_back(sockaddr_storage{}, offered->addrlen, ip.data());
+        std::memcpy(&added.bytes, &offered->addr, offered->addrlen);
+        return CURL_SOCKET_BAD;
+    }
+    if (std::exchange(self.current.has_socket, true)) return CURL_SOCKET_BAD;
+    // libcurl lets this callback replace the address, and has room for one of any family.
+    const auto& chosen = self.addresses[self.current.address];
+    offered->family = chosen.bytes.ss_family;
+    offered->addrlen = chosen.size;
+    std::memcpy(&offered->addr, &chosen.bytes, chosen.size);
+    const int made = ::socket(offered->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (made < 0) self.current.socket_error = errno;
+    return made;
 }
 
-bool is_redirect(const exchange_result& of) {
-    constexpr std::array statuses = {301, 302, 303, 307, 308};
-    return !of.failed && std::ranges::find(statuses, of.got.status) != statuses.end();
+CURLcode on_handshake(CURL*, void*, void* context) {
+    static_cast<transfer*>(context)->current.got.last_phase = phase::handshake;
+    return CURLE_OK;
+}
+
+// Called when there is a connection, before the request is sent.
+int on_connected(void* context, char* ip, char*, int, int) {
+    auto& self = *static_cast<transfer*>(context);
+    auto& current = self.current;
+    // After a stale connection, libcurl would repeat the request on up to five other kept ones.
+    if (std::exchange(current.got.has_reached, true)) return CURL_PREREQFUNC_ABORT;
+    current.got.last_phase = phase::receive;
+    const auto& known = self.via->addresses;
+    if (current.kind == attempt_kind::reuse) {
+        const auto found = std::ranges::find(known, std::string_view(ip), &socket_address::ip);
+        current.address = static_cast<std::size_t>(found - known.begin());
+    }
+    // An address that has never responded gets only its share of the time.
+    const auto now = base::steady_ms();
+    const auto whole_ms = self.options->request_ms;
+    self.request_end_ms = std::min(self.request_end_ms, now + whole_ms);
+    current.deadline_ms =
+        std::min(self.request_end_ms, now + self.via->turns.patience_ms(whole_ms, known.size()));
+    return CURL_PREREQFUNC_OK;
+}
+
+std::size_t on_header(char*, std::size_t, std::size_t size, void* context) {
+    auto& current = static_cast<transfer*>(context)->current;
+    current.header_bytes += size;
+    return current.header_bytes > header_bytes_max ? CURL_WRITEFUNC_ERROR : size;
+}
+
+// Receives the body after decompression.
+std::size_t on_body(char* data, std::size_t, std::size_t size, void* context) {
+    auto& self = *static_cast<transfer*>(context);
+    auto& body = self.current.got.body;
+    const auto kept = std::min(size, self.options->body_bytes_max - body.size());
+    body.append(data, kept);
+    self.current.dropped_bytes += size - kept;
+    return self.current.dropped_bytes > dropped_bytes_max ? CURL_WRITEFUNC_ERROR : size;
+}
+
+// ---- options ------------------------------------------------------------------------------------
+
+void set_tls(transfer& self, const client_options& options) {
+    self.set(CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});
+    self.set(CURLOPT_SSL_OPTIONS, long{CURLSSLOPT_NO_PARTIALCHAIN});
+    self.set(CURLOPT_SSL_VERIFYPEER, options.tls_verify ? 1L : 0L);
+    self.set(CURLOPT_SSL_VERIFYHOST, options.tls_verify ? 2L : 0L);
+    // OpenSSL's variables, which libcurl ignores. libcurl's default directory is not used, because
+    // with a directory it parses the file of authorities again for each connection.
+    const bool has_own = !options.tls_ca.empty();
+    const char* file = has_own ? options.tls_ca.c_str() : std::getenv("SSL_CERT_FILE");
+    if (file != nullptr) self.set(CURLOPT_CAINFO, file);
+    self.set(CURLOPT_CAPATH, has_own ? nullptr : std::getenv("SSL_CERT_DIR"));
+    if (!options.tls_cert.empty()) self.set(CURLOPT_SSLCERT, options.tls_cert.c_str());
+    if (!options.tls_key.empty()) self.set(CURLOPT_SSLKEY, options.tls_key.c_str());
+}
+
+void set_up(transfer& self, const client_options& options) {
+    self.options = &options;
+    self.set(CURLOPT_ERRORBUFFER, self.error.data());
+    self.set(CURLOPT_NOSIGNAL, 1L);
+    self.set(CURLOPT_QUICK_EXIT, 1L);  // removing a handle does not wait for its name look-up
+    self.set(CURLOPT_PROTOCOLS_STR, "http,https");
+    self.set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_2TLS});
+    self.set(CURLOPT_USERAGENT, "weir");
+    self.set(CURLOPT_ACCEPT_ENCODING, "gzip");
+    self.set(CURLOPT_UPLOAD_BUFFERSIZE, upload_buffer_bytes);
+    // Just long enough for an open attempt to find the result of its look-up.
+    self.set(CURLOPT_DNS_CACHE_TIMEOUT, 2L);
+    // The attempts' deadlines come first, although libcurl gives an address half of this.
+    self.set(CURLOPT_CONNECTTIMEOUT_MS,
+             std::clamp<long>(options.connect_ms, 100'000, INT_MAX / 3) * 3);
+    self.set(CURLOPT_PROXY, "");  // proxy_for() decides, not libcurl
+    self.set(CURLOPT_NOPROXY, "");
+    self.set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+    self.set(CURLOPT_OPENSOCKETFUNCTION, on_socket);
+    self.set(CURLOPT_SSL_CTX_FUNCTION, on_handshake);
+    self.set(CURLOPT_PREREQFUNCTION, on_connected);
+    self.set(CURLOPT_HEADERFUNCTION, on_header);
+    self.set(CURLOPT_WRITEFUNCTION, on_body);
+    for (const auto option : {CURLOPT_PRIVATE, CURLOPT_OPENSOCKETDATA, CURLOPT_SSL_CTX_DATA,
+                              CURLOPT_PREREQDATA, CURLOPT_HEADERDATA, CURLOPT_WRITEDATA})
+        self.set(option, &self);
+    set_tls(self, options);
+}
+
+// libcurl loads TLS files only for a handshake, which needs a connection. This connects to a
+// listener of its own and cancels the handshake after its first step.
+std::expected<void, std::string> check_tls_files(client_options options) {
+    if (options.tls_ca.empty() && options.tls_cert.empty()) return {};
+    for (const auto& [name, path] :
+         {std::pair("tls.ca: ", options.tls_ca), std::pair("tls.cert: ", options.tls_cert),
+          std::pair("tls.key: ", options.tls_key)}) {
+        if (!path.empty() && !std::ifstream(path))
+            return std::unexpected(name + std::generic_category().message(errno));
+    }
+    options.tls_verify = !options.tls_ca.empty();
+    const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (listener < 0) return {};
+    sockaddr_in bound = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(bound);
+    auto* address = reinterpret_cast<sockaddr*>(&bound);
+    const bool listens = ::bind(listener, address, size) == 0 && ::listen(listener, 1) == 0 &&
+                         ::getsockname(listener, address, &size) == 0;
+    const curl_xferinfo_callback cancel = [](void* context, auto, auto, auto, auto) {
+        return static_cast<transfer*>(context)->current.got.last_phase == phase::handshake ? 1 : 0;
+    };
+    transfer trial;
+    set_up(trial, options);
+    trial.set(CURLOPT_URL, ("https://127.0.0.1:" + std::to_string(ntohs(bound.sin_port))).c_str());
+    trial.set(CURLOPT_TIMEOUT, 5L);
+    trial.set(CURLOPT_OPENSOCKETFUNCTION, curl_opensocket_callback{});
+    trial.set(CURLOPT_XFERINFOFUNCTION, cancel);
+    trial.set(CURLOPT_XFERINFODATA, &trial);
+    trial.set(CURLOPT_NOPROGRESS, 0L);
+    const auto code = listens ? curl_easy_perform(trial.easy.get()) : CURLE_OK;
+    ::close(listener);
+    const std::string reason = trial.error.data();
+    if (code == CURLE_SSL_CACERT_BADFILE) return std::unexpected("tls.ca: " + reason);
+    if (code != CURLE_SSL_CERTPROBLEM) return {};
+    const bool is_of_key = base::lower(reason).contains("private key");
+    return std::unexpected((is_of_key ? "tls.key: " : "tls.cert: ") + reason);
+}
+
+// Of headers with the same name, the last one is sent.
+text_list header_list(const request& what) {
+    const auto is_among = [&](std::string_view name, std::size_t first) {
+        return std::ranges::any_of(std::span(what.headers).subspan(first), [&](const auto& each) {
+            return base::equals_ignoring_case(each.first, name);
+        });
+    };
+    text_list list;
+    std::string line;
+    for (std::size_t index = 0; index < what.headers.size(); ++index) {
+        const auto& name = what.headers[index].first;
+        if (is_among(name, index + 1)) continue;
+        // For libcurl, "Name;" is an empty header and "Name:" removes one of its own.
+        const auto value = base::trim(what.headers[index].second, base::blanks);
+        append(list, line.assign(name).append(value.empty() ? ";" : ": ").append(value));
+    }
+    for (const std::string_view name : {"Accept", "Content-Type", "Expect"}) {
+        if (!is_among(name, 0)) append(list, line.assign(name).append(":"));
+    }
+    return list;
+}
+
+void set_message(transfer& self) {
+    const auto& what = self.what;
+    self.headers = header_list(what);
+    self.set(CURLOPT_HTTPHEADER, self.headers.get());
+    self.set(CURLOPT_CUSTOMREQUEST, what.method.c_str());
+    self.set(CURLOPT_HTTPGET, 1L);
+    if (what.method == "HEAD") {
+        self.set(CURLOPT_NOBODY, 1L);
+    } else if (what.body || what.method != "GET") {
+        const auto size = what.body ? what.body->size() : 0;
+        self.set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(size));
+        self.set(CURLOPT_POSTFIELDS, what.body ? what.body->c_str() : "");
+    }
+}
+
+void set_route(transfer& self, route& via) {
+    self.set(CURLOPT_RESOLVE, via.fixed_addresses.get());
+    if (std::exchange(self.via, &via) == &via) return;
+    self.set(CURLOPT_URL, via.origin.c_str());
+    if (!via.has_proxy()) return self.set(CURLOPT_PROXY, "");
+    // The credentials are passed separately, because libcurl's messages may quote the URL.
+    const auto& proxy = **via.proxy;
+    const bool has_login = !proxy.user.empty() || !proxy.password.empty();
+    self.set(CURLOPT_PROXY, proxy.origin().c_str());
+    self.set(CURLOPT_PROXYPORT, std::stol(proxy.port));
+    self.set(CURLOPT_PROXYUSERNAME, has_login ? proxy.user.c_str() : nullptr);
+    self.set(CURLOPT_PROXYPASSWORD, has_login ? proxy.password.c_str() : nullptr);
+}
+
+// ---- results ------------------------------------------------------------------------------------
+
+std::string cause_of(const transfer& self, CURLcode code) {
+    if (code == CURLE_OPERATION_TIMEDOUT) return "timed out";
+    if (code == CURLE_GOT_NOTHING) return "closed by peer";
+    if (self.current.header_bytes > header_bytes_max) return "header limit exceeded";
+    if (code == CURLE_COULDNT_CONNECT) {
+        const int own = self.current.socket_error;
+        const int number = own != 0 ? own : self.info(CURLINFO_OS_ERRNO);
+        if (number != 0) return std::generic_category().message(number);
+    }
+    if (const int status = self.info(CURLINFO_HTTP_CONNECTCODE); status >= 300)
+        return "the proxy responded with HTTP " + std::to_string(status);
+    std::string detail = self.error[0] != '\0' ? self.error.data() : curl_easy_strerror(code);
+    if (code != CURLE_PEER_FAILED_VERIFICATION) return detail;
+    return "certificate verify failed (" + detail + ")";
+}
+
+std::string through_proxy(const route& via) {
+    return via.has_proxy() ? "through proxy " + (*via.proxy)->origin() : "";
+}
+
+void set_failure(answer& got, const route& via, std::string cause) {
+    constexpr std::array phases = {"resolve ", "connect to ", "TLS handshake with ", "receive "};
+    got.cause = via.has_proxy() ? cause + " (" + through_proxy(via) + ")" : std::move(cause);
+    got.failure = phases[static_cast<std::size_t>(got.last_phase)] + via.origin + ": " + got.cause;
+}
+
+void read_response(transfer& self, CURLcode code) {
+    auto& got = self.current.got;
+    got.is_cut = self.current.dropped_bytes > 0;
+    if (code == CURLE_WRITE_ERROR && self.current.dropped_bytes > dropped_bytes_max)
+        code = CURLE_OK;
+    if (code != CURLE_OK) set_failure(got, *self.via, cause_of(self, code));
+    // The status counts even if the body cannot be decoded: the server has handled the request.
+    if (code != CURLE_OK && code != CURLE_BAD_CONTENT_ENCODING) return;
+    const int status = self.info(CURLINFO_RESPONSE_CODE);
+    if (status == 407 && self.via->has_proxy()) {
+        // A wrong proxy password is not the fault of the request's records.
+        got = {.last_phase = phase::connect};
+        return set_failure(got, *self.via, "the proxy responded with HTTP 407");
+    }
+    got.status = status;
+    got.retry_after = self.header("Retry-After");
+    got.content_type = self.header("Content-Type");
+    // Without a tunnel, the response may be the proxy's own.
+    if (status >= 400 && !self.what.to.tls) got.note = through_proxy(*self.via);
+}
+
+bool is_redirect(int status) {
+    return (status >= 301 && status <= 303) || status == 307 || status == 308;
 }
 
 // 301, 302 and 303 turn other requests into a GET.
-std::expected<url, std::string> next_target(const exchange_result& of, const request& what,
-                                            const url& from) {
-    const auto status = of.got.status;
-    if (what.method == "GET" || status == 307 || status == 308)
-        return redirected(from, of.location);
-    const auto to = resolved(from, of.location);
+std::expected<url, std::string> next_target(const transfer& self) {
+    if (self.redirects == redirects_max) return std::unexpected("too many redirects");
+    const auto& what = self.what;
+    const auto location = self.header("Location");
+    if (what.method == "GET" || self.current.got.status >= 307)
+        return redirected(what.to, location);
+    auto to = resolved(what.to, location);
     if (!to) return to;
     return std::unexpected("redirect to " + to->shown() + ", which is not followed for " +
                            what.method);
@@ -181,292 +383,217 @@ std::expected<url, std::string> next_target(const exchange_result& of, const req
 }  // namespace
 
 struct client::state {
-    explicit state(client_options with)
-        : options(std::move(with)),
-          context(1),
-          tls(ssl::context::tls_client),
-          work(context.get_executor()) {}
-    ~state() { drop(); }
-
-    std::expected<void, std::string> load_tls();
-    asio::awaitable<void> run(request what);
-    asio::awaitable<exchange_result> talk(const request& what, const url& to, std::uint64_t begun);
-    asio::awaitable<std::vector<tcp::endpoint>> look_up(const url& to, exchange_result& out);
-    asio::awaitable<std::unique_ptr<connection>> open(const url& to, std::uint64_t begun,
-                                                      exchange_result& out);
-    asio::awaitable<void> connect(connection& over, const url& to, tcp::endpoint address,
-                                  exchange_result& out);
-    asio::awaitable<void> ask(connection& over, const request& what, const url& to,
-                              clock::time_point end, exchange_result& out);
-    std::unique_ptr<connection> make_connection(const url& to);
-    std::unique_ptr<connection> take(const url& to);  // null: none is kept
-    void give_back(const url& to, std::unique_ptr<connection> used);
-    void drop();
+    route& route_to(const url& to);
+    void send(transfer& self);
+    void begin_attempt(transfer& self, attempt next);
+    void open_address(transfer& self, std::size_t address);
+    void end_attempt(transfer& self, CURLcode code);
+    void finish(transfer& self);
+    void cancel(transfer& self);
+    std::int64_t work();
 
     client_options options;
-    std::set<connection*> active;
-    asio::io_context context;
-    ssl::context tls;
-    asio::executor_work_guard<asio::io_context::executor_type> work;
-    std::map<std::string, std::vector<std::unique_ptr<connection>>> idle;
-    std::map<std::string, base::address_turns> turns;  // by origin
+    std::map<std::string, route> routes;  // by origin
+    std::unique_ptr<CURLM, freed_by<curl_multi_cleanup>> multi{curl_multi_init()};
+    std::deque<transfer> transfers;
+    std::vector<transfer*> active;
+    std::vector<transfer*> spare;
     std::vector<answer> arrived;
     std::vector<answer> given;
-    std::uint64_t generation = 0;  // counts abandon(): what belongs to an earlier one ends
     std::atomic<bool> is_interrupted = false;
-    bool has_authorities = false;
 };
 
-namespace {
+route& client::state::route_to(const url& to) {
+    const auto [place, is_added] = routes.try_emplace(to.origin());
+    auto& via = place->second;
+    if (!is_added) return via;
+    via.origin = place->first;
+    via.proxy = proxy_for(options.proxies, to);
+    if (!options.look_up) return via;
+    auto entry = to.host + ":" + to.port + ":";
+    for (const auto& each : options.look_up(to.host))
+        entry += each + ",";
+    entry.pop_back();
+    append(via.fixed_addresses, entry);
+    return via;
+}
 
-// Connections that abandon() can close.
-struct activity {
-    activity(std::set<connection*>& of, connection* which) : all(of), one(which) {
-        all.insert(one);
+void client::state::send(transfer& self) {
+    const auto& to = self.what.to;
+    auto& via = route_to(to);
+    if (!via.proxy) {
+        self.current = {.got = {.last_phase = phase::connect}};
+        set_failure(self.current.got, via, via.proxy.error());
+        return finish(self);
     }
-    ~activity() { all.erase(one); }
-    activity(const activity&) = delete;
-    activity& operator=(const activity&) = delete;
-
-    std::set<connection*>& all;
-    connection* one;
-};
-
-std::string failure_text(const exchange_result& of, const url& to) {
-    auto reason = of.failed == beast::error::timeout               ? std::string("timed out")
-                  : of.failed == beast::http::error::end_of_stream ? std::string("closed by peer")
-                                                                   : of.failed.message();
-    return of.phase + " " + to.origin() + ": " + reason;
+    set_route(self, via);
+    // libcurl would normalize a path that is a part of CURLOPT_URL.
+    const bool is_absolute = via.has_proxy() && !to.tls;
+    self.set(CURLOPT_REQUEST_TARGET,
+             is_absolute ? (via.origin + to.target).c_str() : to.target.c_str());
+    self.request_end_ms = never;
+    begin_attempt(self, {.kind = attempt_kind::reuse});
 }
 
-}  // namespace
-
-std::expected<void, std::string> client::state::load_tls() {
-    error_code failed;
-    tls.set_options(ssl::context::default_workarounds | ssl::context::no_sslv2 |
-                    ssl::context::no_sslv3 | ssl::context::no_tlsv1 | ssl::context::no_tlsv1_1);
-    if (!options.tls_ca.empty()) tls.load_verify_file(options.tls_ca, failed);
-    if (failed) return std::unexpected("tls.ca: " + failed.message());
-    if (!options.tls_cert.empty()) tls.use_certificate_chain_file(options.tls_cert, failed);
-    if (failed) return std::unexpected("tls.cert: " + failed.message());
-    if (!options.tls_key.empty())
-        tls.use_private_key_file(options.tls_key, ssl::context::pem, failed);
-    if (failed) return std::unexpected("tls.key: " + failed.message());
-    tls.set_verify_mode(options.tls_verify ? ssl::verify_peer : ssl::verify_none);
-    return {};
+void client::state::begin_attempt(transfer& self, attempt next) {
+    self.current = std::move(next);
+    if (self.current.kind != attempt_kind::open) self.addresses.clear();
+    self.error[0] = '\0';
+    self.set(CURLOPT_FRESH_CONNECT, self.current.kind == attempt_kind::reuse ? 0L : 1L);
+    self.set(CURLOPT_FORBID_REUSE, 0L);
+    if (curl_multi_add_handle(multi.get(), self.easy.get()) == CURLM_OK) return;
+    self.current.got.failure = self.current.got.cause = "libcurl cannot start the request";
+    finish(self);
 }
 
-std::unique_ptr<connection> client::state::make_connection(const url& to) {
-    // The system's authorities are many: they are read when they are needed.
-    error_code ignored;
-    if (to.tls && options.tls_ca.empty() && !std::exchange(has_authorities, true))
-        tls.set_default_verify_paths(ignored);
-    return std::make_unique<connection>(context, tls, to.tls);
+// An address that hangs leaves the others their share of the time.
+void client::state::open_address(transfer& self, std::size_t address) {
+    const auto now = base::steady_ms();
+    const auto share_ms = base::attempt_share_ms(self.connect_end_ms - now, self.addresses_left--);
+    begin_attempt(self, {.kind = attempt_kind::open,
+                         .address = address % self.addresses.size(),
+                         .deadline_ms = now + share_ms,
+                         .got = {.last_phase = phase::connect}});
 }
 
-std::unique_ptr<connection> client::state::take(const url& to) {
-    auto& kept = idle[to.origin()];
-    if (kept.empty()) return nullptr;
-    auto out = std::move(kept.back());
-    kept.pop_back();
-    out->was_used = true;
-    return out;
-}
-
-void client::state::give_back(const url& to, std::unique_ptr<connection> used) {
-    used->lowest().expires_never();
-    auto& kept = idle[to.origin()];
-    if (kept.size() < idle_max) kept.push_back(std::move(used));
-}
-
-asio::awaitable<std::vector<tcp::endpoint>> client::state::look_up(const url& to,
-                                                                   exchange_result& out) {
-    std::vector<tcp::endpoint> found;
-    out.phase = "resolve";
-    const auto address = asio::ip::make_address(to.host, out.failed);
-    if (!out.failed) {
-        found.emplace_back(address, static_cast<std::uint16_t>(std::stoi(to.port)));
-        co_return found;
+void client::state::end_attempt(transfer& self, CURLcode code) {
+    const auto& ended = self.current;
+    auto& turns = self.via->turns;
+    const bool is_open = ended.kind == attempt_kind::open;
+    if (!is_open && !self.addresses.empty()) {
+        self.via->addresses = self.addresses;
+        self.addresses_left = self.addresses.size();
+        self.furthest = {};
+        self.connect_end_ms = base::steady_ms() + options.connect_ms;
+        return open_address(self, turns.next(self.addresses.size()));
     }
-    out.failed = {};
-    if (options.look_up) {
-        const auto port = static_cast<std::uint16_t>(std::stoi(to.port));
-        for (const auto& each : options.look_up(to.host))
-            found.emplace_back(asio::ip::make_address(each), port);
-        co_return found;
+    const bool is_late = code == CURLE_OPERATION_TIMEDOUT;
+    if (ended.header_bytes > 0) {
+        turns.answered(ended.address);
+    } else if (ended.got.has_reached) {
+        if (is_late || is_open) turns.failed(ended.address);
+        const bool is_stale = !is_open && !is_late;
+        const bool has_time = is_late && base::steady_ms() < self.request_end_ms;
+        if (is_stale || has_time) return begin_attempt(self, {.kind = attempt_kind::look_up});
+    } else if (is_open) {
+        turns.failed(ended.address);
+        read_response(self, code);
+        if (ended.got.last_phase > self.furthest.last_phase) self.furthest = ended.got;
+        if (self.addresses_left > 0) return open_address(self, ended.address + 1);
+        self.current.got = self.furthest;
+        return finish(self);
     }
-    tcp::resolver resolver(context);
-    const auto all = co_await resolver.async_resolve(to.host, to.port, into(out.failed));
-    for (const auto& each : all)
-        found.push_back(each.endpoint());
-    co_return found;
+    read_response(self, code);
+    if (!options.follows_redirects || !is_redirect(ended.got.status)) return finish(self);
+    auto next = next_target(self);
+    if (!next) {
+        self.current.got.note = next.error();
+        return finish(self);
+    }
+    ++self.redirects;
+    self.what.to = std::move(*next);
+    send(self);
 }
 
-// A connection to the first of the server's addresses that takes one; null when none does. An
-// address that hangs leaves the others their part of the time.
-asio::awaitable<std::unique_ptr<connection>> client::state::open(const url& to, std::uint64_t begun,
-                                                                 exchange_result& out) {
-    const auto addresses = co_await look_up(to, out);
-    const auto end = clock::now() + milliseconds(options.connect_ms);
-    const auto count = addresses.size();
-    auto& among = turns[to.origin()];
-    const auto first = among.next(count);
-    for (std::size_t tries = 0; tries < count && begun == generation; ++tries) {
-        out.failed = {};
-        const auto which = (first + tries) % count;
-        auto over = make_connection(to);
-        const activity closable(active, over.get());
-        const auto left = std::chrono::ceil<milliseconds>(end - clock::now()).count();
-        over->address = which;
-        over->addresses = count;
-        over->lowest().expires_after(milliseconds(base::attempt_share_ms(left, count - tries)));
-        co_await connect(*over, to, addresses[which], out);
-        if (!out.failed) co_return over;
-        among.failed(which);
-    }
-    co_return nullptr;
+void client::state::finish(transfer& self) {
+    auto& got = arrived.emplace_back(std::move(self.current.got));
+    got.id = self.what.id;
+    got.took_ms = base::steady_ms() - self.began_ms;
+    self.what.body.reset();
+    std::erase(active, &self);
+    spare.push_back(&self);
 }
 
-asio::awaitable<void> client::state::connect(connection& over, const url& to, tcp::endpoint address,
-                                             exchange_result& out) {
-    out.phase = "connect to";
-    co_await over.lowest().async_connect(address, into(out.failed));
-    if (out.failed) co_return;
-    error_code ignored;
-    over.lowest().socket().set_option(tcp::no_delay(true), ignored);
-    if (!over.secure) co_return;
-    out.phase = "TLS handshake with";
-    error_code error;
-    // "Literal IPv4 and IPv6 addresses are not permitted" as server names (RFC 6066, 3).
-    (void)asio::ip::make_address(to.host, error);
-    if (error) SSL_set_tlsext_host_name(over.secure->native_handle(), to.host.c_str());
-    if (options.tls_verify)
-        over.secure->set_verify_callback(ssl::host_name_verification(to.host), out.failed);
-    co_await over.secure->async_handshake(ssl::stream_base::client, into(out.failed));
+void client::state::cancel(transfer& self) {
+    // libcurl would keep an HTTP/2 connection, which may be dead.
+    self.set(CURLOPT_FORBID_REUSE, 1L);
+    curl_multi_remove_handle(multi.get(), self.easy.get());
 }
 
-// One exchange over one connection. An address that never answered has its part of the time until
-// `end`, as long as there are others.
-asio::awaitable<void> client::state::ask(connection& over, const request& what, const url& to,
-                                         clock::time_point end, exchange_result& out) {
-    auto message = message_of(what, to);
-    auto& among = turns[to.origin()];
-    const milliseconds patience(among.patience_ms(options.request_ms, over.addresses));
-    over.lowest().expires_at(std::min(end, clock::now() + patience));
-    if (over.secure) {
-        co_await exchange(*over.secure, over.buffer, message, options.body_bytes_max, out);
-    } else {
-        co_await exchange(*over.plain, over.buffer, message, options.body_bytes_max, out);
+// Does all that is possible without waiting. Returns the earliest deadline.
+std::int64_t client::state::work() {
+    int count = 0;
+    curl_multi_perform(multi.get(), &count);
+    while (const auto* message = curl_multi_info_read(multi.get(), &count)) {
+        transfer* self = nullptr;
+        curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &self);
+        const auto code = message->data.result;
+        curl_multi_remove_handle(multi.get(), self->easy.get());
+        end_attempt(*self, code);
     }
-    if (out.has_begun) {
-        among.answered(over.address);
-    } else if (out.failed == beast::error::timeout || !over.was_used) {
-        among.failed(over.address);
+    const auto now = base::steady_ms();
+    auto earliest_ms = never;
+    // Backwards, because a transfer that finishes leaves the list.
+    for (auto index = active.size(); index-- > 0;) {
+        auto& self = *active[index];
+        earliest_ms = std::min(earliest_ms, self.current.deadline_ms);
+        if (now < self.current.deadline_ms) continue;
+        cancel(self);
+        end_attempt(self, CURLE_OPERATION_TIMEDOUT);
     }
-}
-
-// One exchange with one server. A kept connection may have been closed by the server while nobody
-// looked: the second try has one of its own. So has one after an address that hangs.
-asio::awaitable<exchange_result> client::state::talk(const request& what, const url& to,
-                                                     std::uint64_t begun) {
-    exchange_result out;
-    std::optional<clock::time_point> end;
-    for (bool is_first = true; begun == generation; is_first = false) {
-        out = exchange_result();
-        auto over = is_first ? take(to) : nullptr;
-        if (!over) over = co_await open(to, begun, out);
-        if (!over || begun != generation) break;
-        const activity closable(active, over.get());
-        if (!end) end = clock::now() + milliseconds(options.request_ms);
-        co_await ask(*over, what, to, *end, out);
-        const bool is_late = out.failed == beast::error::timeout;
-        const bool is_stale = over->was_used && out.failed && !is_late;
-        const bool has_time = is_late && clock::now() < *end;
-        if (out.failed) out.got.status = 0;
-        if (!out.has_begun && (is_stale || has_time)) continue;
-        if (!out.failed && out.keeps && begun == generation) give_back(to, std::move(over));
-        break;
-    }
-    co_return out;
-}
-
-asio::awaitable<void> client::state::run(request what) {
-    const auto begun = generation;
-    const auto at = clock::now();
-    auto to = what.to;
-    exchange_result result;
-    try {
-        for (int redirects = 0;; ++redirects) {
-            result = co_await talk(what, to, begun);
-            if (!is_redirect(result)) break;
-            auto next = next_target(result, what, to);
-            if (redirects == redirects_max) next = std::unexpected("too many redirects");
-            if (!next) result.got.note = next.error();
-            if (!next) break;
-            to = std::move(*next);
-        }
-        if (result.failed) result.got.failure = failure_text(result, to);
-    } catch (const std::exception& thrown) {
-        result.got = answer();
-        result.got.failure = std::string("request failed: ") + thrown.what();
-    }
-    if (begun != generation) co_return;
-    result.got.id = what.id;
-    result.got.took_ms = std::chrono::duration_cast<milliseconds>(clock::now() - at).count();
-    arrived.push_back(std::move(result.got));
-}
-
-void client::state::drop() {
-    ++generation;
-    for (auto* each : active)
-        each->lowest().close();
-    active.clear();
-    arrived.clear();
-    // What was closed ends here, but for names that are being resolved.
-    context.restart();
-    context.poll();
+    return earliest_ms;
 }
 
 client::client(std::unique_ptr<state> with) : state_(std::move(with)) {}
-client::~client() = default;
+
+client::~client() {
+    abandon();
+}
 
 std::expected<std::unique_ptr<client>, std::string> client::make(client_options options) {
-    try {
-        auto made = std::make_unique<state>(std::move(options));
-        const auto loaded = made->load_tls();
-        if (!loaded) return std::unexpected(loaded.error());
-        return std::unique_ptr<client>(new client(std::move(made)));
-    } catch (const std::exception& thrown) {
-        return std::unexpected(std::string(thrown.what()));
-    }
+    static const auto started = curl_global_init(CURL_GLOBAL_DEFAULT);
+    auto made = started == CURLE_OK ? std::make_unique<state>() : nullptr;
+    if (!made || !made->multi) return std::unexpected("cannot initialize libcurl");
+    if (const auto usable = check_tls_files(options); !usable)
+        return std::unexpected(usable.error());
+    made->options = std::move(options);
+    curl_multi_setopt(made->multi.get(), CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING});
+    curl_multi_setopt(made->multi.get(), CURLMOPT_MAXCONNECTS, kept_connections_max);
+    return std::unique_ptr<client>(new client(std::move(made)));
 }
 
 void client::start(request what) {
-    const auto ended = [](const std::exception_ptr&) {};  // run() lets nothing out
-    asio::co_spawn(state_->context, state_->run(std::move(what)), ended);
+    auto& state = *state_;
+    if (state.spare.empty()) {
+        state.spare.push_back(&state.transfers.emplace_back());
+        set_up(*state.spare.back(), state.options);
+    }
+    auto& self = *state.active.emplace_back(state.spare.back());
+    state.spare.pop_back();
+    self.what = std::move(what);
+    self.redirects = 0;
+    self.began_ms = base::steady_ms();
+    set_message(self);
+    state.send(self);
 }
 
 const std::vector<answer>& client::wait(std::int64_t timeout_ms) {
     auto& state = *state_;
-    const auto deadline =
-        clock::now() + milliseconds(std::min<std::int64_t>(timeout_ms, 3'600'000));
-    state.given.clear();
-    state.context.restart();
-    state.context.poll();
-    while (state.arrived.empty() && !state.is_interrupted && clock::now() < deadline)
-        state.context.run_one_until(deadline);
+    const auto end_ms = base::steady_ms() + std::min<std::int64_t>(timeout_ms, 3'600'000);
+    while (true) {
+        const auto wake_ms = std::min(state.work(), end_ms);
+        const auto now = base::steady_ms();
+        if (!state.arrived.empty() || state.is_interrupted || now >= end_ms) break;
+        const auto pause_ms = static_cast<int>(std::max<std::int64_t>(wake_ms - now, 0));
+        curl_multi_poll(state.multi.get(), nullptr, 0, pause_ms, nullptr);
+    }
     state.is_interrupted = false;
+    state.given.clear();
     std::swap(state.arrived, state.given);
     return state.given;
 }
 
 void client::abandon() {
-    state_->drop();
+    while (!state_->active.empty()) {
+        state_->cancel(*state_->active.back());
+        state_->finish(*state_->active.back());
+    }
+    state_->arrived.clear();
 }
 
 void client::interrupt() {
     state_->is_interrupted = true;
-    asio::post(state_->context, [] {});
+    curl_multi_wakeup(state_->multi.get());
 }
 
-}  // namespace weir::connectors::http
+}  // namespace weir::connect::http::client

@@ -1,17 +1,13 @@
-// client: HTTP/1.1 requests over kept connections, plain or TLS. The only file with network I/O of
-// this folder is client.cpp, the gateway to Boost.Asio and Beast.
+// client: concurrent HTTP requests over kept connections; HTTP/2 if a TLS server offers it.
+// client.cpp is the gateway to libcurl.
 //
-// - Everything happens inside of wait(), in the thread that calls it; only interrupt() may be
-// called
-//   from another one.
-// - A request ends in one answer: a response, or why there is none. Requests have a deadline,
-// bodies
-//   of responses are bounded.
-// - A kept connection that the server closed is opened again without anybody noticing, once, before
-//   any byte of a response came.
-// - Of a name's addresses the next one is tried when one refuses, or does not answer within its
-// part
-//   of the time.
+// - All I/O happens in wait(), in the calling thread. Only interrupt() may be called from another.
+// - A request ends in one answer: a response, or the reason why there is none. Requests have a
+//   deadline, and response bodies are limited.
+// - If a kept connection fails before the response begins, the request is repeated once on a new
+//   connection.
+// - A name's next address is tried if one refuses, or does not respond within its share of the
+// time.
 // - Redirects (307 and 308; for GET all) are followed up to three times, on the same host.
 #pragma once
 
@@ -24,19 +20,22 @@
 #include <utility>
 #include <vector>
 
+#include "connect/http/client/proxy.hpp"
 #include "connect/http/client/url.hpp"
 
-namespace weir::connectors::http {
+namespace weir::connect::http::client {
 
 struct client_options {
     std::string tls_ca;  // a PEM file; empty: those of the system
     bool tls_verify = true;
     std::string tls_cert;  // a PEM file with the client's chain
     std::string tls_key;
-    std::int64_t connect_ms = 10'000;  // name, connection and TLS together
+    std::int64_t connect_ms = 10'000;  // connection and TLS together
     std::int64_t request_ms = 30'000;  // from the first byte sent to the last received
     // A body is kept up to here; what goes beyond is read and dropped, or ends the connection.
-    std::size_t body_bytes_max = 64 * 1024;
+    std::size_t body_bytes_max = 64 * 1024;  // after decompression
+    bool follows_redirects = true;
+    proxy_settings proxies = proxies_from_environment();
     // The addresses of a host name; none: the system is asked.
     std::function<std::vector<std::string>(const std::string& host)> look_up = {};
 };
@@ -49,14 +48,18 @@ struct request {
     std::shared_ptr<const std::string> body;  // null: none
 };
 
+enum class phase : std::uint8_t { resolve, connect, handshake, receive };
+
 struct answer {
     std::uint64_t id = 0;
     int status = 0;            // 0: none came
     bool has_reached = false;  // there was a connection
-    std::string failure;       // why none came; has no secret in it
+    std::string failure;       // why none came, or why its body is unreadable; without secrets
+    std::string cause;         // `failure` without the phase and the server
+    phase last_phase = phase::resolve;
     std::string body;
     bool is_cut = false;  // the body was longer
-    std::string note;     // why a redirect was not followed; empty: there was none
+    std::string note;     // why a redirect was not followed, or which proxy an error came through
     std::string retry_after;
     std::string content_type;
     std::int64_t took_ms = 0;
@@ -86,4 +89,4 @@ class client {
     std::unique_ptr<state> state_;
 };
 
-}  // namespace weir::connectors::http
+}  // namespace weir::connect::http::client

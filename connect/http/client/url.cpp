@@ -3,38 +3,29 @@
 #include <algorithm>
 #include <utility>
 
-namespace weir::connectors::http {
+#include "base/text/ascii.hpp"
+
+namespace weir::connect::http::client {
 
 namespace {
 
-constexpr std::string_view hex_digits = "0123456789ABCDEF";
+using base::hex_value;
 
 bool is_unreserved(char letter) {
-    return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-           (letter >= '0' && letter <= '9') || letter == '-' || letter == '.' || letter == '_' ||
+    return base::is_alphanumeric(letter) || letter == '-' || letter == '.' || letter == '_' ||
            letter == '~';
-}
-
-int hex_value(char letter) {
-    if (letter >= '0' && letter <= '9') return letter - '0';
-    if (letter >= 'a' && letter <= 'f') return letter - 'a' + 10;
-    if (letter >= 'A' && letter <= 'F') return letter - 'A' + 10;
-    return -1;
 }
 
 // What may stand in a request line: no space, no control character.
 bool is_printable(std::string_view text) {
-    return std::ranges::all_of(text, [](char letter) {
-        const auto code = static_cast<unsigned char>(letter);
-        return code > 0x20 && code != 0x7f;
-    });
+    return !text.contains(' ') && std::ranges::none_of(text, base::is_control);
 }
 
 bool is_port(std::string_view text) {
     if (text.empty() || text.size() > 5) return false;
     int number = 0;
     for (const char letter : text) {
-        if (letter < '0' || letter > '9') return false;
+        if (!base::is_digit(letter)) return false;
         number = number * 10 + (letter - '0');
     }
     return number > 0 && number <= 65535;
@@ -161,10 +152,8 @@ void percent_encode(std::string_view text, std::string& into) {
         if (is_unreserved(letter)) {
             into += letter;
         } else {
-            const auto code = static_cast<unsigned char>(letter);
             into += '%';
-            into += hex_digits[code >> 4];
-            into += hex_digits[code & 15];
+            into += base::upper(base::to_hex({&letter, 1}));
         }
     }
 }
@@ -200,4 +189,4 @@ bool has_dot_segment(std::string_view target) {
     return false;
 }
 
-}  // namespace weir::connectors::http
+}  // namespace weir::connect::http::client

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace weir::connectors::http {
+namespace weir::connect::http::client {
 
 struct url {
     bool tls = false;
@@ -48,4 +48,4 @@ std::string percent_decode(std::string_view text);
 // Whether a segment of the path is "." or "..", plain or encoded: a server would go up with it.
 bool has_dot_segment(std::string_view target);
 
-}  // namespace weir::connectors::http
+}  // namespace weir::connect::http::client

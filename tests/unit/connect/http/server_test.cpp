@@ -12,13 +12,14 @@
 #include <chrono>
 #include <future>
 
-#include "connect/http/client.hpp"
+#include "connect/http/client/get.hpp"
 #include "tests/support/tier.hpp"
 
 namespace weir::connect::http {
 namespace {
 
 using namespace std::chrono_literals;
+using client::get;
 
 // A connection that says and reads bytes as they are.
 class raw {

@@ -3,17 +3,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "connectors/http/http_sink.hpp"
 #include "tests/unit/connectors/http/component.hpp"
+#include "tests/unit/connectors/http/parsed_json.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
 namespace weir::connectors::http {
 namespace {
 
-using nlohmann::json;
 using testing::HasSubstr;
 
 using task = sink_task<http_sink>;
@@ -31,15 +30,16 @@ class bulk_index {
         json items = json::array();
         bool has_errors = false;
         while (std::getline(lines, line)) {
-            const auto action = json::parse(line);
-            const auto operation = action.begin().key();
+            const auto action = parsed_json(line);
+            const auto operation = action.members().front().name;
             json document;
-            if (operation != "delete" && std::getline(lines, line)) document = json::parse(line);
-            auto result = take(operation, action.begin().value(), document);
-            has_errors = has_errors || result["status"] >= 300;
-            items.push_back({{operation, result}});
+            if (operation != "delete" && std::getline(lines, line)) document = parsed_json(line);
+            auto result = take(operation, action.members().front().content, document);
+            has_errors = has_errors || number_of(result["status"]) >= 300;
+            items.push_back(json::object({{operation, result}}));
         }
-        return {.body = json{{"took", 3}, {"errors", has_errors}, {"items", items}}.dump()};
+        return {.body =
+                    json::object({{"took", 3}, {"errors", has_errors}, {"items", items}}).dump()};
     }
 
     std::map<std::string, json> documents;
@@ -48,22 +48,25 @@ class bulk_index {
 
   private:
     json take(const std::string& operation, const json& about, const json& document) {
-        const std::string id = about["_id"];
-        indexes.insert(about["_index"].get<std::string>());
-        json out = {{"_index", about["_index"]}, {"_id", id}, {"status", 200}};
+        const std::string id(about["_id"].string());
+        indexes.emplace(about["_index"].string());
+        json out = json::object({{"_index", about["_index"]}, {"_id", id}, {"status", 200}});
         if (const int status = fails_(id, document); status != 0) {
-            out["status"] = status;
-            out["error"] = {{"type", status == 400 ? "mapper_parsing_exception" : "rejected"},
-                            {"reason", "item " + id},
-                            {"caused_by", {{"type", "inner"}, {"reason", "inner"}}}};
+            out.set("status", status);
+            out.set("error",
+                    json::object(
+                        {{"type", status == 400 ? "mapper_parsing_exception" : "rejected"},
+                         {"reason", "item " + id},
+                         {"caused_by", json::object({{"type", "inner"}, {"reason", "inner"}})}}));
             return out;
         }
         ++taken[id];
         if (operation == "create" && documents.contains(id)) {
-            out["status"] = 409;
-            out["error"] = {{"type", "version_conflict_engine_exception"}, {"reason", "exists"}};
+            out.set("status", 409);
+            out.set("error", json::object({{"type", "version_conflict_engine_exception"},
+                                           {"reason", "exists"}}));
         } else if (operation == "delete") {
-            out["status"] = documents.erase(id) == 0 ? 404 : 200;
+            out.set("status", documents.erase(id) == 0 ? 404 : 200);
         } else {
             documents[id] = operation == "update" ? document["doc"] : document;
         }
@@ -90,7 +93,7 @@ record_list documents(int count) {
 TEST(bulk_sink, tries_only_the_items_again_that_may_heal) {
     std::map<std::string, int> tries;
     bulk_index index([&](const std::string& id, const json& document) {
-        const int n = document["n"];
+        const int n = number_of(document["n"]);
         if (n == 7) return 400;
         return n % 10 == 3 && ++tries[id] < 3 ? (n == 13 ? 503 : 429) : 0;
     });
@@ -112,7 +115,7 @@ TEST(bulk_sink, tries_only_the_items_again_that_may_heal) {
 TEST(bulk_sink, keeps_the_last_document_of_a_key_when_an_earlier_one_is_tried_again) {
     int tries = 0;
     bulk_index index([&](const std::string& id, const json& document) {
-        return id == "b" && document["n"] == 1 && ++tries < 3 ? 429 : 0;
+        return id == "b" && number_of(document["n"]) == 1 && ++tries < 3 ? 429 : 0;
     });
     stub_server server([&](const stub_request& request) { return index.answer(request); });
     task sink(elasticsearch_option_table(), settings_for(server, {{"id", "key"}}));
@@ -123,8 +126,8 @@ TEST(bulk_sink, keeps_the_last_document_of_a_key_when_an_earlier_one_is_tried_ag
     }
     for (const auto& each : sink.put(records.all))
         EXPECT_EQ(each.status, WEIR_OK);
-    EXPECT_EQ(index.documents.at("a")["n"], 3);
-    EXPECT_EQ(index.documents.at("b")["n"], 3);
+    EXPECT_EQ(number_of(index.documents.at("a")["n"]), 3);
+    EXPECT_EQ(number_of(index.documents.at("b")["n"]), 3);
 }
 
 TEST(bulk_sink, takes_a_conflict_with_its_own_id_for_a_replay) {
@@ -172,7 +175,7 @@ TEST(bulk_sink, tries_all_again_when_the_reply_makes_no_sense) {
     for (const auto& each : sink.put(records.all))
         EXPECT_EQ(each.status, WEIR_OK);
     EXPECT_EQ(count, 2);
-    EXPECT_EQ(index.documents.at("orders-0-4")["n"], 4);
+    EXPECT_EQ(number_of(index.documents.at("orders-0-4")["n"]), 4);
 }
 
 }  // namespace

@@ -3,18 +3,17 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "connectors/http/http_sink.hpp"
 #include "connectors/http/json_text.hpp"
 #include "tests/unit/connectors/http/component.hpp"
+#include "tests/unit/connectors/http/parsed_json.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
 namespace weir::connectors::http {
 namespace {
 
-using nlohmann::json;
 using testing::ElementsAre;
 using testing::SizeIs;
 
@@ -24,7 +23,7 @@ std::vector<json> lines_of(const std::string& text) {
     std::vector<json> out;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);)
-        out.push_back(json::parse(line));
+        out.push_back(parsed_json(line));
     return out;
 }
 
@@ -41,21 +40,23 @@ json document_of(std::string_view value, bulk_operation operation) {
 TEST(document, is_an_object_whatever_the_value_is) {
     const auto* time = "2023-11-14T22:13:20.000Z";
     const auto plain = document_of(R"("first \"line\" \u00fc")", bulk_operation::index);
-    EXPECT_EQ(plain, (json{{"message", "first \"line\" ü"}, {"@timestamp", time}}));
+    EXPECT_EQ(plain.dump(),
+              json::object({{"message", "first \"line\" ü"}, {"@timestamp", time}}).dump());
     for (const auto* text : {"[1, \"2\"]", "12.50", "true"}) {
         const auto made = document_of(text, bulk_operation::index);
-        EXPECT_EQ(made, (json{{"message", text}, {"@timestamp", time}}));
+        EXPECT_EQ(made.dump(), json::object({{"message", text}, {"@timestamp", time}}).dump());
     }
     const auto* own = R"({"a":{"@timestamp":1}})";
-    EXPECT_EQ(document_of(own, bulk_operation::index), json::parse(own));
-    EXPECT_EQ(document_of("\"x\"", bulk_operation::update)["doc"]["message"], "x");
+    EXPECT_EQ(document_of(own, bulk_operation::index).dump(), own);
+    EXPECT_EQ(document_of("\"x\"", bulk_operation::update)["doc"]["message"].string(), "x");
 }
 
 TEST(document, that_is_created_has_a_time) {
     const auto create = bulk_operation::create;
-    EXPECT_EQ(document_of("{ }", create), (json{{"@timestamp", "2023-11-14T22:13:20.000Z"}}));
-    EXPECT_THAT(document_of(R"({"a":{"@timestamp":1},"b":"@timestamp"})", create), SizeIs(3));
-    EXPECT_EQ(document_of(R"({"a":["\"",{}],"@timestamp":7})", create)["@timestamp"], 7);
+    EXPECT_EQ(document_of("{ }", create).dump(), R"({"@timestamp":"2023-11-14T22:13:20.000Z"})");
+    EXPECT_THAT(document_of(R"({"a":{"@timestamp":1},"b":"@timestamp"})", create).members(),
+                SizeIs(3));
+    EXPECT_EQ(document_of(R"({"a":["\"",{}],"@timestamp":7})", create)["@timestamp"].integer(), 7);
 }
 
 TEST(json_text, finds_members_of_an_object_itself) {
@@ -71,21 +72,23 @@ TEST(bulk_sink, creates_documents_in_a_data_stream) {
         json items = json::array();
         const auto lines = lines_of(request.body);
         for (std::size_t at = 0; at < lines.size(); at += 2) {
-            const auto operation = lines[at].begin().key();
-            json result = {{"status", 201}};
+            const auto operation = lines[at].members().front().name;
+            auto result = json::object({{"status", 201}});
             const auto* reason = operation != "create"
                                      ? "only write ops with an op_type of create are allowed in "
                                        "data streams"
-                                 : !lines[at + 1].contains("@timestamp")
+                                 : lines[at + 1].find("@timestamp") == nullptr
                                      ? "data stream timestamp field [@timestamp] is missing"
                                      : nullptr;
-            if (reason != nullptr)
-                result = {{"status", 400},
-                          {"error", {{"type", "illegal_argument_exception"}, {"reason", reason}}}};
-            items.push_back({{operation, result}});
+            if (reason != nullptr) {
+                result.set("status", 400);
+                result.set("error", json::object({{"type", "illegal_argument_exception"},
+                                                  {"reason", reason}}));
+            }
+            items.push_back(json::object({{operation, result}}));
         }
-        const bool fails = items[0].begin().value()["status"] != 201;
-        return stub_reply{.body = json{{"errors", fails}, {"items", items}}.dump()};
+        const bool fails = items.items()[0].members().front().content["status"].integer() != 201;
+        return stub_reply{.body = json::object({{"errors", fails}, {"items", items}}).dump()};
     });
     task sink(elasticsearch_option_table(), {{"url", server.url()}});
     record_list records;
@@ -102,8 +105,10 @@ TEST(bulk_sink, tries_conflicts_again_that_are_none_of_its_own) {
     std::atomic<int> count = 0;
     stub_server server([&](const stub_request&) {
         const int status = ++count < 3 ? 409 : 200;
-        const json items = {{{"update", {{"status", status}}}}};
-        return stub_reply{.body = json{{"errors", status == 409}, {"items", items}}.dump()};
+        auto items = json::array();
+        items.push_back(json::object({{"update", json::object({{"status", status}})}}));
+        return stub_reply{.body =
+                              json::object({{"errors", status == 409}, {"items", items}}).dump()};
     });
     task sink(
         elasticsearch_option_table(),
@@ -111,7 +116,8 @@ TEST(bulk_sink, tries_conflicts_again_that_are_none_of_its_own) {
     record_list records;
     records.add("k", "{}");
     EXPECT_EQ(sink.put(records.all).at(0).status, WEIR_OK);
-    EXPECT_EQ(lines_of(server.requests().at(0).body).at(0)["update"]["retry_on_conflict"], 3);
+    EXPECT_EQ(lines_of(server.requests().at(0).body).at(0)["update"]["retry_on_conflict"].integer(),
+              3);
 }
 
 TEST(bulk_sink, creates_a_document_of_a_key_once_when_no_answer_came) {
@@ -150,10 +156,11 @@ TEST(loki_sink, pushes_lines_as_streams_of_their_labels) {
     EXPECT_EQ(got[0].target, "/loki/api/v1/push");
     EXPECT_EQ(got[0].headers.at("x-scope-orgid"), "a{b");
     EXPECT_EQ(got[0].headers.at("content-type"), "application/json");
-    EXPECT_EQ(json::parse(got[0].body), json::parse(R"({"streams":[
+    EXPECT_EQ(parsed_json(got[0].body).dump(), parsed_json(R"({"streams":[
         {"stream":{"job":"web","part":"0"},"values":[["1699999999999000000","first\t�"],
                                                      ["1700000000000000000","second \"line\""]]},
-        {"stream":{"job":"web","part":"1"},"values":[["1700000000000000000","[1]"]]}]})"));
+        {"stream":{"job":"web","part":"1"},"values":[["1700000000000000000","[1]"]]}]})")
+                                                   .dump());
     task wrong(loki_option_table(), {{"url", server.url()}, {"labels", "a-b,x"}});
     EXPECT_EQ(wrong.status, WEIR_FATAL);
 }

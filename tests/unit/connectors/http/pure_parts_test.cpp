@@ -197,6 +197,9 @@ TEST(body, escapes_what_stands_in_json) {
     std::string text;
     append_json_text("a\"b\\\n\x01 \xc3\xbc \xff", text);
     EXPECT_EQ(text, "a\\\"b\\\\\\u000a\\u0001 \xc3\xbc \xef\xbf\xbd");
+    text.clear();
+    append_json_text("\xe2\x82-", text);
+    EXPECT_EQ(text, "\xef\xbf\xbd\xef\xbf\xbd-");
 }
 
 TEST(body, names_other_records_by_another_key_of_idempotency) {
@@ -243,10 +246,7 @@ TEST(judge, leaves_no_secret_and_no_line_break_in_a_reason) {
 }
 
 TEST(credentials, are_encoded_as_their_standards_say) {
-    EXPECT_EQ(base64(""), "");
-    EXPECT_EQ(base64("f"), "Zg==");
-    EXPECT_EQ(base64("fo"), "Zm8=");
-    EXPECT_EQ(base64("foobar"), "Zm9vYmFy");
+    EXPECT_EQ(basic_credentials("foo", "ba"), "Basic Zm9vOmJh");
     EXPECT_EQ(parse_token_reply(R"({"access_token":"a","expires_in":"60"})")->expires_in_s, 60);
     for (const auto* wrong :
          {"", "{}", R"({"access_token":"a b"})", R"({"access_token":"a\r\nb"})"})

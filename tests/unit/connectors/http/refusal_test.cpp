@@ -4,18 +4,17 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <nlohmann/json.hpp>
 #include <set>
 
 #include "connectors/http/gzip.hpp"
 #include "connectors/http/http_sink.hpp"
 #include "tests/unit/connectors/http/component.hpp"
+#include "tests/unit/connectors/http/parsed_json.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
 namespace weir::connectors::http {
 namespace {
 
-using nlohmann::json;
 using testing::HasSubstr;
 using testing::SizeIs;
 
@@ -25,7 +24,8 @@ record_list numbered_records(int count, std::size_t padding = 0) {
     record_list out;
     const std::string text(padding, 'x');
     for (int number = 0; number < count; ++number)
-        out.add("k" + std::to_string(number % 7), json{{"n", number}, {"text", text}}.dump());
+        out.add("k" + std::to_string(number % 7),
+                json::object({{"n", number}, {"text", text}}).dump());
     return out;
 }
 
@@ -36,13 +36,14 @@ struct picky_server {
 
     stub_reply answer(const stub_request& request) {
         const std::lock_guard lock(mutex);
-        const auto body = json::parse(request.body);
-        for (const auto& each : body) {
-            if (bad.contains(each["n"]))
-                return {.status = status, .body = "not with " + std::to_string(int{each["n"]})};
+        const auto body = parsed_json(request.body);
+        for (const auto& each : body.items()) {
+            if (bad.contains(number_of(each["n"])))
+                return {.status = status,
+                        .body = "not with " + std::to_string(number_of(each["n"]))};
         }
-        for (const auto& each : body)
-            taken[int{each["n"]} % 7].push_back(each["n"]);
+        for (const auto& each : body.items())
+            taken[number_of(each["n"]) % 7].push_back(number_of(each["n"]));
         return {};
     }
 
@@ -203,7 +204,7 @@ TEST(bodies, of_one_large_record_are_its_own) {
     narrow_server narrow(50'000);
     task sink(http_option_table(), {{"url", narrow.server.url()}});
     auto records = numbered_records(100, 100);
-    records.add("large", json{{"text", std::string(60'000, 'x')}}.dump());
+    records.add("large", json::object({{"text", std::string(60'000, 'x')}}).dump());
     records.add("k0", "{}");
     const auto results = sink.put(records.all);
     for (std::size_t number = 0; number < results.size(); ++number)

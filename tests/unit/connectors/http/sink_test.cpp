@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <nlohmann/json.hpp>
 #include <random>
 #include <set>
 #include <thread>
@@ -14,12 +13,12 @@
 #include "connectors/http/http_sink.hpp"
 #include "tests/support/tier.hpp"
 #include "tests/unit/connectors/http/component.hpp"
+#include "tests/unit/connectors/http/parsed_json.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
 namespace weir::connectors::http {
 namespace {
 
-using nlohmann::json;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -75,8 +74,9 @@ TEST(http_sink, keeps_order_within_a_key_and_loses_nothing_over_failures) {
         if (dice == 0) return stub_reply{.status = 500};
         if (dice == 1) return stub_reply{.status = 429};
         if (dice == 2) return stub_reply{.resets = true};
-        for (const auto& each : json::parse(request.body))
-            accepted[each["k"]].push_back(each["n"]);
+        const auto body = parsed_json(request.body);
+        for (const auto& each : body.items())
+            accepted[std::string(each["k"].string())].push_back(number_of(each["n"]));
         return stub_reply{.closes = dice == 3};
     });
     task sink(http_option_table(), fast({{"url", server.url()}}));
@@ -272,7 +272,8 @@ TEST(http_sink, fetches_a_token_and_another_one_when_it_is_not_taken) {
                 return stub_reply{.status = 400};
             if (++tokens == 1) return stub_reply{.status = 503};
             const auto token = "secret-token-" + std::to_string(tokens);
-            return stub_reply{.body = json{{"access_token", token}, {"expires_in", 3600}}.dump()};
+            return stub_reply{
+                .body = json::object({{"access_token", token}, {"expires_in", 3600}}).dump()};
         }
         const auto& sent = request.headers.at("authorization");
         // The first token runs out before its time.
@@ -302,7 +303,7 @@ TEST(http_sink, compresses_bodies_when_told_to) {
     std::string plain;
     EXPECT_EQ(got.headers.at("content-encoding"), "gzip");
     ASSERT_TRUE(gunzip(got.body, 1 << 20, plain));
-    EXPECT_EQ(json::parse(plain).size(), 3U);
+    EXPECT_EQ(parsed_json(plain).items().size(), 3U);
 }
 
 TEST(http_sink, tells_what_is_wrong_with_its_options) {

@@ -15,6 +15,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::http {
 
 struct stub_request {
@@ -128,10 +130,8 @@ class stub_server {
         request.body = from.body();
         request.connection = number;
         for (const auto& each : from) {
-            std::string name(each.name_string());
-            for (auto& letter : name)
-                letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-            request.headers[name] = std::string(each.value());
+            request.headers[base::lower(std::string(each.name_string()))] =
+                std::string(each.value());
         }
         {
             const std::lock_guard lock(mutex_);

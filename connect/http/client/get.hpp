@@ -1,12 +1,11 @@
-// client: one GET over plain HTTP/1.1, for programs that look at a running one. Gateway to
-// Boost.Beast: its types stay in client.cpp. Blocks the caller; no state.
+// get: one GET over plain HTTP, for verbs that query a running program. Blocks the caller.
 #pragma once
 
 #include <chrono>
 #include <expected>
 #include <string>
 
-namespace weir::connect::http {
+namespace weir::connect::http::client {
 
 struct get_options {
     std::string address;  // HOST:PORT
@@ -30,4 +29,4 @@ struct host_port {
 };
 std::expected<host_port, std::string> parse_address(const std::string& text);
 
-}  // namespace weir::connect::http
+}  // namespace weir::connect::http::client

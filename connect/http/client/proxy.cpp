@@ -1,0 +1,100 @@
+#include "connect/http/client/proxy.hpp"
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstdlib>
+#include <cstring>
+
+#include "base/text/ascii.hpp"
+#include "base/text/glob.hpp"
+
+namespace weir::connect::http::client {
+namespace {
+
+using ip_bytes = std::array<unsigned char, 16>;
+
+// An IPv4 address is mapped to ::ffff:a.b.c.d.
+std::optional<ip_bytes> parse_ip(const std::string& text) {
+    ip_bytes out{};
+    if (::inet_pton(AF_INET6, text.c_str(), out.data()) == 1) return out;
+    in_addr short_form{};
+    if (::inet_aton(text.c_str(), &short_form) == 0) return std::nullopt;
+    out[10] = out[11] = 0xff;
+    std::memcpy(&out[12], &short_form, sizeof(short_form));
+    return out;
+}
+
+// `block` is an address, or a CIDR block such as 10.0.0.0/8.
+bool is_in_block(const ip_bytes& ip, std::string_view block) {
+    const auto slash = block.find('/');
+    const auto first = parse_ip(std::string(block.substr(0, slash)));
+    if (!first) return false;
+    if (slash == std::string_view::npos) return ip == *first;
+    std::uint8_t length = 0;
+    const auto* end = block.data() + block.size();
+    const auto parsed = std::from_chars(block.data() + slash + 1, end, length);
+    const std::size_t bits = length + (block.contains(':') ? 0U : 96U);
+    if (parsed.ec != std::errc() || parsed.ptr != end || bits > 128) return false;
+    for (std::size_t bit = 0; bit < bits; ++bit) {
+        if (((ip[bit / 8] ^ (*first)[bit / 8]) & (0x80U >> bit % 8)) != 0) return false;
+    }
+    return true;
+}
+
+bool is_listed(std::string_view list, const url& destination) {
+    auto host = base::lower(destination.host);
+    if (host.ends_with('.')) host.pop_back();
+    const auto ip = parse_ip(host);
+    const auto with_port = (host.contains(':') ? "[" + host + "]:" : host + ":") + destination.port;
+    while (!list.empty()) {
+        const auto comma = std::min(list.find(','), list.size());
+        auto pattern = base::lower(base::trim(list.substr(0, comma)));
+        list.remove_prefix(std::min(comma + 1, list.size()));
+        if (ip && is_in_block(*ip, pattern)) return true;
+        // The added dot lets ".example.com" match example.com itself.
+        const std::string dot = pattern.starts_with('.') ? "." : "";
+        if (!dot.empty()) pattern.insert(0, "*");
+        if (base::glob_matches(pattern, dot + host)) return true;
+        if (base::glob_matches(pattern, dot + with_port)) return true;
+    }
+    return false;
+}
+
+std::string read_variable(const char* name) {
+    const char* value = std::getenv(name);
+    if (value == nullptr) value = std::getenv(base::upper(name).c_str());
+    return std::string(base::trim(value == nullptr ? "" : value));
+}
+
+}  // namespace
+
+proxy_settings proxies_from_environment() {
+    return {.http = read_variable("http_proxy"),
+            .https = read_variable("https_proxy"),
+            .excluded = read_variable("no_proxy")};
+}
+
+std::expected<std::optional<url>, std::string> proxy_for(const proxy_settings& settings,
+                                                         const url& destination) {
+    // Connections to the unspecified addresses also stay on this machine.
+    constexpr std::string_view loopback = ".localhost,127.0.0.0/8,::1,0.0.0.0,::";
+    const auto& text = destination.tls ? settings.https : settings.http;
+    if (text.empty() || is_listed(loopback, destination)) return std::nullopt;
+    if (is_listed(settings.excluded, destination)) return std::nullopt;
+    const auto invalid = [&](const std::string& reason) {
+        return std::unexpected(std::string("the environment variable ") +
+                               (destination.tls ? "https_proxy" : "http_proxy") +
+                               " is not a valid proxy URL: " + reason);
+    };
+    auto parsed = parse_url(text.contains("://") ? text : "http://" + text);
+    if (!parsed) return invalid(parsed.error());
+    // Otherwise a part of the password would be taken for the host, and shown.
+    if (text.contains('@') && parsed->user.empty() && parsed->password.empty())
+        return invalid("the user and password must be percent-encoded");
+    return std::move(*parsed);
+}
+
+}  // namespace weir::connect::http::client
