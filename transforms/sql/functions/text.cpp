@@ -297,9 +297,8 @@ bool character_of(call_context& in, const datum* of, datum& result) {
     const auto code = of[0].integer;
     if (code == 0) return in.fail("null character not permitted");
     constexpr std::int64_t last = 0x10FFFF;
-    const bool is_half = code >= 0xD800 && code <= 0xDFFF;
     if (code < 0) return in.fail("character number must be positive");
-    if (code > last || is_half)
+    if (code > last || base::is_surrogate(static_cast<std::uint32_t>(code)))
         return in.fail("requested character not valid for encoding: " + std::to_string(code));
     reused<std::string> out;
     base::append_utf8(out, static_cast<std::uint32_t>(code));

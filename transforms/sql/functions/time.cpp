@@ -283,7 +283,7 @@ bool interval_by(call_context& in, const datum* of, datum& result) {
 }
 
 template <order_test Test>
-bool compare_intervals(call_context&, const datum* of, datum& result) {
+bool compare_lengths(call_context&, const datum* of, datum& result) {
     const auto left = interval_length(of[0]);
     const auto right = interval_length(of[1]);
     return give_comparison<Test>(left < right ? -1 : left > right ? 1 : 0, result);
@@ -469,6 +469,7 @@ constexpr function changing(function of) {
 }  // namespace
 
 std::span<const function> time_functions() {
+    using enum order_test;
     static constexpr function rows[] = {
         make_function("+", {date, int4}, date, date_plus_days),
         make_function("+", {int4, date}, date, days_plus_date),
@@ -497,17 +498,12 @@ std::span<const function> time_functions() {
         make_function("*", {interval, real}, interval, interval_times),
         make_function("*", {real, interval}, interval, times_interval),
         make_function("/", {interval, real}, interval, interval_by),
-        make_function("=", {interval, interval}, boolean_type,
-                      compare_intervals<order_test::equal>),
-        make_function("<>", {interval, interval}, boolean_type,
-                      compare_intervals<order_test::unequal>),
-        make_function("<", {interval, interval}, boolean_type, compare_intervals<order_test::less>),
-        make_function("<=", {interval, interval}, boolean_type,
-                      compare_intervals<order_test::less_or_equal>),
-        make_function(">", {interval, interval}, boolean_type,
-                      compare_intervals<order_test::greater>),
-        make_function(">=", {interval, interval}, boolean_type,
-                      compare_intervals<order_test::greater_or_equal>),
+        make_function("=", {interval, interval}, boolean_type, compare_lengths<equal>),
+        make_function("<>", {interval, interval}, boolean_type, compare_lengths<unequal>),
+        make_function("<", {interval, interval}, boolean_type, compare_lengths<less>),
+        make_function("<=", {interval, interval}, boolean_type, compare_lengths<less_or_equal>),
+        make_function(">", {interval, interval}, boolean_type, compare_lengths<greater>),
+        make_function(">=", {interval, interval}, boolean_type, compare_lengths<greater_or_equal>),
         make_function("justify_hours", {interval}, interval, justify_hours),
         make_function("justify_days", {interval}, interval, justify_days),
         make_function("age", {timestamp, timestamp}, interval, age),
