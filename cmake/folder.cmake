@@ -1,16 +1,36 @@
-# weir_library(NAME sources... LINK libraries...): a folder of the tree as a static library.
-# Includes are written from the root of the repository: #include "broker/log/segment.hpp".
+# weir_library(NAME sources... COLD sources... LINK libraries...): a folder of the tree as a static
+# library. Includes are written from the root of the repository: #include "broker/log/segment.hpp".
+# COLD sources do no work per record or batch. They are optimized for size, which compiles faster.
 function(weir_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "LINK")
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "COLD;LINK")
   add_library(${name} STATIC ${ARG_UNPARSED_ARGUMENTS})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
   target_link_libraries(${name} PUBLIC ${ARG_LINK})
+  if(NOT ARG_COLD)
+    return()
+  elseif(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+    target_sources(${name} PRIVATE ${ARG_COLD})
+  elseif(NOT ARG_UNPARSED_ARGUMENTS)
+    target_sources(${name} PRIVATE ${ARG_COLD})
+    target_compile_options(${name} PRIVATE -Oz)
+  else()
+    # Options of single sources would exclude them from unity groups and precompiled headers.
+    add_library(${name}_cold OBJECT ${ARG_COLD})
+    target_include_directories(${name}_cold PRIVATE $<TARGET_PROPERTY:${name},INCLUDE_DIRECTORIES>)
+    target_compile_definitions(${name}_cold PRIVATE $<TARGET_PROPERTY:${name},COMPILE_DEFINITIONS>)
+    target_compile_options(${name}_cold PRIVATE -Oz)
+    target_link_libraries(${name}_cold PRIVATE ${ARG_LINK})
+    target_sources(${name} PRIVATE $<TARGET_OBJECTS:${name}_cold>)
+  endif()
 endfunction()
 
 # weir_plugin_library(NAME sources... LINK libraries...): a library that plugins may link too.
 function(weir_plugin_library name)
   weir_library(${name} ${ARGN})
   set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  if(TARGET ${name}_cold)
+    set_target_properties(${name}_cold PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  endif()
 endfunction()
 
 # weir_connector(NAME sources... LINK libraries...): a folder of connectors/ as the static library

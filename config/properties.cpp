@@ -10,7 +10,7 @@
 namespace weir::config {
 namespace {
 
-constexpr std::string_view blanks = " \t\f";
+constexpr std::string_view property_blanks = " \t\f";
 
 bool is_continued(std::string_view line) {
     std::size_t backslashes = 0;
@@ -48,7 +48,7 @@ std::size_t end_of_key(std::string_view line) {
         if (line[at] == '\\') {
             ++at;
         } else if (line[at] == '=' || line[at] == ':' ||
-                   blanks.find(line[at]) != std::string_view::npos) {
+                   property_blanks.find(line[at]) != std::string_view::npos) {
             return at;
         }
     }
@@ -59,9 +59,9 @@ void take_entry(std::string_view line, const std::string& place, settings& into)
     const auto key_end = end_of_key(line);
     auto value = line.substr(key_end);
     // Kafka also ignores blanks after a value.
-    value = base::trim(value, blanks);
+    value = base::trim(value, property_blanks);
     if (value.starts_with('=') || value.starts_with(':'))
-        value = base::trim(value.substr(1), blanks);
+        value = base::trim(value.substr(1), property_blanks);
     into.values[unescaped(line.substr(0, key_end))] = {.value = unescaped(value), .place = place};
 }
 
@@ -86,7 +86,7 @@ void read_properties(std::string_view text, const std::string& file, settings& i
         text.remove_prefix(end);
         text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(1, text.size()));
         ++number;
-        line.remove_prefix(std::min(line.find_first_not_of(blanks), line.size()));
+        line.remove_prefix(std::min(line.find_first_not_of(property_blanks), line.size()));
         if (logical.empty()) {
             if (line.empty() || line[0] == '#' || line[0] == '!') continue;
             begun_at = number;

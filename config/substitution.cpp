@@ -32,8 +32,8 @@ std::expected<std::string, std::string> variable(std::string_view written,
         name));
 }
 
-std::expected<std::string, std::string> file(std::string_view path,
-                                             const substitution_sources& from) {
+std::expected<std::string, std::string> file_content(std::string_view path,
+                                                     const substitution_sources& from) {
     if (!from.file) return std::unexpected("files cannot be read here");
     auto content = from.file(std::string(path));
     if (!content) {
@@ -89,7 +89,7 @@ std::expected<substituted, std::string> substitute(std::string_view written,
             auto value =
                 provider == "env" ? variable(rest, from)
                 : provider == "file"
-                    ? file(rest, from)
+                    ? file_content(rest, from)
                     : std::unexpected(fmt::format(
                           "${{{}:...}} is not supported; use ${{env:NAME}} or ${{file:path}}",
                           provider));

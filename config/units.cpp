@@ -53,7 +53,7 @@ std::optional<std::int64_t> take(std::string_view& text, std::span<const unit> u
 }
 
 template <class Number>
-std::optional<Number> parse(std::string_view text) {
+std::optional<Number> parse_whole(std::string_view text) {
     text = base::java_trim(text);
     if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
     Number value{};
@@ -91,11 +91,11 @@ std::optional<bool> parse_boolean(std::string_view text) {
 }
 
 std::optional<std::int64_t> parse_integer(std::string_view text) {
-    return parse<std::int64_t>(text);
+    return parse_whole<std::int64_t>(text);
 }
 
 std::optional<double> parse_real(std::string_view text) {
-    const auto read = parse<double>(text);
+    const auto read = parse_whole<double>(text);
     return read && std::isfinite(*read) ? read : std::nullopt;
 }
 

@@ -13,7 +13,8 @@ inline const controller::endpoint_image* live_endpoint(const request_context& co
     return broker && !broker->fenced ? broker->endpoint(context.connection.listener) : nullptr;
 }
 
-// Clients send admin requests to this broker, so it must be one that they can reach.
+// The broker that is advertised as the controller. Clients must be able to reach it, because they
+// send their admin requests there.
 inline node_id controller_for(const request_context& context) {
     if (live_endpoint(context, context.node.self)) return context.node.self;
     for (const auto& [id, broker] : context.node.image().brokers()) {

@@ -3,21 +3,12 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "broker/api/api_call.hpp"
 #include "broker/api/api_table.hpp"
 #include "broker/api/request_context.hpp"
-#include "broker/protocol/messages/all.hpp"
+#include "broker/protocol/messages/api_versions_response.hpp"
 
 namespace weir::broker::api {
-
-// The handlers, one file each.
-#define X(name, key, advertised_min, min, max) \
-    io::task<protocol::name##_response> name(request_context&, protocol::name##_request);
-#include "broker/api/api_table.tbl"
-#undef X
-#define X(name, handler, min, max, forwardable) \
-    io::task<protocol::name##_response> handler(request_context&, protocol::name##_request);
-#include "broker/api/controller_api_table.tbl"
-#undef X
 
 namespace {
 
@@ -66,31 +57,29 @@ network::response refuse_frame(const network::connection_info& from, const frame
     return closing();
 }
 
-template <class Request, class Response>
 io::task<network::response> run(services& node, network::connection_info& connection,
                                 network::request_frame& frame, frame_header header,
-                                protocol::reader body,
-                                io::task<Response> (*handler)(request_context&, Request)) {
-    // Bytes after the message are ignored, as Kafka does: librdkafka 2.16 sends three after a
-    // Metadata request for all topics.
-    auto request = Request::decode(body, header.version);
-    if (!request) co_return refuse_frame(connection, header, protocol::to_text(request.error()));
-    // Batches are appended from where they are; everything else has been copied.
-    if constexpr (!std::is_same_v<Request, protocol::produce_request>) frame.forget_bytes();
+                                protocol::reader body) {
     request_context context{.node = node,
                             .connection = connection,
                             .frame = frame,
                             .version = header.version,
                             .client_id = header.client_id,
                             .listener = header.listener};
-    auto handling = handler(context, std::move(*request));
-    const auto answer = co_await std::move(handling);
+    const auto call = make_api_call(header.listener, header.key);
+    // Bytes after the message are ignored, as Kafka does: librdkafka 2.16 sends three after a
+    // Metadata request for all topics.
+    const auto ready = call->prepare(body, context);
+    if (!ready) co_return refuse_frame(connection, header, protocol::to_text(ready.error()));
+    // Batches are appended from where they are; everything else has been copied.
+    if (header.key != protocol::api_key::produce) frame.forget_bytes();
+    co_await *call;
     network::response response;
     response.close = context.close;
     response.none = context.no_reply;
     if (response.none) co_return response;
     begin(response.frame, header);
-    answer.encode(response.frame, header.version);
+    call->encode_response(response.frame, header.version);
     finish(response.frame);
     response.slices = std::move(context.slices);
     co_return response;
@@ -110,32 +99,6 @@ network::response unknown_api_versions(const frame_header& header) {
     answer.encode(response.frame, 0);
     finish(response.frame);
     return response;
-}
-
-// The caller has checked that the listener serves the API in the header.
-io::task<network::response> route(services& node, network::connection_info& connection,
-                                  network::request_frame& frame, frame_header header,
-                                  const protocol::reader& body) {
-#define ROUTE(name, handler)      \
-    case protocol::api_key::name: \
-        return run(node, connection, frame, std::move(header), body, &(handler));
-    if (header.listener == listener_kind::controller) {
-        switch (header.key) {
-#define X(name, handler, min, max, forwardable) ROUTE(name, handler)
-#include "broker/api/controller_api_table.tbl"
-#undef X
-            default:
-                std::unreachable();
-        }
-    }
-    switch (header.key) {
-#define X(name, key, advertised_min, min, max) ROUTE(name, name)
-#include "broker/api/api_table.tbl"
-#undef X
-        default:
-            std::unreachable();
-    }
-#undef ROUTE
 }
 
 enum class origin : std::uint8_t { clients, controller, envelope };
@@ -174,7 +137,7 @@ io::task<network::response> serve_frame(services& node, origin from,
 
     const auto begun = node.shard.now();
     const auto key = static_cast<std::size_t>(header.key);
-    auto handling = route(node, connection, frame, std::move(header), body);
+    auto handling = run(node, connection, frame, std::move(header), body);
     auto response = co_await std::move(handling);
     if (from == origin::clients) node.requests.record(key, node.shard.now() - begun);
     co_return response;

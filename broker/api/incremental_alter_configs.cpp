@@ -37,7 +37,7 @@ std::vector<std::string> items_of(const std::string& list) {
     return items;
 }
 
-std::string joined(const std::vector<std::string>& items) {
+std::string join_list(const std::vector<std::string>& items) {
     std::string list;
     for (const auto& each : items)
         list += (list.empty() ? "" : ",") + each;
@@ -50,10 +50,10 @@ std::string edited(const std::string& current, const std::string& value, operati
         std::erase(items, each);
         if (how == operation::append) items.push_back(each);
     }
-    return joined(items);
+    return join_list(items);
 }
 
-std::span<const config::option> options_of(resource_type type) {
+std::span<const config::option> alterable_options(resource_type type) {
     if (type == resource_type::topic) return config::topic_options();
     return type == resource_type::group ? config::group_options() : config::broker_options();
 }
@@ -107,7 +107,7 @@ std::expected<config_change, failure> plan_change(
     const services& node, const controller::config_resource& resource,
     const protocol::incremental_alter_configs_request::alterable_config& wanted) {
     const bool broker = resource.type == resource_type::broker;
-    const auto* known = config::find_option(options_of(resource.type), wanted.name);
+    const auto* known = config::find_option(alterable_options(resource.type), wanted.name);
     const auto how = static_cast<operation>(wanted.config_operation);
     config_change change{.name = wanted.name, .value = std::nullopt};
     if (!broker && !known && how == operation::remove) return change;  // nothing to take away

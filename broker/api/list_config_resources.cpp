@@ -18,7 +18,7 @@ constexpr resource_type listed_types[] = {resource_type::topic, resource_type::b
                                           resource_type::broker_logger,
                                           resource_type::client_metrics, resource_type::group};
 
-std::vector<std::string> names_of(const services& node, resource_type type) {
+std::vector<std::string> resource_names(const services& node, resource_type type) {
     std::vector<std::string> names;
     if (type == resource_type::topic) {
         for (const auto& topic : node.image().sorted_topics())
@@ -54,7 +54,7 @@ io::task<protocol::list_config_resources_response> list_config_resources(
         wanted.insert(std::begin(listed_types), std::end(listed_types));
     }
     for (const auto type : wanted) {
-        for (auto& name : names_of(context.node, type)) {
+        for (auto& name : resource_names(context.node, type)) {
             auto& listed = response.config_resources.emplace_back();
             listed.resource_name = std::move(name);
             listed.resource_type = static_cast<std::int8_t>(type);

@@ -12,7 +12,6 @@ namespace weir::broker::api {
 namespace {
 
 using coordinator::group::committed_offset;
-using coordinator::group::group_core;
 using asked_group = protocol::offset_fetch_request::offset_fetch_request_group;
 using answer_group = protocol::offset_fetch_response::offset_fetch_response_group;
 using fetched_offset = protocol::offset_fetch_response::offset_fetch_response_partitions;
@@ -32,8 +31,8 @@ fetched_offset unstable(partition_index index) {
     return answer;
 }
 
-void answer_all(const group_core& core, const std::string& group, bool require_stable,
-                answer_group& answer) {
+void answer_all(const coordinator::group::group_core& core, const std::string& group,
+                bool require_stable, answer_group& answer) {
     const auto* offsets = core.offsets_of(group);
     if (!offsets) return;
     for (const auto& [where, stored] : *offsets) {
@@ -47,8 +46,8 @@ void answer_all(const group_core& core, const std::string& group, bool require_s
 }
 
 // Runs on the coordinator's shard; topics have their names.
-void answer_asked(const group_core& core, const asked_group& asked, bool require_stable,
-                  answer_group& answer) {
+void answer_asked(const coordinator::group::group_core& core, const asked_group& asked,
+                  bool require_stable, answer_group& answer) {
     if (!asked.topics) return answer_all(core, asked.group_id, require_stable, answer);
     for (const auto& topic : *asked.topics) {
         auto& answers = answer.topics.emplace_back();
@@ -96,7 +95,7 @@ io::task<answer_group> fetch_group(services& node, asked_group asked, fetch_mann
         }
     }
     auto refused = error_code::none;
-    auto read = [&](const group_core& core) {
+    auto read = [&](const coordinator::group::group_core& core) {
         refused = core.check_fetch(asked.group_id, asked.member_id, asked.member_epoch);
         answer_asked(core, asked, manner.require_stable, answer);
     };

@@ -4,10 +4,8 @@
 
 namespace weir::broker::api {
 
-using namespace coordinator::transaction;
-
-std::optional<end_wish> commit_wish_of(std::int16_t version,
-                                       const protocol::produce_request& request) {
+std::optional<coordinator::transaction::end_wish> commit_wish_of(
+    std::int16_t version, const protocol::produce_request& request) {
     const bool may = request.commits && request.acks == acks_all && request.transactional_id &&
                      version >= first_version_that_adds;
     if (!may || request.topic_data.empty() || request.topic_data.front().partition_data.empty()) {
@@ -16,14 +14,17 @@ std::optional<end_wish> commit_wish_of(std::int16_t version,
     const auto& first = request.topic_data.front().partition_data.front();
     const auto batch = protocol::batch_view::parse(first.records.memory);
     if (!batch) return std::nullopt;
-    return end_wish{.transactional_id = *request.transactional_id,
-                    .producer = {.id = batch->producer_id(), .epoch = batch->producer_epoch()},
-                    .commits = true,
-                    .client_version = client_version(true)};
+    return coordinator::transaction::end_wish{
+        .transactional_id = *request.transactional_id,
+        .producer = {.id = batch->producer_id(), .epoch = batch->producer_epoch()},
+        .commits = true,
+        .client_version = client_version(true)};
 }
 
-io::task<void> finish_commit(request_context& context, const end_wish& wish,
-                             std::optional<answer> ended, protocol::produce_response& response) {
+io::task<void> finish_commit(request_context& context,
+                             const coordinator::transaction::end_wish& wish,
+                             std::optional<coordinator::transaction::answer> ended,
+                             protocol::produce_response& response) {
     if (any_error(response)) co_return;
     if (!ended) {
         const network::long_wait waiting(context.connection);

@@ -17,7 +17,7 @@ using added = std::expected<answer, error_code>;
 
 // Both are repeated, at the broker that leads then.
 constexpr auto call_time_max = std::chrono::seconds(5);
-constexpr std::int16_t first_version_for_brokers = 4;
+constexpr std::int16_t first_version_between_brokers = 4;
 
 std::map<std::string, std::vector<partition_index>> by_topic(
     const std::vector<topic_partition>& partitions) {
@@ -82,7 +82,7 @@ io::task<added> ask_anywhere_to_add(services& node, add_wish wish, joining how) 
         asked.topics.push_back({.name = name, .partitions = std::move(indexes)});
     auto calling = call_broker<protocol::add_partitions_to_txn_response>(
         node, node.coordinator_links, leader, std::move(request),
-        {.min = first_version_for_brokers});
+        {.min = first_version_between_brokers});
     const auto response = co_await std::move(calling);
     if (!response) co_return added(std::unexpected(error_code::coordinator_not_available));
     auto outcome = outcome_of(*response, verifies);

@@ -12,8 +12,7 @@ namespace {
 
 using coordinator::transaction_runtime;
 using coordinator::transaction_service;
-using coordinator::transaction::answer;
-using coordinator::transaction::transaction_core;
+using namespace coordinator::transaction;
 
 // Where the coordinator of an id is.
 struct coordinator_place {
@@ -21,8 +20,8 @@ struct coordinator_place {
     const shard_ref& on;
 };
 
-std::expected<coordinator_place, error_code> place_of(const services& node,
-                                                      const std::string& transactional_id) {
+std::expected<coordinator_place, error_code> coordinator_of(const services& node,
+                                                            const std::string& transactional_id) {
     const auto index = partition_of_transaction(node, transactional_id);
     if (!index) return std::unexpected(index.error());
     const auto* topic = node.image().topic(coordinator::transactions_topic);
@@ -31,7 +30,7 @@ std::expected<coordinator_place, error_code> place_of(const services& node,
 
 // Whether one shard has the only replicas of the coordinator and of all partitions to be added.
 bool is_beside_coordinator(const services& node, const coordinator::transaction::add_wish& wish) {
-    const auto place = place_of(node, wish.transactional_id);
+    const auto place = coordinator_of(node, wish.transactional_id);
     const auto is_there = [&](const std::string& name, partition_index index) {
         const auto* topic = node.image().topic(name);
         const auto* partition = topic ? node.image().partition(topic->id, index) : nullptr;
@@ -105,7 +104,7 @@ io::task<std::expected<answer, error_code>> ask_transaction(services& node,
                                                             transaction_runtime::step call,
                                                             transaction_runtime::answers when) {
     using outcome = std::expected<answer, error_code>;
-    const auto place = place_of(node, transactional_id);
+    const auto place = coordinator_of(node, transactional_id);
     if (!place) co_return outcome(std::unexpected(place.error()));
     auto asking = ask_here(*place->on.transactions, place->index, std::move(call), when);
     co_return co_await io::run_on(node.shard, *place->on.shard, std::move(asking));
@@ -145,14 +144,14 @@ io::task<std::expected<answer, error_code>> ask_to_end(services& node,
 
 io::task<std::optional<answer>> ask_to_end_now(services& node,
                                                coordinator::transaction::end_wish wish) {
-    const auto place = place_of(node, wish.transactional_id);
+    const auto place = coordinator_of(node, wish.transactional_id);
     if (!place) co_return std::nullopt;
     auto ending = end_here_now(*place->on.transactions, place->index, std::move(wish));
     co_return co_await io::run_on(node.shard, *place->on.shard, std::move(ending));
 }
 
 io::task<bool> wait_for_end(services& node, std::string transactional_id, io::time_point deadline) {
-    const auto place = place_of(node, transactional_id);
+    const auto place = coordinator_of(node, transactional_id);
     if (!place) co_return false;
     auto waiting =
         wait_here(*place->on.transactions, place->index, std::move(transactional_id), deadline);
@@ -189,7 +188,7 @@ error_code told_of(const std::expected<answer, error_code>& answer, std::int16_t
 
 io::task<error_code> read_transaction(services& node, std::string transactional_id,
                                       std::function<void(const transaction_core&)> call) {
-    const auto place = place_of(node, transactional_id);
+    const auto place = coordinator_of(node, transactional_id);
     if (!place) co_return place.error();
     auto reading = read_here(*place->on.transactions, place->index, std::move(call));
     co_return co_await io::run_on(node.shard, *place->on.shard, std::move(reading));

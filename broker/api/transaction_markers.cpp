@@ -8,8 +8,7 @@
 namespace weir::broker::api {
 namespace {
 
-using coordinator::transaction::marker_work;
-using coordinator::transaction::topic_partition;
+using namespace coordinator::transaction;
 
 // How long a marker may take to become durable.
 constexpr auto commit_deadline = std::chrono::seconds(30);

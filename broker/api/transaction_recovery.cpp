@@ -74,7 +74,7 @@ io::task<bool> has_any_marker(services& node, const transaction& of) {
     co_return false;
 }
 
-io::task<void> finish_commit(services& node, std::string id, const transaction& of) {
+io::task<void> finish_recovered_commit(services& node, std::string id, const transaction& of) {
     base::log_info("transaction {}: resuming a commit that was interrupted by a crash", id);
     auto ending = ask_to_end(node, {.transactional_id = id,
                                     .producer = of.producer,
@@ -118,7 +118,7 @@ io::task<void> recover_transactions(services& node) {
     for (const auto& [id, known] : before) {
         const bool may_be_decided = known.state == transaction_state::ongoing && known.has_epochs();
         if (may_be_decided && co_await has_any_marker(node, known)) {
-            co_await finish_commit(node, id, known);
+            co_await finish_recovered_commit(node, id, known);
         }
         // Those that have ended make room for the next of their producers, which may be `open`.
         co_await wait_for_end(node, id, node.shard.now() + end_wait);

@@ -15,18 +15,18 @@ namespace {
 
 using request_type = protocol::txn_offset_commit_request;
 using response_type = protocol::txn_offset_commit_response;
-using request_topic = request_type::txn_offset_commit_request_topic;
-using response_topic = response_type::txn_offset_commit_response_topic;
+using txn_request_topic = request_type::txn_offset_commit_request_topic;
+using txn_response_topic = response_type::txn_offset_commit_response_topic;
 
 // Takes out of the request what does not exist.
-std::vector<response_topic> refuse_unknown(const services& node, request_type& request) {
-    std::vector<response_topic> unknown;
+std::vector<txn_response_topic> refuse_unknown(const services& node, request_type& request) {
+    std::vector<txn_response_topic> unknown;
     for (auto& topic : request.topics) {
         const auto* known = node.image().topic(topic.name);
         const auto exists = [&](const auto& each) {
             return known && node.image().partition(known->id, each.partition_index) != nullptr;
         };
-        request_topic absent;
+        txn_request_topic absent;
         absent.name = topic.name;
         for (const auto& each : topic.partitions) {
             if (!exists(each)) absent.partitions.push_back(each);
@@ -34,7 +34,7 @@ std::vector<response_topic> refuse_unknown(const services& node, request_type& r
         std::erase_if(topic.partitions, [&](const auto& each) { return !exists(each); });
         if (absent.partitions.empty()) continue;
         unknown.push_back(
-            all_refused<response_topic>(absent, error_code::unknown_topic_or_partition));
+            all_refused<txn_response_topic>(absent, error_code::unknown_topic_or_partition));
     }
     std::erase_if(request.topics, [](const auto& topic) { return topic.partitions.empty(); });
     return unknown;
@@ -80,7 +80,7 @@ io::task<response_type> txn_offset_commit(request_context& context, request_type
     auto failed = [known](error_code error) {
         response_type response;
         for (const auto& topic : known->topics)
-            response.topics.push_back(all_refused<response_topic>(topic, error));
+            response.topics.push_back(all_refused<txn_response_topic>(topic, error));
         return response;
     };
     response_type response;

@@ -1,4 +1,4 @@
-weir_library(weir_group_core
+weir_library(weir_group_core COLD
   group/core/classic_group.cpp group/core/rebalance.cpp group/core/group_records.cpp
   group/core/group_core.cpp group/core/transactional_offsets.cpp group/core/consumer_group.cpp
   group/core/consumer_rebalance.cpp group/core/consumer_state.cpp group/core/consumer_member.cpp

@@ -94,6 +94,14 @@ class [[nodiscard]] task {
         return awaiter{handle_};
     }
 
+    // The two halves of co_await, for an awaiter that hides the task's type. start() returns the
+    // coroutine to resume, which resumes `awaiting` when it has finished.
+    std::coroutine_handle<> start(std::coroutine_handle<> awaiting) {
+        handle_.promise().awaiting = awaiting;
+        return handle_;
+    }
+    const auto& result() const { return *handle_.promise().value; }
+
   private:
     handle_type handle_;
 };

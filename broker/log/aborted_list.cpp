@@ -11,7 +11,7 @@ namespace {
 constexpr std::int16_t row_version = 0;
 // i16 version, then four i64: producer, first, last, last stable.
 constexpr std::size_t row_size = 34;
-constexpr std::uint64_t file_max = 64 * 1024 * 1024;
+constexpr std::uint64_t aborted_file_max = 64 * 1024 * 1024;
 
 aborted_transaction row_at(const std::byte* from) {
     return {.producer = producer_id(base::load_be<std::int64_t>(from + 2)),
@@ -83,7 +83,7 @@ io::disk_result<bool> aborted_list::save(io::disk& disk, const std::string& path
 
 io::disk_result<bool> aborted_list::load(io::disk& disk, const std::string& path, offset base,
                                          offset next) {
-    const auto file = io::read_file(disk, path, file_max);
+    const auto file = io::read_file(disk, path, aborted_file_max);
     if (!file) {
         if (file.error().code == ENOENT) return true;
         return std::unexpected(file.error());

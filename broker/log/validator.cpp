@@ -11,7 +11,6 @@ namespace weir::broker::log {
 namespace {
 
 using protocol::batch_view;
-using protocol::compression::codec;
 
 // More than this is given back after a batch.
 constexpr std::size_t memory_kept = 4UL * 1024 * 1024;
@@ -64,7 +63,8 @@ std::expected<void, append_error> check_client_header(const batch_view& batch,
                       fmt::format("The baseOffset of the record batch should be 0, but it is {}.",
                                   batch.base_offset()));
     }
-    if (batch.codec() == codec::zstd && rules.produce_version < first_version_with_zstd) {
+    if (batch.codec() == protocol::compression::codec::zstd &&
+        rules.produce_version < first_version_with_zstd) {
         return refuse(error_code::unsupported_compression_type,
                       "Produce requests with version below 7 cannot carry zstd.");
     }
@@ -200,7 +200,7 @@ std::expected<valid_batch, append_error> validate_batch(base::mutable_bytes data
     valid_batch valid{.count = batch.count(), .max_timestamp = *max_timestamp};
     base::mutable_bytes stored = data;
     if (rules.codec && *rules.codec != batch.codec()) {
-        if (*rules.codec == codec::none) {
+        if (*rules.codec == protocol::compression::codec::none) {
             const auto size = check_size(protocol::batch_header_size + inflated->size(), rules);
             if (!size) return std::unexpected(size.error());
         }

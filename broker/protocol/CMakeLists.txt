@@ -26,21 +26,21 @@ add_custom_command(
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(codecs REQUIRED IMPORTED_TARGET zlib liblz4 libzstd)
+set(data_messages ${generated})
+set(other_messages ${generated})
+list(FILTER data_messages INCLUDE REGEX "/(produce|fetch)_(request|response)\\.cpp$")
+list(REMOVE_ITEM other_messages ${data_messages})
 weir_library(weir_protocol
   error_codes.cpp wire.cpp record_batch.cpp record_reader.cpp batch_builder.cpp partitioner.cpp
   compression/codec.cpp compression/gzip.cpp compression/snappy.cpp compression/lz4.cpp
-  compression/zstd.cpp ${generated}
+  compression/zstd.cpp ${data_messages}
+  COLD formatters.cpp ${other_messages}
   LINK weir_base PkgConfig::codecs snappy)
 
-# The generated files are small and share all their headers: compile them fifty at a time.
-set(number 0)
-foreach(file ${generated})
-  math(EXPR group "${number} / 50")
-  math(EXPR number "${number} + 1")
-  set_source_files_properties(${file} PROPERTIES UNITY_GROUP generated_${group})
-endforeach()
-set_target_properties(weir_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+# unity.py cannot read the generated files, which are small and share all their headers.
+set_source_files_properties(${generated} PROPERTIES UNITY_GROUP generated)
 
 # Durable records as JSON, for tools that show them. Messages of APIs are shown in tests only.
-weir_library(weir_records_json json_writer.cpp ${generated_root}/broker/protocol/records/json.cpp
+weir_library(weir_records_json
+  COLD json_writer.cpp ${generated_root}/broker/protocol/records/json.cpp
   LINK weir_protocol)

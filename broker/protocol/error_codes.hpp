@@ -7,6 +7,8 @@
 #include <expected>
 #include <string_view>
 
+#include "broker/protocol/formatters.hpp"
+
 namespace weir::broker {
 
 enum class error_code : std::int16_t {
@@ -26,8 +28,8 @@ using kafka_result = std::expected<T, error_code>;
 }  // namespace weir::broker
 
 template <>
-struct fmt::formatter<weir::broker::error_code> : fmt::formatter<std::string_view> {
+struct fmt::formatter<weir::broker::error_code> : weir::broker::text_formatter {
     auto format(weir::broker::error_code code, fmt::format_context& context) const {
-        return fmt::formatter<std::string_view>::format(weir::broker::error_name(code), context);
+        return format_text(weir::broker::error_name(code), context);
     }
 };

@@ -7,6 +7,7 @@
 
 #include "base/strong.hpp"
 #include "base/uuid.hpp"
+#include "broker/protocol/formatters.hpp"
 
 namespace weir::broker {
 
@@ -44,14 +45,14 @@ inline constexpr node_id no_node{-1};
 }  // namespace weir::broker
 
 template <class Tag, class Rep>
-struct fmt::formatter<weir::base::strong<Tag, Rep>> : fmt::formatter<Rep> {
+struct fmt::formatter<weir::base::strong<Tag, Rep>> : weir::broker::id_formatter {
     auto format(weir::base::strong<Tag, Rep> id, fmt::format_context& context) const {
-        return fmt::formatter<Rep>::format(id.value(), context);
+        return format_id(id.value(), context);
     }
 };
 template <>
-struct fmt::formatter<weir::base::uuid> : fmt::formatter<std::string> {
+struct fmt::formatter<weir::base::uuid> : weir::broker::text_formatter {
     auto format(const weir::base::uuid& id, fmt::format_context& context) const {
-        return fmt::formatter<std::string>::format(id.to_text(), context);
+        return format_text(id.to_text(), context);
     }
 };

@@ -264,6 +264,28 @@ bool quorum_client::accept(node_id peer, leader_epoch asked_in, const verdict& a
     return is_online && is_accepted && !is_stopping_;
 }
 
+// Returns a response only if it has the partition and the core has accepted it.
+io::task<quorum_client::fetch_result> quorum_client::fetch(node_id peer,
+                                                           const protocol::fetch_request& request) {
+    const auto failed = std::unexpected(fetch_failure::not_accepted);
+    const auto asked_in = quorum_.epoch();
+    auto options = call_options();
+    options.versions.min = first_fetch_with_ids;
+    auto calling = fetches_.to(peer).call<protocol::fetch_response>(
+        quorum_.settings().voters.at(peer), request, options);
+    auto response = co_await std::move(calling);
+    if (!response) note_failure(peer, response.error());
+    if (!response || !check(peer, response->body.error_code)) co_return failed;
+    const auto* answer = only_partition(response->body.responses);
+    if (!answer) co_return failed;
+    if (answer->error_code != error_code::none) doubt_leader(peer, answer->error_code);
+    if (!accept(peer, asked_in, verdict_of_fetch(*answer))) {
+        if (quorum_.epoch() == asked_in) co_return failed;
+        co_return std::unexpected(fetch_failure::epoch_changed);
+    }
+    co_return std::move(*response);
+}
+
 // Raft takes batches with the same offset and epoch for equal. That is wrong if nodes that lost
 // their disks have founded a new cluster with the same id, so the last batch is fetched once more.
 io::task<bool> quorum_client::compare_histories(node_id peer) {
@@ -279,17 +301,9 @@ io::task<bool> quorum_client::compare_histories(node_id peer) {
     auto& asked = request.topics.front().partitions.front();
     asked.fetch_offset = own->base;
     asked.last_fetched_epoch = own->epoch_before;
-    auto options = call_options();
-    options.versions.min = first_fetch_with_ids;
-    auto calling = fetches_.to(peer).call<protocol::fetch_response>(
-        quorum_.settings().voters.at(peer), request, options);
-    const auto response = co_await std::move(calling);
-    if (!response) note_failure(peer, response.error());
-    if (!response || !check(peer, response->body.error_code)) co_return false;
+    const auto response = co_await fetch(peer, request);
+    if (!response) co_return response.error() == fetch_failure::epoch_changed;
     const auto* answer = only_partition(response->body.responses);
-    if (!answer) co_return false;
-    if (answer->error_code != error_code::none) doubt_leader(peer, answer->error_code);
-    if (!accept(peer, asked_in, verdict_of_fetch(*answer))) co_return quorum_.epoch() != asked_in;
     const auto theirs = protocol::batch_view::parse(answer->records.memory);
     if (theirs && theirs->partition_leader_epoch() == own->epoch && theirs->crc() != own->crc) {
         log.fail(other_history(own->base));
@@ -305,17 +319,9 @@ io::task<bool> quorum_client::fetch_once(node_id peer) {
     const auto asked_in = quorum_.epoch();
     const auto asked_at = log.tip();
     const auto request = make_fetch(quorum_);
-    auto options = call_options();
-    options.versions.min = first_fetch_with_ids;
-    auto calling = fetches_.to(peer).call<protocol::fetch_response>(
-        quorum_.settings().voters.at(peer), request, options);
-    const auto response = co_await std::move(calling);
-    if (!response) note_failure(peer, response.error());
-    if (!response || !check(peer, response->body.error_code)) co_return false;
+    const auto response = co_await fetch(peer, request);
+    if (!response) co_return response.error() == fetch_failure::epoch_changed;
     const auto* answer = only_partition(response->body.responses);
-    if (!answer) co_return false;
-    if (answer->error_code != error_code::none) doubt_leader(peer, answer->error_code);
-    if (!accept(peer, asked_in, verdict_of_fetch(*answer))) co_return quorum_.epoch() != asked_in;
     if (log.tip().end != asked_at.end || log.is_syncing()) co_return true;
     if (answer->diverging_epoch.epoch != no_leader_epoch) {
         co_return truncate(

@@ -2,6 +2,7 @@
 // a Fetch that the leader holds would delay a Vote behind it. Owned by the quorum's shard.
 #pragma once
 
+#include "broker/protocol/declarations.hpp"
 #include "broker/raft/quorum.hpp"
 #include "broker/rpc/link.hpp"
 
@@ -18,11 +19,15 @@ class quorum_client {
     std::string problems() const;
 
   private:
+    enum class fetch_failure : std::uint8_t { not_accepted, epoch_changed };
+    using fetch_result = std::expected<rpc::answer<protocol::fetch_response>, fetch_failure>;
+
     io::task<void> send_messages(node_id peer);
     io::task<std::optional<verdict>> send(node_id peer, message what);
     template <class Response, class Request>
     io::task<std::optional<verdict>> exchange(node_id peer, Request request);
     io::task<void> fetch_from(node_id peer);
+    io::task<fetch_result> fetch(node_id peer, const protocol::fetch_request& request);
     io::task<bool> compare_histories(node_id peer);
     io::task<bool> fetch_once(node_id peer);
     io::task<bool> download(node_id peer, snapshot_id id);

@@ -18,8 +18,7 @@ constexpr std::size_t opened_in_a_turn = 16;
 bool may_be_elected(const controller::metadata_image& image,
                     const controller::partition_image& partition, node_id replica) {
     const auto* broker = image.broker(replica);
-    return !broker || !broker->fenced || controller::has_node(partition.isr, replica) ||
-           controller::has_node(partition.elr, replica);
+    return !broker || !broker->fenced || partition.is_eligible(replica);
 }
 
 }  // namespace
@@ -290,9 +289,7 @@ bool replica_manager::awaits_dismissal(const partition& old, const log::partitio
     const bool is_short = opened.end_offset() < old.log().synced_offset();
     if (!is_known && !is_short && !opened.has_lost_records()) return false;
     if (!is_known) with_lost_records_.push_back(key);
-    const auto& state = *image().partition(key.topic, key.index);
-    return controller::has_node(state.isr, options_.self) ||
-           controller::has_node(state.elr, options_.self);
+    return image().partition(key.topic, key.index)->is_eligible(options_.self);
 }
 
 io::disk_result<void> replica_manager::reopen(const partition_ref& old,

@@ -29,7 +29,7 @@ constexpr const char* size_file = "log-size-checkpoint";
 // Kafka and earlier releases write another marker, and leave an outdated file of sizes.
 constexpr std::string_view marker_with_sizes = R"({"version":0,"hasLogSizes":true})";
 
-std::string random_id() {
+std::string random_id_text() {
     std::random_device entropy;
     const auto word = [&entropy] { return std::uint64_t{entropy()} << 32 | entropy(); };
     const auto high = word();
@@ -51,8 +51,8 @@ std::map<std::string, std::string> parse_meta(std::string_view text) {
 
 std::expected<identity, std::string> format(io::disk& disk, const identity& wanted) {
     identity made = wanted;
-    if (made.cluster_id.empty()) made.cluster_id = random_id();
-    made.directory_id = random_id();
+    if (made.cluster_id.empty()) made.cluster_id = random_id_text();
+    made.directory_id = random_id_text();
     const auto text = fmt::format("version=1\ncluster.id={}\nnode.id={}\ndirectory.id={}\n",
                                   made.cluster_id, made.node, made.directory_id);
     if (auto saved = io::replace_file(disk, meta_file, base::as_bytes(text)); !saved) {
@@ -109,7 +109,7 @@ std::expected<identity, std::string> open_identity(io::disk& disk, const identit
         return std::unexpected(fmt::format(
             "{} is a new directory, and the nodes of a cluster need a common id; set CLUSTER_ID "
             "(broker.cluster_id in TOML) to the same value on all of them, for example {}",
-            disk.root(), random_id()));
+            disk.root(), random_id_text()));
     }
     if (!*exists) return format(disk, wanted);
     const auto content = io::read_file(disk, meta_file, 64UL * 1024);

@@ -22,9 +22,8 @@ std::string describe(const log_failures& all) {
     const auto only_waits = [](const auto& each) { return each.reason.code == ECANCELED; };
     std::ranges::partition(found.partitions, std::not_fn(only_waits));
     std::string text;
-    auto out = std::back_inserter(text);
     if (!found.metadata_log.empty()) {
-        fmt::format_to(out, "the metadata log is offline: {}\n", found.metadata_log);
+        text += fmt::format("the metadata log is offline: {}\n", found.metadata_log);
     }
     const auto shown = std::min(found.partitions.size(), lines_max);
     for (std::size_t at = 0; at < shown; ++at) {
@@ -33,14 +32,14 @@ std::string describe(const log_failures& all) {
             io::is_passing(each.reason) || (each.is_replicated && io::is_io_error(each.reason));
         const char* until = is_retried ? "it is reopened automatically when the cause is resolved"
                                        : "repair the disk, then restart the broker";
-        fmt::format_to(out, "partition {} in {} is offline: {}; {}\n", each.directory,
-                       found.data_directory, each.reason.message, until);
+        text += fmt::format("partition {} in {} is offline: {}; {}\n", each.directory,
+                            found.data_directory, each.reason.message, until);
     }
     const auto left = found.partitions.size() - shown;
-    if (left > 0) fmt::format_to(out, "{} more partitions are offline\n", left);
+    if (left > 0) text += fmt::format("{} more partitions are offline\n", left);
     for (const auto& [directory, at] : found.damaged | std::views::take(lines_max)) {
-        fmt::format_to(out, "partition {} in {} is damaged at offset {}, and not yet repaired\n",
-                       directory, found.data_directory, at);
+        text += fmt::format("partition {} in {} is damaged at offset {}, and not yet repaired\n",
+                            directory, found.data_directory, at);
     }
     return text;
 }

@@ -21,8 +21,6 @@
 namespace weir::broker {
 namespace {
 
-using outcome = std::expected<void, std::string>;
-
 constexpr auto cancel_poll = std::chrono::milliseconds(50);
 // The quorum has its own request memory, so that clients cannot starve it.
 constexpr std::size_t controller_memory = 128UL * 1024 * 1024;
@@ -103,14 +101,14 @@ struct node::parts {
         return result.get();
     }
 
-    outcome open_data();
+    std::expected<void, std::string> open_data();
     void make_shards();
-    outcome open_engine();
+    std::expected<void, std::string> open_engine();
     std::unique_ptr<network::server> make_server(const config::listener& listener);
-    outcome listen_as_controller();
-    outcome listen();
-    outcome serve_pages(const std::optional<config::listener>& at);
-    io::task<outcome> start();
+    std::expected<void, std::string> listen_as_controller();
+    std::expected<void, std::string> listen();
+    std::expected<void, std::string> serve_pages(const std::optional<config::listener>& at);
+    io::task<std::expected<void, std::string>> start();
     server::metrics_sources sources();
     io::task<network::page> metrics_page();
     io::task<network::page> status(status_check check);
@@ -118,7 +116,7 @@ struct node::parts {
     io::task<void> shut_down();
 };
 
-outcome node::parts::open_data() {
+std::expected<void, std::string> node::parts::open_data() {
     auto opened = io::open_posix_disk(config.data_dir);
     if (!opened) return std::unexpected(opened.error().message);
     disk = std::move(*opened);
@@ -148,7 +146,7 @@ void node::parts::make_shards() {
     tasks = std::make_unique<io::task_group>(home());
 }
 
-outcome node::parts::open_engine() {
+std::expected<void, std::string> node::parts::open_engine() {
     limits = server::limits_of(config, shard_list);
     server::platform on{
         .shards = {shard_list.begin(), shard_list.end()},
@@ -178,7 +176,7 @@ std::unique_ptr<network::server> node::parts::make_server(const config::listener
                                              server::listen_options(config, listener));
 }
 
-outcome node::parts::listen_as_controller() {
+std::expected<void, std::string> node::parts::listen_as_controller() {
     const auto& wanted = config.cluster.controller_listener;
     if (!wanted) return {};
     const auto first = std::span(shard_list).first(1);
@@ -201,7 +199,7 @@ outcome node::parts::listen_as_controller() {
     return {};
 }
 
-outcome node::parts::listen() {
+std::expected<void, std::string> node::parts::listen() {
     for (const auto& each : engine->config().listeners) {
         auto bound = listeners->bind(std::span(&each, 1));
         if (bound) {
@@ -217,7 +215,8 @@ outcome node::parts::listen() {
     return {};
 }
 
-outcome node::parts::serve_pages(const std::optional<config::listener>& at) {
+std::expected<void, std::string> node::parts::serve_pages(
+    const std::optional<config::listener>& at) {
     if (!at) return {};
     std::map<std::string, network::page_maker> made;
     made["/metrics"] = [this] { return metrics_page(); };
@@ -240,7 +239,7 @@ outcome node::parts::serve_pages(const std::optional<config::listener>& at) {
     return {};
 }
 
-io::task<outcome> node::parts::start() {
+io::task<std::expected<void, std::string>> node::parts::start() {
     auto done = listen_as_controller();
     // A node that waits for others reports that in /health. One that does not has no page yet.
     const bool may_wait = config.has_other_voters();

@@ -131,8 +131,7 @@ plan<protocol::unregister_broker_response> controller_core::unregister_broker(
 void controller_core::remove_from_isrs(node_id broker, bool has_lost_data, metadata_records& into) {
     change_each(
         [broker](const partition_image& each) {
-            return has_node(each.isr, broker) || has_node(each.elr, broker) ||
-                   each.leader == broker;
+            return each.is_eligible(broker) || each.leader == broker;
         },
         [=](partition_image& wanted, change_rules& rules) {
             std::erase(wanted.isr, broker);

@@ -12,7 +12,7 @@ namespace {
 
 enum class election : std::int8_t { preferred = 0, unclean = 1 };
 
-bool is_known(std::int8_t type) {
+bool is_election_type(std::int8_t type) {
     return type == static_cast<std::int8_t>(election::preferred) ||
            type == static_cast<std::int8_t>(election::unclean);
 }
@@ -69,7 +69,7 @@ plan<protocol::elect_leaders_response> controller_core::elect_leaders(
     const protocol::elect_leaders_request& request) {
     plan<protocol::elect_leaders_response> out;
     using result_type = protocol::elect_leaders_response::replica_election_result;
-    const bool known = is_known(request.election_type);
+    const bool known = is_election_type(request.election_type);
     const bool unclean = static_cast<election>(request.election_type) == election::unclean;
     const auto add = [&](result_type& result, partition_index index, bool tell_unneeded) {
         const auto outcome = known ? elect(result.topic, index, unclean, out.records)

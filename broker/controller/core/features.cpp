@@ -21,7 +21,7 @@ std::unexpected<std::string> invalid(const feature_update& wanted, std::string_v
                                        wanted.name, reason));
 }
 
-bool is_known(std::int8_t type) {
+bool is_feature_change(std::int8_t type) {
     return type >= static_cast<std::int8_t>(feature_change::upgrade) &&
            type <= static_cast<std::int8_t>(feature_change::unsafe_downgrade);
 }
@@ -80,7 +80,7 @@ metadata_record record_of_feature(std::string name, std::int16_t level) {
 
 std::expected<void, std::string> check_feature_update(const metadata_image& image, node_id local,
                                                       const feature_update& wanted) {
-    if (!is_known(wanted.type)) {
+    if (!is_feature_change(wanted.type)) {
         return invalid(wanted, "The controller does not support the given upgrade type.");
     }
     if (wanted.level < 0) return invalid(wanted, "A feature version cannot be less than 0.");

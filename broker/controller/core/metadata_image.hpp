@@ -37,6 +37,7 @@ struct partition_image {
     node_list last_known_elr;
     std::vector<base::uuid> directories;  // by replica; empty if none is known
 
+    bool is_eligible(node_id node) const { return has_node(isr, node) || has_node(elr, node); }
     bool is_reassigning() const { return !adding.empty() || !removing.empty(); }
     // min.insync.replicas counts as at most the number of replicas. Those that are being added do
     // not count, so that raising the replication factor does not block writes.

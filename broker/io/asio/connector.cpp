@@ -18,7 +18,7 @@ namespace asio = boost::asio;
 using tcp = asio::ip::tcp;
 using error_type = boost::system::error_code;
 
-network_error failure(const endpoint& where, network_errc code, const std::string& reason) {
+network_error connect_failure(const endpoint& where, network_errc code, const std::string& reason) {
     return {.code = code,
             .message = fmt::format("connect to {}:{}: {}", where.host, where.port, reason)};
 }
@@ -67,8 +67,8 @@ task<network_result<std::unique_ptr<connection>>> tcp_connector::connect(endpoin
             if (!error) addresses.push_back(address);
         }
         if (addresses.empty() && !late) {
-            co_return std::unexpected(
-                failure(where, network_errc::unknown_host, "could not resolve the host name"));
+            co_return std::unexpected(connect_failure(where, network_errc::unknown_host,
+                                                      "could not resolve the host name"));
         }
     }
     for (std::size_t at = 0; at < addresses.size() && !late; ++at) {
@@ -89,11 +89,11 @@ task<network_result<std::unique_ptr<connection>>> tcp_connector::connect(endpoin
     }
     if (late) {
         co_return std::unexpected(
-            failure(where, network_errc::timed_out, "the connection attempt timed out"));
+            connect_failure(where, network_errc::timed_out, "the connection attempt timed out"));
     }
     const bool refused = error == asio::error::connection_refused;
-    co_return std::unexpected(
-        failure(where, refused ? network_errc::refused : network_errc::other, error.message()));
+    co_return std::unexpected(connect_failure(
+        where, refused ? network_errc::refused : network_errc::other, error.message()));
 }
 
 }  // namespace weir::broker::io

@@ -140,13 +140,14 @@ void write_field(code& out, const message& owner, const field& of, const std::st
 
 void read_elements(code& out, const message& owner, const field& of, const std::string& list,
                    const std::string& from) {
-    out.line(fmt::format("{}.reserve(*count);", list));
+    // Code that can grow a vector would take a third of the time to compile the messages.
+    out.line(fmt::format("std::vector<{}>(*count).swap({});", element_type(owner, of), list));
     out.open(
         fmt::format("for (std::size_t index = 0; index < *count && !{}.failed(); ++index)", from));
     if (of.is_structure) {
-        out.line(fmt::format("read({}.emplace_back(), {}, version);", list, from));
+        out.line(fmt::format("read({}[index], {}, version);", list, from));
     } else {
-        out.line(fmt::format("{}.push_back({});", list, read_expression(owner, of, from)));
+        out.line(fmt::format("{}[index] = {};", list, read_expression(owner, of, from)));
     }
     out.close();
 }

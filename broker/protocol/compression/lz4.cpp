@@ -10,16 +10,16 @@
 namespace weir::broker::protocol::compression {
 namespace {
 
-struct free_context {
+struct free_lz4_context {
     void operator()(LZ4F_dctx* context) const { LZ4F_freeDecompressionContext(context); }
 };
 
 // A context costs a large allocation, so each thread keeps one.
-LZ4F_dctx* thread_context() {
+LZ4F_dctx* thread_lz4_context() {
     thread_local const auto context = [] {
         LZ4F_dctx* made = nullptr;
         ensure(!LZ4F_isError(LZ4F_createDecompressionContext(&made, LZ4F_VERSION)));
-        return std::unique_ptr<LZ4F_dctx, free_context>(made);
+        return std::unique_ptr<LZ4F_dctx, free_lz4_context>(made);
     }();
     LZ4F_resetDecompressionContext(context.get());
     return context.get();
@@ -28,7 +28,7 @@ LZ4F_dctx* thread_context() {
 }  // namespace
 
 inflated inflate_lz4(base::bytes_view data, std::size_t size_max, base::bytes& out) {
-    auto* context = thread_context();
+    auto* context = thread_lz4_context();
     std::size_t used = 0;
     std::size_t hint = 1;
     while (hint != 0 && used <= size_max) {

@@ -27,7 +27,7 @@ class follower_session {
     };
     struct entry {
         position sent;
-        std::uint64_t round = 0;  // the last one that wanted it
+        std::uint64_t round = 0;  // of the latest request that included the partition
     };
 
     std::int32_t id_ = 0;

@@ -1,5 +1,5 @@
-// partition_lock: gives one task the files of a partition, and lets the next task take them over
-// from one that is frozen. FORMAT.md explains why the frozen task can do no harm when it wakes up.
+// partition_lock: makes one task the only writer of a partition's files. Another task can take the
+// lock from a frozen holder; FORMAT.md explains why that is safe.
 #pragma once
 
 #include <cstdint>

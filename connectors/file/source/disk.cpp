@@ -27,7 +27,7 @@ std::int64_t nanoseconds_of(const statx_timestamp& time) {
     return time.tv_sec * 1'000'000'000 + time.tv_nsec;
 }
 
-file_facts facts_of(const struct statx& from) {
+file_facts to_facts(const struct statx& from) {
     file_facts out;
     out.file.device = makedev(from.stx_dev_major, from.stx_dev_minor);
     out.file.inode = from.stx_ino;
@@ -57,10 +57,10 @@ std::optional<file_facts> facts_of(const std::string& path) {
     struct statx raw = {};
     if (::statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW, wanted_facts, &raw) != 0)
         return std::nullopt;
-    auto out = facts_of(raw);
+    auto out = to_facts(raw);
     if (!out.link) return out;
     if (::statx(AT_FDCWD, path.c_str(), 0, wanted_facts, &raw) != 0) return std::nullopt;
-    out = facts_of(raw);
+    out = to_facts(raw);
     out.link = true;
     return out;
 }
@@ -68,7 +68,7 @@ std::optional<file_facts> facts_of(const std::string& path) {
 std::optional<file_facts> facts_of(const descriptor& open) {
     struct statx raw = {};
     if (::statx(open.number(), "", AT_EMPTY_PATH, wanted_facts, &raw) != 0) return std::nullopt;
-    return facts_of(raw);
+    return to_facts(raw);
 }
 
 std::string refusal_of(const std::string& path) {

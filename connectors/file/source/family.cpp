@@ -15,7 +15,7 @@ void replace(std::string& in, std::string_view what, std::string_view with) {
 }
 
 // `literal` as a pattern that matches only itself.
-std::string escaped(std::string_view literal) {
+std::string escape_wildcards(std::string_view literal) {
     std::string out;
     for (const char each : literal) {
         if (std::string_view("*?[\\").find(each) != std::string_view::npos) out += '\\';
@@ -32,9 +32,9 @@ std::string_view extension_of(std::string_view name) {
 // The pattern for the generations of the log with this name.
 std::string filled(std::string pattern, std::string_view name) {
     const auto extension = extension_of(name);
-    replace(pattern, "{name}", escaped(name));
-    replace(pattern, "{stem}", escaped(name.substr(0, name.size() - extension.size())));
-    replace(pattern, "{ext}", escaped(extension));
+    replace(pattern, "{name}", escape_wildcards(name));
+    replace(pattern, "{stem}", escape_wildcards(name.substr(0, name.size() - extension.size())));
+    replace(pattern, "{ext}", escape_wildcards(extension));
     return pattern;
 }
 

@@ -10,7 +10,7 @@ namespace {
 // The clock of births is a coarse one.
 constexpr std::int64_t tick_ns = 20'000'000;
 
-std::pair<std::uint64_t, std::uint64_t> place_of(const identity& file) {
+std::pair<std::uint64_t, std::uint64_t> inode_key(const identity& file) {
     return {file.device, file.inode};
 }
 
@@ -19,7 +19,7 @@ std::pair<std::uint64_t, std::uint64_t> place_of(const identity& file) {
 void lineage::learn(const std::vector<seen_file>& files) {
     for (const auto& [id, each] : known_) {
         if (each->at.gone) continue;
-        followers_.emplace(place_of(each->at.file), each.get());
+        followers_.emplace(inode_key(each->at.file), each.get());
         logs_[each->at.log].push_back(each.get());
         paths_[each->at.path] = each.get();
         if (!each->at.rotated) continue;
@@ -29,13 +29,13 @@ void lineage::learn(const std::vector<seen_file>& files) {
     }
     for (const auto& each : files) {
         if (each.unnamed) continue;
-        seen_[place_of(each.file)] = each;
+        seen_[inode_key(each.file)] = each;
         if (each.current) current_[each.log] = each;
     }
 }
 
 const tracked* lineage::follower_of(const seen_file& file) const {
-    const auto [begin, end] = followers_.equal_range(place_of(file.file));
+    const auto [begin, end] = followers_.equal_range(inode_key(file.file));
     const tracked* out = nullptr;
     for (auto at = begin; at != end; ++at) {
         const auto* each = at->second;
@@ -50,7 +50,7 @@ const tracked* lineage::follower_of(const seen_file& file) const {
 
 // Whether the file of a position is not there any more, or not its own.
 bool lineage::is_missing(const tracked& from) const {
-    const auto at = seen_.find(place_of(from.at.file));
+    const auto at = seen_.find(inode_key(from.at.file));
     if (at == seen_.end() || !at->second.file.same_as(from.at.file) || from.cut_off) return true;
     if (from.at.as == encoding::plain && at->second.size < from.at.offset) return true;
     return !from.trusted && bytes_.compare(from.at, at->second) != likeness::continues;

@@ -16,7 +16,7 @@ constexpr int same_time = 95;  // a compressor gave the copy the time of the ori
 constexpr int copied = 75;
 constexpr int doubtful = 50;
 // What speaks against it: the file just before it is of no known generation.
-constexpr int left_out = 30;
+constexpr int left_out_cost = 30;
 
 // Generations of one log that may have changed at once; of more the oldest are known by their files
 // only.
@@ -112,7 +112,7 @@ class matching {
         keep_oldest(positions, files);
         alignment_input in{.left = positions.size(), .right = files.size(), .worth = {}, .gap = {}};
         for (const auto each : files)
-            in.gap.push_back(files_[each].wanted && !copying_[each] ? left_out : 0);
+            in.gap.push_back(files_[each].wanted && !copying_[each] ? left_out_cost : 0);
         for (const auto each : positions) {
             for (const auto file : files)
                 in.worth.push_back(worth(each, file));
@@ -221,7 +221,7 @@ class matching {
     // Another file at the log's own path, with all that was delivered: somebody wrote it anew.
     bool is_written_anew(std::size_t each, const seen_file& file) {
         const auto& at = known_[each].at;
-        // Each machine sees shared storage under a device number of its own.
+        // Shared storage has a different device number on each machine.
         const bool is_shared = file.file.device != at.file.device &&
                                file.file.inode == at.file.inode &&
                                file.file.born_ns == at.file.born_ns;

@@ -4,6 +4,7 @@
 // there is something to give up or to take; the assignment comes with SyncGroup.
 #include <algorithm>
 
+#include "broker/coordinator/group/core/classic_group.hpp"
 #include "broker/coordinator/group/core/consumer_group.hpp"
 #include "broker/coordinator/group/core/consumer_protocol.hpp"
 #include "broker/coordinator/group/core/leave_all.hpp"
@@ -11,10 +12,7 @@
 namespace weir::broker::coordinator::group {
 namespace {
 
-// KIP-394: from this version on a new member first gets its id, then joins with it.
-constexpr std::int16_t first_version_with_required_id = 4;
-
-classic_metadata metadata_of(const protocol::join_group_request& request) {
+classic_metadata classic_metadata_of(const protocol::join_group_request& request) {
     classic_metadata metadata;
     metadata.session_timeout_ms = request.session_timeout_ms;
     for (const auto& each : request.protocols)
@@ -22,7 +20,7 @@ classic_metadata metadata_of(const protocol::join_group_request& request) {
     return metadata;
 }
 
-std::size_t bytes_of(const protocol::join_group_request& request) {
+std::size_t join_bytes(const protocol::join_group_request& request) {
     std::size_t bytes = 0;
     for (const auto& each : request.protocols)
         bytes += each.name.size() + 2 * each.metadata.size();  // topics are stored twice
@@ -60,7 +58,7 @@ error_code consumer_group::check_join(const protocol::join_group_request& reques
     const bool is_full =
         static_cast<std::int64_t>(members_.size()) >= options_->consumer.group_size_max;
     if (is_full && !members_.contains(member_id)) return error_code::group_max_size_reached;
-    const auto wanted = bytes_of(request);
+    const auto wanted = join_bytes(request);
     if (wanted > options_->record_bytes_max || bytes_ + wanted > options_->group_bytes_max) {
         return error_code::group_max_size_reached;
     }
@@ -100,7 +98,7 @@ consumer_group::member_change consumer_group::apply(
     change.regex = !member.regex.empty();
     member.regex.clear();
     member.client = context.client;
-    member.classic = metadata_of(request);
+    member.classic = classic_metadata_of(request);
     return change;
 }
 

@@ -12,8 +12,6 @@ namespace {
 
 // A member that is new gets at least this long to come back after its first join (Kafka: 5 min).
 constexpr time_ms joining_patience_ms = 5LL * 60 * 1000;
-// KIP-394: from this version on a new member first gets its id, then joins with it.
-constexpr std::int16_t first_version_with_required_id = 4;
 constexpr std::int16_t first_version_with_skip = 9;
 
 std::vector<group_member::protocol> protocols_of(const protocol::join_group_request& request) {
@@ -27,7 +25,7 @@ std::vector<group_member::protocol> protocols_of(const protocol::join_group_requ
 }
 
 // Of protocols as they are asked for, or as a member has them.
-std::size_t bytes_of(const auto& protocols) {
+std::size_t protocol_bytes(const auto& protocols) {
     std::size_t bytes = 0;
     for (const auto& each : protocols)
         bytes += each.name.size() + each.metadata.size();
@@ -84,9 +82,9 @@ void classic_group::count_out(const group_member& member) {
 void classic_group::set_protocols(group_member& member,
                                   std::vector<group_member::protocol> protocols) {
     count_out(member);
-    member.bytes -= bytes_of(member.protocols);
+    member.bytes -= protocol_bytes(member.protocols);
     member.protocols = std::move(protocols);
-    member.bytes += bytes_of(member.protocols);
+    member.bytes += protocol_bytes(member.protocols);
     count_in(member);
 }
 
@@ -122,7 +120,7 @@ void classic_group::join(request_token token, const join_request& request,
         return reply_join_error(token, request.member_id, error_code::group_max_size_reached, out);
     }
     const auto* known = find(request.member_id);
-    const auto wanted = bytes_of(request.protocols) + identity_bytes(request, context);
+    const auto wanted = protocol_bytes(request.protocols) + identity_bytes(request, context);
     if (bytes_ - (known ? known->bytes : 0) + wanted > options_.group_bytes_max) {
         return reply_join_error(token, request.member_id, error_code::group_max_size_reached, out);
     }
@@ -372,7 +370,7 @@ void classic_group::adopt(generation_id generation, std::vector<group_member> me
     protocol_type_ = "consumer";
     for (auto& each : members) {
         each.expires_at = now + each.session_timeout_ms;
-        each.bytes = bytes_of(each.protocols) + each.id.size();
+        each.bytes = protocol_bytes(each.protocols) + each.id.size();
         if (each.instance_id) static_members_[*each.instance_id] = each.id;
         if (leader_.empty()) leader_ = each.id;
         count_in(each);
@@ -407,7 +405,7 @@ void classic_group::restore(const protocol::group_metadata_value& stored, time_m
             .assignment = each.assignment,
             .expires_at = now + each.session_timeout};
         if (member.instance_id) static_members_[*member.instance_id] = member.id;
-        member.bytes = bytes_of(member.protocols) + member.id.size();
+        member.bytes = protocol_bytes(member.protocols) + member.id.size();
         count_in(member);
         members_.emplace(member.id, std::move(member));
     }

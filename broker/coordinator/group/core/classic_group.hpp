@@ -22,6 +22,9 @@
 
 namespace weir::broker::coordinator::group {
 
+// KIP-394: from this version on a new member first gets its id, then joins with it.
+inline constexpr std::int16_t first_version_with_required_id = 4;
+
 enum class group_state : std::uint8_t { empty, preparing_rebalance, completing_rebalance, stable };
 
 // As Kafka's tools print it.

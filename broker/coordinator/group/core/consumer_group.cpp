@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int16_t first_commit_version = 9;
 
-std::unexpected<refusal> refuse(error_code code, std::string message) {
+std::unexpected<refusal> refuse_with(error_code code, std::string message) {
     return std::unexpected(refusal{.code = code, .message = std::move(message)});
 }
 
@@ -83,20 +83,21 @@ consumer_group::outcome consumer_group::consumer_heartbeat(const heartbeat_reque
 consumer_group::found_member consumer_group::member_of(const std::string& member_id) {
     const auto found = members_.find(member_id);
     if (found != members_.end()) return &found->second;
-    return refuse(error_code::unknown_member_id,
-                  "Member " + member_id + " is not a member of group " + id_ + ".");
+    return refuse_with(error_code::unknown_member_id,
+                       "Member " + member_id + " is not a member of group " + id_ + ".");
 }
 
 consumer_group::found_member consumer_group::static_member_of(const std::string& member_id,
                                                               const std::string& instance_id) {
     const auto found = static_members_.find(instance_id);
     if (found == static_members_.end()) {
-        return refuse(error_code::unknown_member_id, "Instance id " + instance_id + " is unknown.");
+        return refuse_with(error_code::unknown_member_id,
+                           "Instance id " + instance_id + " is unknown.");
     }
     if (found->second == member_id) return &members_.at(member_id);
-    return refuse(error_code::fenced_instance_id,
-                  "Static member " + member_id + " with instance id " + instance_id +
-                      " was fenced by member " + found->second + ".");
+    return refuse_with(error_code::fenced_instance_id,
+                       "Static member " + member_id + " with instance id " + instance_id +
+                           " was fenced by member " + found->second + ".");
 }
 
 consumer_group::found_member consumer_group::member_for(const heartbeat_request& request,
@@ -118,10 +119,10 @@ consumer_group::found_member consumer_group::member_for(const heartbeat_request&
     auto& holder = members_.at(found->second);
     // Whoever uses the classic protocol cannot release its id: it is replaced (migration).
     if (holder.has_left() || holder.uses_classic()) return &holder;
-    return refuse(error_code::unreleased_instance_id,
-                  "Static member " + member_id + " with instance id " + *request.instance_id +
-                      " cannot join the group because the instance id is owned by " + holder.id +
-                      " member.");
+    return refuse_with(error_code::unreleased_instance_id,
+                       "Static member " + member_id + " with instance id " + *request.instance_id +
+                           " cannot join the group because the instance id is owned by " +
+                           holder.id + " member.");
 }
 
 // Bounds on what members take; and a regular expression that the group does not know yet.

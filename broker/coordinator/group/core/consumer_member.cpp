@@ -29,8 +29,8 @@ std::vector<current_value::topic_partitions> stored_of(const owned_partitions& o
 }
 
 // Records of before Kafka 4.3 have no epochs: then that of the member counts.
-owned_partitions owned_of(const std::vector<current_value::topic_partitions>& stored,
-                          std::int32_t member_epoch) {
+owned_partitions stored_partitions(const std::vector<current_value::topic_partitions>& stored,
+                                   std::int32_t member_epoch) {
     owned_partitions owned;
     for (const auto& topic : stored) {
         const bool has_epochs =
@@ -120,8 +120,8 @@ void restore(consumer_member& member, const current_value& stored) {
     member.epoch = stored.member_epoch;
     member.previous_epoch = stored.previous_member_epoch;
     member.state = state_of(stored.state);
-    member.assigned = owned_of(stored.assigned_partitions, stored.member_epoch);
-    member.revoking = owned_of(stored.partitions_pending_revocation, stored.member_epoch);
+    member.assigned = stored_partitions(stored.assigned_partitions, stored.member_epoch);
+    member.revoking = stored_partitions(stored.partitions_pending_revocation, stored.member_epoch);
 }
 
 }  // namespace weir::broker::coordinator::group

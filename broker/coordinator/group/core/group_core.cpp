@@ -12,7 +12,7 @@ namespace weir::broker::coordinator::group {
 namespace {
 
 template <class Response>
-void refuse(request_token token, error_code error, effects& out) {
+void reply_with_error(request_token token, error_code error, effects& out) {
     Response response;
     response.error_code = error;
     out.replies.push_back({.to = token, .what = std::move(response)});
@@ -179,7 +179,8 @@ void group_core::sync(request_token token, const protocol::sync_group_request& r
                       effects& out) {
     auto* known = find(request.group_id);
     if (!known) {
-        return refuse<protocol::sync_group_response>(token, no_member(request.group_id), out);
+        return reply_with_error<protocol::sync_group_response>(token, no_member(request.group_id),
+                                                               out);
     }
     std::visit([&](auto& each) { each.sync(token, request, now, out); }, known->group);
 }
@@ -189,13 +190,14 @@ void group_core::heartbeat(request_token token, const protocol::heartbeat_reques
     auto* known = find(request.group_id);
     const auto beat = [&](auto& each) { return each.heartbeat(request, now); };
     const auto error = known ? std::visit(beat, known->group) : no_member(request.group_id);
-    refuse<protocol::heartbeat_response>(token, error, out);
+    reply_with_error<protocol::heartbeat_response>(token, error, out);
 }
 
 void group_core::leave(request_token token, const protocol::leave_group_request& request,
                        time_ms now, effects& out) {
     if (request.group_id.empty()) {
-        return refuse<protocol::leave_group_response>(token, error_code::invalid_group_id, out);
+        return reply_with_error<protocol::leave_group_response>(token, error_code::invalid_group_id,
+                                                                out);
     }
     auto* known = find(request.group_id);
     if (known) {
@@ -321,10 +323,12 @@ void group_core::delete_offsets(request_token token, const protocol::offset_dele
                                 effects& out) {
     auto* known = find(request.group_id);
     if (!known) {
-        return refuse<protocol::offset_delete_response>(token, error_code::group_id_not_found, out);
+        return reply_with_error<protocol::offset_delete_response>(
+            token, error_code::group_id_not_found, out);
     }
     if (known->has_members() && known->protocol_type() != "consumer") {
-        return refuse<protocol::offset_delete_response>(token, error_code::non_empty_group, out);
+        return reply_with_error<protocol::offset_delete_response>(token,
+                                                                  error_code::non_empty_group, out);
     }
     protocol::offset_delete_response response;
     for (const auto& topic : request.topics) {

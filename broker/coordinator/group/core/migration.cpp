@@ -7,7 +7,7 @@
 namespace weir::broker::coordinator::group {
 namespace {
 
-std::unexpected<refusal> refuse(const classic_group& group, const char* reason) {
+std::unexpected<refusal> refuse_upgrade(const classic_group& group, const char* reason) {
     return std::unexpected(refusal{.code = error_code::group_id_not_found,
                                    .message = "Cannot upgrade classic group " + group.id() +
                                               " to consumer group because " + reason});
@@ -51,12 +51,13 @@ consumer_member upgraded(const group_member& from, generation_id generation) {
 std::expected<std::vector<consumer_member>, refusal> upgraded_members(const classic_group& group,
                                                                       const core_options& options,
                                                                       const cluster_view& cluster) {
-    if (!options.consumer.migration.upgrade) return refuse(group, "online upgrade is disabled.");
+    if (!options.consumer.migration.upgrade)
+        return refuse_upgrade(group, "online upgrade is disabled.");
     if (group.protocol_type() != "consumer") {
-        return refuse(group, "the group does not use the consumer embedded protocol.");
+        return refuse_upgrade(group, "the group does not use the consumer embedded protocol.");
     }
     if (static_cast<std::int64_t>(group.members().size()) > options.consumer.group_size_max) {
-        return refuse(group, "the group size exceeds the consumer group maximum size.");
+        return refuse_upgrade(group, "the group size exceeds the consumer group maximum size.");
     }
     std::vector<consumer_member> members;
     partition_map taken;
@@ -70,13 +71,14 @@ std::expected<std::vector<consumer_member>, refusal> upgraded_members(const clas
         auto assignment = each.assignment.empty() ? protocol::consumer_protocol_assignment{}
                                                   : read_assignment(each.assignment);
         if (!subscription || !assignment) {
-            return refuse(group, "the embedded consumer protocol is malformed.");
+            return refuse_upgrade(group, "the embedded consumer protocol is malformed.");
         }
         if (assignment->user_data && !assignment->user_data->empty()) {
-            return refuse(group,
-                          "an unsupported custom assignor is in use. Please refer to the "
-                          "documentation or switch to a default assignor before re-attempting the "
-                          "upgrade.");
+            return refuse_upgrade(
+                group,
+                "an unsupported custom assignor is in use. Please refer to the "
+                "documentation or switch to a default assignor before re-attempting the "
+                "upgrade.");
         }
         take_over(member, *subscription, partitions_of(*assignment, cluster), taken);
         members.push_back(std::move(member));
