@@ -1,8 +1,7 @@
 // Roots, powers and logarithms of decimals, computed on integers with guard digits.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
+#include <string>
 
 #include "transforms/sql/whole_number.hpp"
 
@@ -105,7 +104,7 @@ int logarithm_weight(const datum& of) {
     // By its two highest groups of digits.
     const auto first = leading_of(of);
     auto digits = whole(abs(whole_of(of))).str();
-    const auto size = fmt::formatted_size("{}", first.digit) + group;
+    const auto size = std::to_string(first.digit).size() + group;
     const auto last = digits.find_last_not_of('0') + 1;
     const int groups = last > size - group ? 2 : 1;
     digits.resize(size, '0');
