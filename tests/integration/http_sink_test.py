@@ -172,6 +172,11 @@ def tls_with_an_authority_of_our_own():
         assert "certificate verify failed" in reasons_of([f"url={named}"], {})
         fates, _ = drive("http", 5, 5, settings, variables={"SSL_CERT_FILE": pair[0]})
         assert len(ok_of(fates)) == 5
+        hashed = tempfile.mkdtemp(dir=directory)
+        os.link(pair[0], f"{hashed}/authority.pem")
+        subprocess.run(["openssl", "rehash", hashed], check=True)
+        fates, _ = drive("http", 5, 5, settings, variables={"SSL_CERT_DIR": hashed})
+        assert len(ok_of(fates)) == 5
         fates, _ = drive("http", 5, 5, [*settings, "tls.verify=false"])
         assert len(ok_of(fates)) == 5
         stub.stop()

@@ -1,3 +1,4 @@
 find_package(CURL 7.87 REQUIRED)
-weir_plugin_library(weir_http_client client.cpp get.cpp proxy.cpp url.cpp
-  LINK weir_text weir_time CURL::libcurl)
+find_package(OpenSSL REQUIRED)
+weir_plugin_library(weir_http_client client.cpp get.cpp proxy.cpp trust_store.cpp url.cpp
+  LINK weir_text weir_time CURL::libcurl OpenSSL::SSL)

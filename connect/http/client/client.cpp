@@ -2,19 +2,15 @@
 
 #include <curl/curl.h>
 #include <netdb.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
 #include <cerrno>
 #include <climits>
-#include <cstdlib>
 #include <cstring>
 #include <deque>
-#include <fstream>
 #include <map>
 #include <span>
 #include <system_error>
@@ -22,6 +18,7 @@
 #include "base/text/ascii.hpp"
 #include "base/time/attempts.hpp"
 #include "base/time/clock.hpp"
+#include "connect/http/client/trust_store.hpp"
 
 namespace weir::connect::http::client {
 namespace {
@@ -84,6 +81,7 @@ struct attempt {
 struct transfer {
     easy_handle easy{curl_easy_init()};
     const client_options* options = nullptr;
+    trust_store* trust = nullptr;
     request what;  // a redirect changes `to`
     text_list headers;
     route* via = nullptr;
@@ -137,8 +135,10 @@ curl_socket_t on_socket(void* context, curlsocktype, curl_sockaddr* offered) {
     return made;
 }
 
-CURLcode on_handshake(CURL*, void*, void* context) {
-    static_cast<transfer*>(context)->current.got.last_phase = phase::handshake;
+CURLcode on_handshake(CURL*, void* tls_context, void* context) {
+    auto& self = *static_cast<transfer*>(context);
+    self.current.got.last_phase = phase::handshake;
+    self.trust->install(tls_context);
     return CURLE_OK;
 }
 
@@ -183,21 +183,18 @@ std::size_t on_body(char* data, std::size_t, std::size_t size, void* context) {
 
 void set_tls(transfer& self, const client_options& options) {
     self.set(CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});
-    self.set(CURLOPT_SSL_OPTIONS, long{CURLSSLOPT_NO_PARTIALCHAIN});
     self.set(CURLOPT_SSL_VERIFYPEER, options.tls_verify ? 1L : 0L);
     self.set(CURLOPT_SSL_VERIFYHOST, options.tls_verify ? 2L : 0L);
-    // OpenSSL's variables, which libcurl ignores. libcurl's default directory is not used, because
-    // with a directory it parses the file of authorities again for each connection.
-    const bool has_own = !options.tls_ca.empty();
-    const char* file = has_own ? options.tls_ca.c_str() : std::getenv("SSL_CERT_FILE");
-    if (file != nullptr) self.set(CURLOPT_CAINFO, file);
-    self.set(CURLOPT_CAPATH, has_own ? nullptr : std::getenv("SSL_CERT_DIR"));
+    // on_handshake() installs the authorities.
+    self.set(CURLOPT_CAINFO, static_cast<const char*>(nullptr));
+    self.set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
     if (!options.tls_cert.empty()) self.set(CURLOPT_SSLCERT, options.tls_cert.c_str());
     if (!options.tls_key.empty()) self.set(CURLOPT_SSLKEY, options.tls_key.c_str());
 }
 
-void set_up(transfer& self, const client_options& options) {
+void set_up(transfer& self, const client_options& options, trust_store& trust) {
     self.options = &options;
+    self.trust = &trust;
     self.set(CURLOPT_ERRORBUFFER, self.error.data());
     self.set(CURLOPT_NOSIGNAL, 1L);
     self.set(CURLOPT_QUICK_EXIT, 1L);  // removing a handle does not wait for its name look-up
@@ -223,44 +220,6 @@ void set_up(transfer& self, const client_options& options) {
                               CURLOPT_PREREQDATA, CURLOPT_HEADERDATA, CURLOPT_WRITEDATA})
         self.set(option, &self);
     set_tls(self, options);
-}
-
-// libcurl loads TLS files only for a handshake, which needs a connection. This connects to a
-// listener of its own and cancels the handshake after its first step.
-std::expected<void, std::string> check_tls_files(client_options options) {
-    if (options.tls_ca.empty() && options.tls_cert.empty()) return {};
-    for (const auto& [name, path] :
-         {std::pair("tls.ca: ", options.tls_ca), std::pair("tls.cert: ", options.tls_cert),
-          std::pair("tls.key: ", options.tls_key)}) {
-        if (!path.empty() && !std::ifstream(path))
-            return std::unexpected(name + std::generic_category().message(errno));
-    }
-    options.tls_verify = !options.tls_ca.empty();
-    const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (listener < 0) return {};
-    sockaddr_in bound = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    socklen_t size = sizeof(bound);
-    auto* address = reinterpret_cast<sockaddr*>(&bound);
-    const bool listens = ::bind(listener, address, size) == 0 && ::listen(listener, 1) == 0 &&
-                         ::getsockname(listener, address, &size) == 0;
-    const curl_xferinfo_callback cancel = [](void* context, auto, auto, auto, auto) {
-        return static_cast<transfer*>(context)->current.got.last_phase == phase::handshake ? 1 : 0;
-    };
-    transfer trial;
-    set_up(trial, options);
-    trial.set(CURLOPT_URL, ("https://127.0.0.1:" + std::to_string(ntohs(bound.sin_port))).c_str());
-    trial.set(CURLOPT_TIMEOUT, 5L);
-    trial.set(CURLOPT_OPENSOCKETFUNCTION, curl_opensocket_callback{});
-    trial.set(CURLOPT_XFERINFOFUNCTION, cancel);
-    trial.set(CURLOPT_XFERINFODATA, &trial);
-    trial.set(CURLOPT_NOPROGRESS, 0L);
-    const auto code = listens ? curl_easy_perform(trial.easy.get()) : CURLE_OK;
-    ::close(listener);
-    const std::string reason = trial.error.data();
-    if (code == CURLE_SSL_CACERT_BADFILE) return std::unexpected("tls.ca: " + reason);
-    if (code != CURLE_SSL_CERTPROBLEM) return {};
-    const bool is_of_key = base::lower(reason).contains("private key");
-    return std::unexpected((is_of_key ? "tls.key: " : "tls.cert: ") + reason);
 }
 
 // Of headers with the same name, the last one is sent.
@@ -393,6 +352,7 @@ struct client::state {
     std::int64_t work();
 
     client_options options;
+    trust_store trust;
     std::map<std::string, route> routes;  // by origin
     std::unique_ptr<CURLM, freed_by<curl_multi_cleanup>> multi{curl_multi_init()};
     std::deque<transfer> transfers;
@@ -544,8 +504,9 @@ std::expected<std::unique_ptr<client>, std::string> client::make(client_options 
     static const auto started = curl_global_init(CURL_GLOBAL_DEFAULT);
     auto made = started == CURLE_OK ? std::make_unique<state>() : nullptr;
     if (!made || !made->multi) return std::unexpected("cannot initialize libcurl");
-    if (const auto usable = check_tls_files(options); !usable)
-        return std::unexpected(usable.error());
+    auto trust = trust_store::open(options);
+    if (!trust) return std::unexpected(trust.error());
+    made->trust = std::move(*trust);
     made->options = std::move(options);
     curl_multi_setopt(made->multi.get(), CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING});
     curl_multi_setopt(made->multi.get(), CURLMOPT_MAXCONNECTS, kept_connections_max);
@@ -556,7 +517,7 @@ void client::start(request what) {
     auto& state = *state_;
     if (state.spare.empty()) {
         state.spare.push_back(&state.transfers.emplace_back());
-        set_up(*state.spare.back(), state.options);
+        set_up(*state.spare.back(), state.options, state.trust);
     }
     auto& self = *state.active.emplace_back(state.spare.back());
     state.spare.pop_back();

@@ -54,11 +54,11 @@ bool is_listed(std::string_view list, const url& destination) {
         auto pattern = base::lower(base::trim(list.substr(0, comma)));
         list.remove_prefix(std::min(comma + 1, list.size()));
         if (ip && is_in_block(*ip, pattern)) return true;
-        // The added dot lets ".example.com" match example.com itself.
-        const std::string dot = pattern.starts_with('.') ? "." : "";
-        if (!dot.empty()) pattern.insert(0, "*");
-        if (base::glob_matches(pattern, dot + host)) return true;
-        if (base::glob_matches(pattern, dot + with_port)) return true;
+        // As in curl, a name also matches its subdomains, with or without a leading dot.
+        if (pattern.empty()) continue;
+        pattern.insert(0, pattern.starts_with('.') ? "*" : "*.");
+        if (base::glob_matches(pattern, "." + host)) return true;
+        if (base::glob_matches(pattern, "." + with_port)) return true;
     }
     return false;
 }

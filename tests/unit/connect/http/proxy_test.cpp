@@ -29,10 +29,10 @@ TEST(proxy, is_never_used_for_loopback) {
 
 TEST(proxy, is_not_used_for_hosts_in_no_proxy) {
     const auto* list = "A.test, .b.test,,c.test:81,192.0.2.0/25,2001:db8::/32,198.51.100.1,::/999";
-    for (const auto* place : {"a.test", "b.test", "x.y.b.test", "c.test:81", "192.0.2.127",
-                              "[2001:db8::5]", "198.51.100.1"})
+    for (const auto* place : {"a.test", "x.a.test", "b.test", "x.y.b.test", "c.test:81",
+                              "192.0.2.127", "[2001:db8::5]", "198.51.100.1"})
         EXPECT_FALSE(is_proxied(place, list)) << place;
-    for (const auto* place : {"x.a.test", "xb.test", "c.test", "192.0.2.128", "198.51.100.10"})
+    for (const auto* place : {"xa.test", "xb.test", "c.test", "192.0.2.128", "198.51.100.10"})
         EXPECT_TRUE(is_proxied(place, list)) << place;
     EXPECT_FALSE(is_proxied("a.test", "*"));
 }

@@ -1,0 +1,48 @@
+#include "connect/http/client/trust_store.hpp"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <system_error>
+#include <utility>
+
+namespace weir::connect::http::client {
+namespace {
+
+std::unexpected<std::string> openssl_failure(const std::string& option) {
+    const auto code = ERR_get_error();
+    ERR_clear_error();
+    if (ERR_SYSTEM_ERROR(code))
+        return std::unexpected(option + ": " +
+                               std::generic_category().message(ERR_GET_REASON(code)));
+    const char* reason = ERR_reason_error_string(code);
+    return std::unexpected(option + ": " + (reason == nullptr ? "invalid file" : reason));
+}
+
+}  // namespace
+
+std::expected<trust_store, std::string> trust_store::open(const client_options& options) {
+    ERR_clear_error();
+    trust_store out;
+    out.context_.reset(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+    auto* const context = out.context_.get();
+    if (context == nullptr) return openssl_failure("cannot initialize TLS");
+    const auto& cert = options.tls_cert;
+    const auto& key = options.tls_key;
+    out.has_authorities_ = !options.tls_ca.empty();
+    if (out.has_authorities_ && SSL_CTX_load_verify_file(context, options.tls_ca.c_str()) != 1)
+        return openssl_failure("tls.ca");
+    if (!cert.empty() && SSL_CTX_use_certificate_chain_file(context, cert.c_str()) != 1)
+        return openssl_failure("tls.cert");
+    if (!key.empty() && SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) != 1)
+        return openssl_failure("tls.key");
+    return out;
+}
+
+void trust_store::install(void* context) {
+    // The system has many authorities, so they are read only if a connection uses TLS.
+    if (!std::exchange(has_authorities_, true)) SSL_CTX_set_default_verify_paths(context_.get());
+    SSL_CTX_set1_cert_store(static_cast<SSL_CTX*>(context), SSL_CTX_get_cert_store(context_.get()));
+}
+
+}  // namespace weir::connect::http::client
