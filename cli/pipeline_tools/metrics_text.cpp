@@ -17,9 +17,7 @@ std::string_view metric_sample::label(std::string_view of) const {
 std::expected<std::vector<metric_sample>, std::string> parse_metrics(std::string_view page) {
     connectors::prometheus::exposition parsed;
     const auto read = parse_exposition(
-        page, false,
-        {.samples_max = metric_samples_max, .labels_max = SIZE_MAX, .rejects_out_of_range = true},
-        parsed);
+        page, false, {.samples_max = metric_samples_max, .labels_max = SIZE_MAX}, parsed);
     if (!read) {
         const auto line = read.error().substr(0, read.error().find(':'));
         return std::unexpected(line + " is not in the Prometheus text format");

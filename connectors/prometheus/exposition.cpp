@@ -41,7 +41,7 @@ std::string_view take_word(std::string_view& line) {
     return out;
 }
 
-std::optional<double> parse_value(std::string_view text, const exposition_limits& limits) {
+std::optional<double> parse_value(std::string_view text) {
     bool is_negative = false;
     if (!text.empty() && (text[0] == '+' || text[0] == '-')) {
         is_negative = text[0] == '-';
@@ -57,9 +57,10 @@ std::optional<double> parse_value(std::string_view text, const exposition_limits
     } else {
         const auto* end = text.data() + text.size();
         const auto parsed = std::from_chars(text.data(), end, value);
-        const bool is_tolerated =
-            parsed.ec == std::errc::result_out_of_range && !limits.rejects_out_of_range;
-        if (parsed.ptr != end || (parsed.ec != std::errc{} && !is_tolerated)) return {};
+        // As in Prometheus, 1e-999 is 0 and 1e999 is an error.
+        const bool is_tiny = parsed.ec == std::errc::result_out_of_range &&
+                             (text.contains("e-") || text.contains("E-"));
+        if (parsed.ptr != end || (parsed.ec != std::errc{} && !is_tiny)) return {};
     }
     return is_negative ? -value : value;
 }
@@ -190,7 +191,7 @@ const char* reader::take_labels(std::string_view& line, sample& of) {
 }
 
 const char* reader::take_timestamp(std::string_view text, sample& of) {
-    const auto number = parse_value(text, limits_);
+    const auto number = parse_value(text);
     constexpr double ms_max = 253402300799999.0;  // the year 9999
     const auto ms = number ? *number * (is_openmetrics_ ? 1000 : 1) : 0;
     if (!number || !std::isfinite(ms) || std::abs(ms) > ms_max) return "invalid timestamp";
@@ -210,7 +211,7 @@ const char* reader::take_sample(std::string_view line) {
     if (line.starts_with('{')) {
         if (const auto* wrong = take_labels(line, out)) return wrong;
     }
-    const auto value = parse_value(take_word(line), limits_);
+    const auto value = parse_value(take_word(line));
     if (!value) return "missing or invalid value";
     out.value = *value;
     // What follows a # is an exemplar, which belongs to a trace and not to the sample.

@@ -38,8 +38,7 @@ struct sample {
 
 struct exposition_limits {
     std::size_t samples_max = 1'000'000;
-    std::size_t labels_max = 64;        // of a sample
-    bool rejects_out_of_range = false;  // a value such as 1e999; otherwise it is read as 0
+    std::size_t labels_max = 64;  // of a sample
 };
 
 // Of one scrape. Samples of a family stand together as they do in the text.
