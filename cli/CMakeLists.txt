@@ -1,10 +1,10 @@
-weir_library(weir_help help.cpp)
+weir_library(weir_help COLD help.cpp)
 add_subdirectory(tools)
 add_subdirectory(pipeline_tools)
 
-weir_library(weir_config_files config_files.cpp LINK weir_config)
-weir_library(weir_broker_verb broker.cpp process.cpp LINK weir_config_files weir_server)
-weir_library(weir_loading pipeline/loading.cpp
+weir_library(weir_config_files COLD config_files.cpp LINK weir_config)
+weir_library(weir_broker_verb COLD broker.cpp process.cpp LINK weir_config_files weir_server)
+weir_library(weir_loading COLD pipeline/loading.cpp
   LINK weir_config_files weir_pipeline weir_smt weir_streams)
 
 add_executable(weir main.cpp tool.cpp
@@ -13,6 +13,9 @@ add_executable(weir main.cpp tool.cpp
   pipeline/run_signals.cpp
   pipeline/component_placer.cpp pipeline/running.cpp pipeline/pages.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  target_compile_options(weir PRIVATE -Oz)  # as COLD sources
+endif()
 target_link_libraries(weir PRIVATE weir_broker_verb
   weir_tools weir_pipeline_tools weir_pipeline
   weir_worker weir_http weir_smt)

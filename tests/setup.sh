@@ -8,12 +8,12 @@ packages=(
   libboost1.81-dev libtomlplusplus-dev prometheus-cpp-dev libgtest-dev libgmock-dev
   libbenchmark-dev librdkafka-dev libre2-dev libsimdjson-dev zlib1g-dev libpg-query-dev tzdata
   libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev libisal-dev libsodium-dev
-  libssl-dev nlohmann-json3-dev libfmt-dev libspdlog-dev libcli11-dev libpq-dev
+  libssl-dev libcurl4-openssl-dev libfmt-dev libspdlog-dev libcli11-dev libpq-dev libpqxx-dev
   openssl kcat curl postgresql-15 postgresql-client-15
 )
 tests=(
   clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy groff-base zsh iproute2
-  python3-confluent-kafka python3-kafka python3-venv python3-psycopg2 python3-yaml
+  python3-confluent-kafka python3-kafka python3-venv python3-psycopg2 python3-yaml python3-h2
 )
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19)

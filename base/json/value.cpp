@@ -22,21 +22,24 @@ std::optional<Number> parse_number(std::string_view text) {
     return number;
 }
 
-// Stored position keys are compared as text, so a number has one spelling: an integer of 64 bits,
-// or the shortest digits of a double. Nothing if it is beyond the range of a double.
+// The shortest digits, with a fraction or an exponent.
+std::string real_text(double number) {
+    const auto size = std::fabs(number);
+    const bool is_plain = size == 0 || (size >= 1e-4 && size < 1e15);
+    const auto format = is_plain ? std::chars_format::fixed : std::chars_format::scientific;
+    std::array<char, 32> buffer{};
+    std::string out(buffer.data(), std::to_chars(buffer.begin(), buffer.end(), number, format).ptr);
+    return is_plain && !out.contains('.') ? out + ".0" : out;
+}
+
+// Stored position keys are compared as text, so a number has one spelling: as an integer of 64
+// bits, or else as a double. Nothing if it is beyond the range of a double.
 std::optional<std::string> canonical_number(std::string_view text) {
     if (text == "-0") return "0";
     if (parse_number<std::int64_t>(text) || parse_number<std::uint64_t>(text))
         return std::string(text);
     const auto number = parse_number<double>(text);
-    if (!number) return std::nullopt;
-    const auto size = std::fabs(*number);
-    const bool is_plain = size == 0 || (size >= 1e-4 && size < 1e15);
-    const auto format = is_plain ? std::chars_format::fixed : std::chars_format::scientific;
-    std::array<char, 32> buffer{};
-    std::string out(buffer.data(),
-                    std::to_chars(buffer.begin(), buffer.end(), *number, format).ptr);
-    return is_plain && !out.contains('.') ? out + ".0" : out;
+    return number ? std::optional(real_text(*number)) : std::nullopt;
 }
 
 std::string unescaped(std::string_view raw) {
@@ -114,6 +117,10 @@ value value::object(std::initializer_list<member> members) {
     value out(kind::object, {});
     out.members_ = members;
     return out;
+}
+
+value value::of_real(double number) {
+    return std::isfinite(number) ? value(kind::number, real_text(number)) : value();
 }
 
 value value::array() {

@@ -38,6 +38,8 @@ class value {
     template <std::integral Integer>
         requires(!std::same_as<Integer, bool>)
     value(Integer number) : value(kind::number, std::to_string(number)) {}
+    // Null for NaN and the infinities.
+    static value of_real(double number);
     static value object(std::initializer_list<member> members = {});
     static value array();
     template <class Range>

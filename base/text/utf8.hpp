@@ -1,6 +1,7 @@
 // utf8: validates, repairs and encodes UTF-8. Pure.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -21,6 +22,24 @@ constexpr bool is_surrogate(std::uint32_t code) {
 constexpr std::optional<std::uint32_t> join_surrogates(std::uint32_t high, std::uint32_t low) {
     if (high >> 10U != 0xd800 >> 10U || low >> 10U != 0xdc00 >> 10U) return std::nullopt;
     return 0x10000 + ((high - 0xd800) << 10U) + (low - 0xdc00);
+}
+
+// Calls `visit` with the one or two UTF-16 code units of a character, which Java counts.
+template <class Visit>
+constexpr void for_each_utf16_unit(std::uint32_t code, Visit visit) {
+    if (code < 0x10000) return visit(code);
+    visit(0xd800 + ((code - 0x10000) >> 10U));
+    visit(0xdc00 + ((code - 0x10000) & 0x3ffU));
+}
+
+// Decodes the one to four bytes of one character. Does not validate them.
+constexpr std::uint32_t code_point(std::string_view character) {
+    if (character.empty()) return 0;
+    std::uint32_t code = static_cast<unsigned char>(character.front());
+    if (character.size() > 1) code &= 0x7fU >> std::min<std::size_t>(character.size(), 4);
+    for (const char each : character.substr(1))
+        code = code << 6U | (static_cast<unsigned char>(each) & 0x3fU);
+    return code;
 }
 
 // Writes one to four bytes and returns their end.

@@ -2,6 +2,8 @@
 
 #include <cstring>
 
+#include "base/text/utf8.hpp"
+
 namespace weir::broker::protocol {
 namespace {
 
@@ -21,17 +23,8 @@ void for_each_utf16(std::string_view text, Visit visit) {
             ++at;
             continue;
         }
-        std::uint32_t point = size == 1 ? lead : lead & (0xffU >> (size + 1));
-        for (std::size_t index = 1; index < size; ++index) {
-            point = point << 6 | (static_cast<unsigned char>(text[at + index]) & 0x3fU);
-        }
+        base::for_each_utf16_unit(base::code_point(text.substr(at, size)), visit);
         at += size;
-        if (point < 0x10000) {
-            visit(point);
-        } else {
-            visit(0xd800 + ((point - 0x10000) >> 10));
-            visit(0xdc00 + ((point - 0x10000) & 0x3ff));
-        }
     }
 }
 

@@ -1,20 +1,7 @@
 weir_library(weir_tool_support
-  admin_client.cpp
-  cluster_queries.cpp
-  connection.cpp
-  errors.cpp
-  java/hash_order.cpp
-  java/scala_set.cpp
-  java/text.cpp
-  java/time.cpp
-  java/uncaught.cpp
-  leader_calls.cpp
-  offset_json.cpp
-  options.cpp
-  pattern.cpp
-  subcommands.cpp
-  table.cpp
-  usage.cpp
+  COLD admin_client.cpp cluster_queries.cpp connection.cpp errors.cpp java/hash_order.cpp
+  java/scala_set.cpp java/text.cpp java/time.cpp java/uncaught.cpp leader_calls.cpp
+  offset_json.cpp options.cpp pattern.cpp subcommands.cpp table.cpp usage.cpp
   LINK weir_rpc weir_io_asio weir_config)
 target_compile_definitions(weir_tool_support PUBLIC WEIR_VERSION="${PROJECT_VERSION}")
 
@@ -44,37 +31,14 @@ weir_library(weir_record_tools
   LINK weir_tool_support weir_controller_core weir_records_json weir_kafka)
 
 weir_library(weir_tools
-  registry.cpp
-  broker_api_versions.cpp
-  cluster.cpp
-  delete_records.cpp
-  entities/changes.cpp
-  entities/configs.cpp
-  entities/entity.cpp
-  entities/quotas.cpp
-  entities/resources.cpp
-  entities/scram.cpp
-  features.cpp
-  get_offsets.cpp
-  groups.cpp
-  leader_election.cpp
-  log_dirs.cpp
-  metadata_quorum.cpp
-  reassignment/reassign_partitions.cpp
-  reassignment/reassignment_calls.cpp
-  topics.cpp
-  topics_describe.cpp
-  transaction_admin/hanging.cpp
-  transaction_admin/transaction_calls.cpp
-  transaction_admin/transactions.cpp
-  group_admin/consumer_groups.cpp
-  group_admin/group_queries.cpp
-  group_admin/group_reports.cpp
-  group_admin/group_states.cpp
-  group_admin/member_report.cpp
-  group_admin/offset_csv.cpp
-  group_admin/offset_deletion.cpp
-  group_admin/offset_planner.cpp
-  group_admin/offset_report.cpp
+  COLD registry.cpp broker_api_versions.cpp cluster.cpp delete_records.cpp entities/changes.cpp
+  entities/configs.cpp entities/entity.cpp entities/quotas.cpp entities/resources.cpp
+  entities/scram.cpp features.cpp get_offsets.cpp groups.cpp leader_election.cpp log_dirs.cpp
+  metadata_quorum.cpp reassignment/reassign_partitions.cpp reassignment/reassignment_calls.cpp
+  topics.cpp topics_describe.cpp transaction_admin/hanging.cpp
+  transaction_admin/transaction_calls.cpp transaction_admin/transactions.cpp
+  group_admin/consumer_groups.cpp group_admin/group_queries.cpp group_admin/group_reports.cpp
+  group_admin/group_states.cpp group_admin/member_report.cpp group_admin/offset_csv.cpp
+  group_admin/offset_deletion.cpp group_admin/offset_planner.cpp group_admin/offset_report.cpp
   group_admin/regex_check.cpp
   LINK weir_record_tools weir_regex)

@@ -2,5 +2,6 @@ add_subdirectory(client)
 
 find_package(Boost 1.81 REQUIRED)
 find_package(Threads REQUIRED)
-weir_library(weir_http target.cpp router.cpp rest.cpp rest_json.cpp server.cpp
+weir_library(weir_http
+  COLD target.cpp router.cpp rest.cpp rest_json.cpp server.cpp
   LINK weir_base weir_http_client Boost::headers Threads::Threads)

@@ -10,6 +10,9 @@
 namespace weir::connect::kafka {
 namespace {
 
+using metadata_deleter = destroyer<rd_kafka_metadata_destroy>;
+using metadata_owner = std::unique_ptr<const rd_kafka_metadata_t, metadata_deleter>;
+
 using spec_owner = std::unique_ptr<rd_kafka_NewTopic_t, destroyer<rd_kafka_NewTopic_destroy>>;
 using queue_owner = std::unique_ptr<rd_kafka_queue_t, destroyer<rd_kafka_queue_destroy>>;
 using event_owner = std::unique_ptr<rd_kafka_event_t, destroyer<rd_kafka_event_destroy>>;
@@ -17,9 +20,6 @@ using options_owner =
     std::unique_ptr<rd_kafka_AdminOptions_t, destroyer<rd_kafka_AdminOptions_destroy>>;
 using resource_owner =
     std::unique_ptr<rd_kafka_ConfigResource_t, destroyer<rd_kafka_ConfigResource_destroy>>;
-using metadata_owner =
-    std::unique_ptr<const rd_kafka_metadata_t, destroyer<rd_kafka_metadata_destroy>>;
-
 client_result<spec_owner> spec_of(const topic_spec& topic) {
     std::array<char, 512> text{};
     spec_owner made(rd_kafka_NewTopic_new(topic.name.c_str(), topic.partitions, topic.replication,

@@ -10,13 +10,13 @@
 namespace weir::connect::kafka {
 namespace {
 
+using metadata_deleter = destroyer<rd_kafka_metadata_destroy>;
+using metadata_owner = std::unique_ptr<const rd_kafka_metadata_t, metadata_deleter>;
+
 using error_text = std::array<char, 512>;
 
 using conf_owner = std::unique_ptr<rd_kafka_conf_t, destroyer<rd_kafka_conf_destroy>>;
 using topic_owner = std::unique_ptr<rd_kafka_topic_t, destroyer<rd_kafka_topic_destroy>>;
-using metadata_owner =
-    std::unique_ptr<const rd_kafka_metadata_t, destroyer<rd_kafka_metadata_destroy>>;
-
 // Kafka's clients give ten seconds to setting up a connection. A name may have two addresses, of
 // which one hangs: each has its part. The user's settings come later and win.
 void set_patience(rd_kafka_conf_t* conf) {

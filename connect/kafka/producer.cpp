@@ -72,7 +72,7 @@ struct producer_state {
     }
 };
 
-rd_kafka_headers_t* headers_of(std::span<const header> headers) {
+rd_kafka_headers_t* to_native_headers(std::span<const header> headers) {
     if (headers.empty()) return nullptr;
     auto* out = rd_kafka_headers_new(headers.size());
     for (const auto& each : headers) {
@@ -167,7 +167,7 @@ client_result<void> rdkafka_producer::send(const record& what, std::uint64_t tag
     if (what.timestamp_ms) add(RD_KAFKA_VTYPE_TIMESTAMP).u.i64 = *what.timestamp_ms;
     parts[count++] = part(RD_KAFKA_VTYPE_KEY, what.key);
     parts[count++] = part(RD_KAFKA_VTYPE_VALUE, what.value);
-    auto* headers = headers_of(what.headers);
+    auto* headers = to_native_headers(what.headers);
     if (headers != nullptr) add(RD_KAFKA_VTYPE_HEADERS).u.headers = headers;
     auto* error = rd_kafka_produceva(state_->client->get(), parts.data(), count);
     if (error == nullptr) return {};

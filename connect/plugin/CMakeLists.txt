@@ -1,2 +1,4 @@
-weir_library(weir_plugin component_settings.cpp option_row.cpp plugin_check.cpp library.cpp
-  catalogue.cpp connector_check.cpp LINK weir_base weir_config ${CMAKE_DL_LIBS})
+weir_library(weir_plugin
+  COLD component_settings.cpp option_row.cpp plugin_check.cpp library.cpp catalogue.cpp
+  connector_check.cpp
+  LINK weir_base weir_config ${CMAKE_DL_LIBS})

@@ -7,15 +7,12 @@
 #include <tuple>
 
 #include "connect/plugin/plugin_check.hpp"
+#include "connect/sdk/outcome.hpp"
 
 namespace weir::connect::plugin {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string text(weir_text from) {
-    return {from.data == nullptr ? "" : from.data, static_cast<std::size_t>(from.size)};
-}
 
 // The shared objects of a directory, by name. Links lead to the same file once.
 std::vector<std::string> objects_in(const std::string& directory) {
@@ -65,23 +62,24 @@ void catalogue::take(const weir_plugin& from, const std::string& file) {
         const auto* table = from.connectors[index];
         if (add(table, file)) continue;
         const auto kind = table->source != nullptr ? connector_kind::source : connector_kind::sink;
-        const auto* first = find(kind, text(table->type));
+        const auto* first = find(kind, std::string(sdk::view(table->type)));
         broken_.push_back(
             {.file = file,
              .reason = fmt::format("{} type {} is ignored: {} already provides it", kind_name(kind),
-                                   text(table->type), first->file.empty() ? "weir" : first->file)});
+                                   std::string(sdk::view(table->type)),
+                                   first->file.empty() ? "weir" : first->file)});
     }
 }
 
 bool catalogue::add(const weir_connector* table, std::string file) {
     if (check_connector(table)) return false;
     const auto kind = table->source != nullptr ? connector_kind::source : connector_kind::sink;
-    auto type = text(table->type);
+    auto type = std::string(sdk::view(table->type));
     if (find(kind, type) != nullptr) return false;
     connectors_.push_back({.kind = kind,
                            .type = std::move(type),
-                           .version = text(table->version),
-                           .text = text(table->text),
+                           .version = std::string(sdk::view(table->version)),
+                           .text = std::string(sdk::view(table->text)),
                            .file = std::move(file),
                            .table = table});
     std::ranges::sort(connectors_, {},

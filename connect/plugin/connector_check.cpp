@@ -2,20 +2,18 @@
 
 #include <exception>
 
+#include "connect/sdk/outcome.hpp"
+
 namespace weir::connect::plugin {
 namespace {
 
 constexpr std::size_t findings_max = 100;
 constexpr std::size_t reason_size_max = 2000;
 
-std::string text(weir_text from) {
-    if (from.data == nullptr) return {};
-    return {from.data, std::min(static_cast<std::size_t>(from.size), reason_size_max)};
-}
-
 void take(void* context, weir_text option, weir_text reason) {
     auto& into = *static_cast<std::vector<finding>*>(context);
-    if (into.size() < findings_max) into.push_back({text(option), text(reason)});
+    if (into.size() < findings_max)
+        into.push_back({std::string(sdk::view(option)), std::string(sdk::view(reason))});
 }
 
 }  // namespace

@@ -5,16 +5,15 @@
 #include <cmath>
 
 #include "config/units.hpp"
+#include "connect/sdk/outcome.hpp"
 
 namespace weir::connect::plugin {
 namespace {
 
+using sdk::view;
+
 using config::document_value;
 using config::value_kind;
-
-std::string_view view(weir_text text) {
-    return {text.data, text.data == nullptr ? 0 : static_cast<std::size_t>(text.size)};
-}
 
 // A bound of `valid` in the option's unit.
 std::optional<double> bound_of(weir_option_type type, std::string_view text) {

@@ -8,18 +8,17 @@
 
 #include "base/text/ascii.hpp"
 #include "connect/plugin/option_row.hpp"
+#include "connect/sdk/outcome.hpp"
 
 namespace weir::connect::plugin {
 namespace {
+
+using sdk::view;
 
 constexpr std::uint32_t connectors_max = 256;
 constexpr std::uint32_t options_max = 4096;
 constexpr std::uint64_t name_size_max = 200;
 constexpr std::uint64_t text_size_max = 64UL * 1024;
-
-std::string_view view(weir_text text) {
-    return {text.data, static_cast<std::size_t>(text.size)};
-}
 
 bool is_text(weir_text text, std::uint64_t most) {
     return text.size <= most && (text.data != nullptr || text.size == 0);

@@ -18,7 +18,7 @@ using json = base::json::value;
 // Files without one are of the first version.
 constexpr std::string_view version_key = "version";
 constexpr std::int64_t format_version = 1;
-constexpr json_bounds bounds = {.bytes_max = std::size_t{16} << 20, .depth_max = 8};
+constexpr json_bounds component_bounds = {.bytes_max = std::size_t{16} << 20, .depth_max = 8};
 
 json json_of(const plugin::component_setting& from) {
     auto out = json::object({{"name", from.name},
@@ -27,8 +27,7 @@ json json_of(const plugin::component_setting& from) {
                              {"secret", from.secret}});
     if (from.secret) return out;
     out.set("integer", from.integer);
-    // The exponent keeps a whole number a real one: it is stored as 1.0, not as 1.
-    out.set("real", parse_json(fmt::format("{:.17e}", from.real), bounds));
+    out.set("real", json::of_real(from.real));
     out.set("text", from.text);
     out.set("items", json::array_of(from.items));
     return out;
@@ -92,7 +91,7 @@ std::string to_text(const plugin::component_settings& settings) {
 plugin::component_settings from_text(const seen_component& of, const std::string& name,
                                      const resolve_function& resolve) {
     std::vector<plugin::component_setting> out;
-    const auto parsed = parse_json(of.settings, bounds);
+    const auto parsed = parse_json(of.settings, component_bounds);
     for (const auto& each : parsed.items()) {
         if (auto setting = setting_of(each, resolve)) out.push_back(std::move(*setting));
     }
@@ -112,7 +111,7 @@ std::string write_components(const seen_components& all) {
     auto out = json::object();
     out.set(version_key, format_version);
     for (const auto& [key, of] : all) {
-        const auto settings = parse_json(of.settings, bounds);
+        const auto settings = parse_json(of.settings, component_bounds);
         const auto* kind = of.kind == pipeline::component_kind::source ? "source" : "sink";
         out.set(key, json::object({{"kind", kind},
                                    {"type", of.type},
@@ -131,7 +130,7 @@ std::expected<seen_components, std::string> read_components(std::string_view tex
                         "first-time setup",
                         file));
     };
-    const auto parsed = parse_json(text, bounds);
+    const auto parsed = parse_json(text, component_bounds);
     if (!parsed.is_object()) return damaged();
     if (const auto* version = parsed.find(version_key)) {
         const auto found = version->integer().value_or(0);

@@ -14,7 +14,7 @@ namespace weir::connect::stores {
 namespace {
 
 using json = base::json::value;
-constexpr json_bounds bounds = {.bytes_max = std::size_t{1} << 20, .depth_max = 4};
+constexpr json_bounds member_bounds = {.bytes_max = std::size_t{1} << 20, .depth_max = 4};
 constexpr int version = 1;
 
 // 3 of "sink.hook-3"; -1 when it is of another component.
@@ -39,7 +39,7 @@ std::string write_members(const std::vector<group_member>& all) {
 }
 
 std::optional<std::vector<group_member>> read_members(std::string_view text) {
-    const auto parsed = parse_json(text, bounds);
+    const auto parsed = parse_json(text, member_bounds);
     const auto& members = parsed["members"];
     if (parsed["version"].real() != version || !members.is_array()) return std::nullopt;
     std::vector<group_member> out;
@@ -58,7 +58,7 @@ member_store::member_store(const std::filesystem::path& directory)
     if (!file) return;
     const std::string text{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
     auto found = read_members(text);
-    const bool is_whole = parse_json(text, bounds).find("version") != nullptr;
+    const bool is_whole = parse_json(text, member_bounds).find("version") != nullptr;
     writes_ = found || !is_whole;
     if (!found) return;
     members_ = std::move(*found);

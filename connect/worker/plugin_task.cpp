@@ -30,7 +30,7 @@ void prepare(weir_error& error) {
 }
 
 template <class Table>
-Table table_of(const Table* given) {
+Table abi_table_of(const Table* given) {
     Table out = {};
     if (given == nullptr) return out;
     std::memcpy(&out, given, std::min<std::size_t>(given->size, sizeof(Table)));
@@ -44,10 +44,10 @@ run_end end_of(const call_end& call) {
 }
 
 weir_source source_table(const weir_connector& of) {
-    return table_of(of.source);
+    return abi_table_of(of.source);
 }
 weir_sink sink_table(const weir_connector& of) {
-    return table_of(of.sink);
+    return abi_table_of(of.sink);
 }
 
 plugin_host::plugin_host(const task_setup& setup)

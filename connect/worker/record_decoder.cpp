@@ -19,8 +19,8 @@ bool is_utf8(std::string_view text) {
     return true;
 }
 
-std::unexpected<errors::failure> failed(errors::stage at, std::string class_name,
-                                        std::string reason) {
+std::unexpected<errors::failure> decoding_failure(errors::stage at, std::string class_name,
+                                                  std::string reason) {
     return std::unexpected(errors::failure{
         .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
 }
@@ -66,20 +66,25 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::trans
     const kafka::message& from, weir_record record) {
     using errors::stage;
     auto key = tools_.key->to_value(from.key, memory_, schemas_);
-    if (!key) return failed(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key)
+        return decoding_failure(stage::key_converter, component_.key_converter.name, key.error());
     auto value = tools_.value->to_value(from.value, memory_, schemas_);
     if (!value)
-        return failed(stage::value_converter, component_.value_converter.name, value.error());
+        return decoding_failure(stage::value_converter, component_.value_converter.name,
+                                value.error());
     record.key = *key;
     record.value = *value;
     auto kept = tools_.transform->apply(record, memory_);
-    if (!kept) return failed(stage::transformation, kept.error().transform, kept.error().reason);
+    if (!kept)
+        return decoding_failure(stage::transformation, kept.error().transform, kept.error().reason);
     if (!*kept) return std::nullopt;
     key = formed(record.key, *tools_.key, key_form_);
-    if (!key) return failed(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key)
+        return decoding_failure(stage::key_converter, component_.key_converter.name, key.error());
     value = formed(record.value, *tools_.value, value_form_);
     if (!value)
-        return failed(stage::value_converter, component_.value_converter.name, value.error());
+        return decoding_failure(stage::value_converter, component_.value_converter.name,
+                                value.error());
     record.key = *key;
     record.value = *value;
     return record;
@@ -96,10 +101,12 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::decod
     set_headers(from, record);
     if (tools_.transform) return transformed(from, record);
     const auto key = value_of(from.key, *tools_.key, key_form_);
-    if (!key) return failed(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key)
+        return decoding_failure(stage::key_converter, component_.key_converter.name, key.error());
     const auto value = value_of(from.value, *tools_.value, value_form_);
     if (!value)
-        return failed(stage::value_converter, component_.value_converter.name, value.error());
+        return decoding_failure(stage::value_converter, component_.value_converter.name,
+                                value.error());
     record.key = *key;
     record.value = *value;
     return record;

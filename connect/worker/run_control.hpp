@@ -15,6 +15,9 @@
 
 namespace weir::connect::worker {
 
+// How long a task without input waits before it looks at requests again.
+inline constexpr std::chrono::milliseconds idle_poll{100};
+
 // Why a run ended.
 struct run_end {
     core::end_kind how = core::end_kind::asked;

@@ -17,7 +17,6 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 constexpr std::size_t records_max_by_default = 8192;
-constexpr milliseconds idle_poll{100};
 constexpr std::int64_t idle_put_ms = 1000;
 
 bool ends_task(const call_end& call) {

@@ -17,7 +17,6 @@ namespace {
 
 using clock = std::chrono::steady_clock;
 
-constexpr milliseconds idle_poll{100};
 constexpr milliseconds paused_wait{1000};
 constexpr milliseconds positions_wait{5};
 // The least time from one small transaction, or one small batch, to the next (README.md).

@@ -18,7 +18,6 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 constexpr std::size_t poll_records_max = 4096;
-constexpr milliseconds idle_poll{100};
 // The least time between two commits while input trickles in.
 constexpr milliseconds commit_pace{5};
 // Beyond commit_interval. Readers wait this long for a worker that died and does not come back.

@@ -10,3 +10,7 @@ add_custom_target(weir_lint_inputs)
 add_dependencies(weir_lint_inputs weir_own_code weir_headers weir_protocol)
 # Runs last: tests/run.sh has started the same work in the background.
 weir_add_test(lint LABELS lint COMMAND nice tests/lint.py TIMEOUT 3000 PROPERTIES COST -1)
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  weir_add_test(code_size LABELS lint
+                COMMAND /usr/bin/python3 tests/tidy/code_size.py ${PROJECT_BINARY_DIR})
+endif()

@@ -181,12 +181,15 @@ def check_readmes(files, rules):
 
 
 def check_namespaces(files, _rules):
-    """A namespace is a folder: weir::broker::log in broker/log; a part of it may be left out."""
+    """A namespace is a folder: weir::broker::log in broker/log; a part of it may be left out. Each
+    of Kafka's tools has a namespace NAME_tool, so that several tools compile as one unit."""
     for path, text in files.items():
         if not is_cpp(path) or path.startswith(("tests/", "examples/", "broker/protocol/codegen/")):
             continue
         for found in re.finditer(r"^namespace weir([\w:]*) \{", text, re.M):
             inside = [part for part in found.group(1).split("::") if part]
+            if path.startswith("cli/tools/") and inside[-1].endswith("_tool"):
+                inside.pop()
             folders = path.split("/")[:-1]
             if not set(inside) <= set(folders) | {"detail", "tags"}:
                 yield path, line_at(text, found.start()), "namespace", (

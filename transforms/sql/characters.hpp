@@ -35,15 +35,4 @@ inline std::string_view first_character(std::string_view text) {
     return text.substr(0, byte_of_character(text, 1));
 }
 
-inline char32_t code_of(std::string_view character) {
-    if (character.empty()) return 0;
-    const auto first = static_cast<unsigned char>(character[0]);
-    if (first < 0x80) return first;
-    const int more = first >= 0xF0 ? 3 : first >= 0xE0 ? 2 : 1;
-    char32_t out = first & (0x3FU >> more);
-    for (std::size_t index = 1; index < character.size(); ++index)
-        out = out << 6 | (static_cast<unsigned char>(character[index]) & 0x3F);
-    return out;
-}
-
 }  // namespace weir::transforms::sql

@@ -45,20 +45,12 @@ std::vector<std::uint16_t> utf16_units(std::string_view text) {
     const auto valid = base::to_valid_utf8(text);
     std::vector<std::uint16_t> units;
     units.reserve(valid.size());
-    for (std::size_t at = 0; at < valid.size();) {
-        const auto first = static_cast<unsigned char>(valid[at]);
-        const std::size_t length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-        std::uint32_t point = length == 1 ? first : first & (0x7fU >> length);
-        for (std::size_t index = 1; index < length; ++index) {
-            point = point << 6 | (static_cast<unsigned char>(valid[at + index]) & 0x3fU);
-        }
-        at += length;
-        if (point < 0x10000) {
-            units.push_back(static_cast<std::uint16_t>(point));
-        } else {
-            units.push_back(static_cast<std::uint16_t>(0xd800 + ((point - 0x10000) >> 10)));
-            units.push_back(static_cast<std::uint16_t>(0xdc00 + ((point - 0x10000) & 0x3ff)));
-        }
+    for (std::string_view rest = valid; !rest.empty();) {
+        const auto character = rest.substr(0, base::front_sequence(rest).size);
+        base::for_each_utf16_unit(base::code_point(character), [&](std::uint32_t unit) {
+            units.push_back(static_cast<std::uint16_t>(unit));
+        });
+        rest.remove_prefix(character.size());
     }
     return units;
 }

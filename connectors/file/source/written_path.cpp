@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <optional>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connectors::file {
 namespace {
 
@@ -71,7 +73,7 @@ std::string without_dates(std::string_view text) {
         }
         if (const auto length = java_date_length(text.substr(at)); length > 0) {
             for (const char each : text.substr(at, length))
-                out += (each >= 'A' && each <= 'z' && each != '_') ? "[0-9]" : std::string(1, each);
+                out += base::is_letter(each) ? "[0-9]" : std::string(1, each);
             at += length - 1;
             continue;
         }

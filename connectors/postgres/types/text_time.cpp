@@ -13,9 +13,9 @@ constexpr std::int64_t second_us = 1'000'000;
 constexpr std::int64_t day_us = 86'400 * second_us;
 
 // Reads from the front of a text; each read says whether it could.
-class reader {
+class time_reader {
   public:
-    explicit reader(std::string_view text) : at_(text.data()), end_(at_ + text.size()) {}
+    explicit time_reader(std::string_view text) : at_(text.data()), end_(at_ + text.size()) {}
 
     bool is_done() const { return at_ == end_; }
     bool is(char what) const { return at_ != end_ && *at_ == what; }
@@ -45,13 +45,13 @@ class reader {
 };
 
 // A year of up to seven digits, as Postgres has them.
-bool read_date(reader& from, std::int64_t& year, std::int64_t& month, std::int64_t& day) {
+bool read_date(time_reader& from, std::int64_t& year, std::int64_t& month, std::int64_t& day) {
     return from.number(4, 7, year) && from.take('-') && from.number(2, 2, month) &&
            from.take('-') && from.number(2, 2, day) && month >= 1 && month <= 12 && day >= 1 &&
            day <= 31;
 }
 
-bool read_fraction(reader& from, std::int64_t& us) {
+bool read_fraction(time_reader& from, std::int64_t& us) {
     us = 0;
     if (!from.take('.')) return true;
     const auto before = from.rest().size();
@@ -61,7 +61,7 @@ bool read_fraction(reader& from, std::int64_t& us) {
     return true;
 }
 
-bool read_time(reader& from, std::int64_t& us) {
+bool read_time(time_reader& from, std::int64_t& us) {
     std::int64_t hour = 0;
     std::int64_t minute = 0;
     std::int64_t second = 0;
@@ -74,7 +74,7 @@ bool read_time(reader& from, std::int64_t& us) {
 }
 
 // "+02", "-03:30", "+00:19:32"
-bool read_offset(reader& from, std::int64_t& seconds) {
+bool read_offset(time_reader& from, std::int64_t& seconds) {
     seconds = 0;
     const bool west = from.is('-');
     if (!west && !from.is('+')) return true;
@@ -91,7 +91,7 @@ bool read_offset(reader& from, std::int64_t& seconds) {
 }
 
 // The end " BC", and nothing else; years count down from 1 BC, which is 0.
-bool read_era(reader& from, std::int64_t& year) {
+bool read_era(time_reader& from, std::int64_t& year) {
     if (from.take(" BC")) year = 1 - year;
     return from.is_done();
 }
@@ -130,7 +130,7 @@ std::optional<std::int64_t> infinity_of(std::string_view text) {
 
 std::optional<std::int64_t> parse_date(std::string_view text) {
     if (const auto infinity = infinity_of(text)) return infinity;
-    reader from(text);
+    time_reader from(text);
     std::int64_t year = 0;
     std::int64_t month = 0;
     std::int64_t day = 0;
@@ -139,14 +139,14 @@ std::optional<std::int64_t> parse_date(std::string_view text) {
 }
 
 std::optional<std::int64_t> parse_time(std::string_view text) {
-    reader from(text);
+    time_reader from(text);
     std::int64_t us = 0;
     if (!read_time(from, us) || !from.is_done()) return std::nullopt;
     return us;
 }
 
 std::optional<zoned_time> parse_zoned_time(std::string_view text) {
-    reader from(text);
+    time_reader from(text);
     zoned_time out;
     if (!read_time(from, out.local_us) || !read_offset(from, out.offset_s) || !from.is_done())
         return std::nullopt;
@@ -155,7 +155,7 @@ std::optional<zoned_time> parse_zoned_time(std::string_view text) {
 
 std::optional<std::int64_t> parse_timestamp(std::string_view text) {
     if (const auto infinity = infinity_of(text)) return infinity;
-    reader from(text);
+    time_reader from(text);
     std::int64_t year = 0;
     std::int64_t month = 0;
     std::int64_t day = 0;
@@ -175,7 +175,7 @@ std::optional<std::int64_t> parse_timestamp(std::string_view text) {
 
 std::optional<interval> parse_interval(std::string_view text) {
     interval out;
-    reader from(text);
+    time_reader from(text);
     while (!from.is_done()) {
         const bool negative = from.take('-');
         if (!negative) from.take('+');

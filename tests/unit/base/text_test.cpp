@@ -52,6 +52,10 @@ TEST(utf8, encodes_the_first_and_last_character_of_each_length) {
         append_utf8(text, code);
     EXPECT_EQ(text, "\x7f\u0080\u07ff\u0800\uffff\U00010000\U0010ffff");
     EXPECT_EQ(join_surrogates(0xdbff, 0xdfff), 0x10ffffU);
+    std::vector<std::uint32_t> units;
+    for (const auto* character : {"a", "\u07ff", "\uffff", "\U0010ffff"})
+        for_each_utf16_unit(code_point(character), [&](auto unit) { units.push_back(unit); });
+    EXPECT_THAT(units, testing::ElementsAre(0x61, 0x7ff, 0xffff, 0xdbff, 0xdfff));
     EXPECT_FALSE(join_surrogates(0xdc00, 0xdc00) || join_surrogates(0xd800, 0xe000));
 }
 

@@ -90,7 +90,8 @@ std::string_view folded(std::string_view text, connect::data::arena& memory) {
     reused<std::string> out;
     while (!text.empty()) {
         const auto character = first_character(text);
-        base::append_utf8(out, static_cast<std::uint32_t>(towlower_l(code_of(character), unicode)));
+        base::append_utf8(
+            out, static_cast<std::uint32_t>(towlower_l(base::code_point(character), unicode)));
         text.remove_prefix(character.size());
     }
     return memory.copy(out);

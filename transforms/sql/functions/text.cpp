@@ -69,7 +69,8 @@ bool change_case(call_context& in, const datum* of, datum& result) {
     reused<std::string> out;
     for (auto rest = text; !rest.empty();) {
         const auto character = first_character(rest);
-        base::append_utf8(out, static_cast<std::uint32_t>(Change(code_of(character), unicode())));
+        base::append_utf8(
+            out, static_cast<std::uint32_t>(Change(base::code_point(character), unicode())));
         rest.remove_prefix(character.size());
     }
     return give_text(in, out, result);
@@ -80,7 +81,7 @@ bool capitalize(call_context& in, const datum* of, datum& result) {
     bool is_within = false;
     for (auto rest = of[0].text(); !rest.empty();) {
         const auto character = first_character(rest);
-        const auto code = static_cast<wint_t>(code_of(character));
+        const auto code = static_cast<wint_t>(base::code_point(character));
         const auto changed = is_within ? towlower_l(code, unicode()) : towupper_l(code, unicode());
         base::append_utf8(out, static_cast<std::uint32_t>(changed));
         is_within = iswalnum_l(code, unicode()) != 0;
@@ -290,7 +291,7 @@ bool reverse(call_context& in, const datum* of, datum& result) {
 }
 
 bool code_of_first(call_context&, const datum* of, datum& result) {
-    result.integer = static_cast<std::int64_t>(code_of(first_character(of[0].text())));
+    result.integer = static_cast<std::int64_t>(base::code_point(first_character(of[0].text())));
     return true;
 }
 bool character_of(call_context& in, const datum* of, datum& result) {

@@ -4,33 +4,19 @@
 #include <array>
 
 #include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::size_t topic_size_max = 249;  // Kafka's
 
-// A character of UTF-8 off the front; a byte where it is none.
+// Removes the first character, or the first byte if it is not UTF-8.
 std::uint32_t take_point(std::string_view& text) {
-    const auto byte = [&text](std::size_t at) {
-        return static_cast<std::uint32_t>(static_cast<unsigned char>(text[at]));
-    };
-    const auto first = byte(0);
-    std::size_t size = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
-    if (size > text.size()) size = 1;
-    auto out = size == 1 ? first : first & (0x7fU >> size);
-    for (std::size_t at = 1; at < size; ++at)
-        out = out << 6U | (byte(at) & 0x3fU);
-    text.remove_prefix(size);
-    return out;
-}
-
-// Calls `use` with each unit of the character in UTF-16.
-template <class Use>
-void each_unit(std::uint32_t point, const Use& use) {
-    if (point < 0x10000) return use(point);
-    use(0xd800 + ((point - 0x10000) >> 10U));
-    use(0xdc00 + ((point - 0x10000) & 0x3ffU));
+    const auto front = base::front_sequence(text);
+    const auto character = text.substr(0, front.valid ? front.size : 1);
+    text.remove_prefix(character.size());
+    return base::code_point(character);
 }
 
 void add_unit(std::uint32_t unit, std::string& out) {
@@ -90,7 +76,7 @@ std::string topic_name(std::string_view name, const event_options& by) {
             name.remove_prefix(1);
             continue;
         }
-        each_unit(take_point(name), [&](std::uint32_t unit) {
+        base::for_each_utf16_unit(take_point(name), [&](std::uint32_t unit) {
             if (unicode) return add_topic_unit(unit, out);
             out += '_';
         });
@@ -133,7 +119,7 @@ std::string adjusted_name(std::string_view name, name_adjustment mode) {
         if (!unicode) {
             out += '_';
         } else {
-            each_unit(point, [&out](std::uint32_t unit) { add_unit(unit, out); });
+            base::for_each_utf16_unit(point, [&out](std::uint32_t unit) { add_unit(unit, out); });
         }
     }
     return out;

@@ -3,16 +3,10 @@
 #include <algorithm>
 
 namespace weir::connectors::postgres {
-namespace {
-
-std::string in_quotes(std::string_view name) {
-    return connection::identifier(name);
-}
-
-}  // namespace
 
 std::string create_slot(const slot_settings& slot, std::int32_t server_version, bool exported) {
-    auto out = "CREATE_REPLICATION_SLOT " + in_quotes(slot.name) + " LOGICAL pgoutput ";
+    auto out =
+        "CREATE_REPLICATION_SLOT " + connection::identifier(slot.name) + " LOGICAL pgoutput ";
     if (server_version < 150000) return out + (exported ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT");
     out += exported ? "(SNAPSHOT 'export'" : "(SNAPSHOT 'nothing'";
     if (slot.failover && server_version >= 170000) out += ", FAILOVER";
@@ -20,7 +14,8 @@ std::string create_slot(const slot_settings& slot, std::int32_t server_version, 
 }
 
 std::string create_slot_for_reading(std::string_view name, std::int32_t server_version) {
-    return "CREATE_REPLICATION_SLOT " + in_quotes(name) + " TEMPORARY LOGICAL pgoutput " +
+    return "CREATE_REPLICATION_SLOT " + connection::identifier(name) +
+           " TEMPORARY LOGICAL pgoutput " +
            (server_version < 150000 ? "EXPORT_SNAPSHOT" : "(SNAPSHOT 'export')");
 }
 
@@ -35,7 +30,7 @@ std::string start_replication(const source_settings& settings, std::int32_t serv
                           : server_version >= 150000 ? "3"
                           : server_version >= 140000 ? "2"
                                                      : "1"},
-        {"publication_names", in_quotes(publication)}};
+        {"publication_names", connection::identifier(publication)}};
     if (server_version >= 140000) {
         parameters.emplace_back("streaming", "on");
         parameters.emplace_back("messages", "true");
@@ -49,11 +44,12 @@ std::string start_replication(const source_settings& settings, std::int32_t serv
             known->second = value;
         }
     }
-    std::string out = "START_REPLICATION SLOT " + in_quotes(settings.slot.name) + " LOGICAL " +
-                      to_text(from) + " (";
+    std::string out = "START_REPLICATION SLOT " + connection::identifier(settings.slot.name) +
+                      " LOGICAL " + to_text(from) + " (";
     for (std::size_t index = 0; index < parameters.size(); ++index) {
         const auto& [name, value] = parameters[index];
-        out += (index > 0 ? ", " : "") + in_quotes(name) + " " + connection::literal(value);
+        out += (index > 0 ? ", " : "") + connection::identifier(name) + " " +
+               connection::literal(value);
     }
     return out + ")";
 }

@@ -26,10 +26,6 @@ database_error stopped() {
     return {.sqlstate = {}, .text = "stopped", .retriable = true};
 }
 
-std::string number_of(std::uint64_t number) {
-    return std::to_string(number);
-}
-
 std::vector<oid> types_of(const std::vector<std::string>& key, const relation& in) {
     std::vector<oid> out;
     for (const auto& each : in.columns) {
@@ -211,7 +207,7 @@ database_result<void> chunk_reader::open() {
     }
     // Whether their watermarks were written is not known; a second one does nothing.
     for (const auto number : unsure) {
-        if (auto written = emit(number_of(number)); !written)
+        if (auto written = emit(std::to_string(number)); !written)
             return std::unexpected(written.error());
     }
     return {};
@@ -308,7 +304,7 @@ database_result<void> chunk_reader::prepare() {
 
 database_result<bool> chunk_reader::write_low() {
     const auto number = ++number_;
-    auto transaction = emit("low:" + number_of(number));
+    auto transaction = emit("low:" + std::to_string(number));
     if (!transaction) return std::unexpected(transaction.error());
     {
         std::unique_lock lock(mutex_);
@@ -442,7 +438,7 @@ database_result<void> chunk_reader::write_high(table_chunk chunk) {
         ready_.push_back(std::move(chunk));
     }
     if (ends_table) table_.reset();
-    const auto written = emit(number_of(number));
+    const auto written = emit(std::to_string(number));
     return written ? database_result<void>() : std::unexpected(written.error());
 }
 
