@@ -4,8 +4,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-# The first build takes about a CPU minute for each 0.8 MB.
-BYTES_MAX = 11_000_000
+# The first build takes about a CPU minute for each 0.9 MB, and may take 14 minutes.
+BYTES_MAX = 12_500_000
 
 build = Path(sys.argv[1])
 # Ninja lists the current objects; the directory may also hold those of earlier unity groups.
