@@ -1,6 +1,5 @@
 #include "connect/http/client/client.hpp"
 
-#include <curl/curl.h>
 #include <netdb.h>
 #include <sys/socket.h>
 
@@ -18,6 +17,7 @@
 #include "base/text/ascii.hpp"
 #include "base/time/attempts.hpp"
 #include "base/time/clock.hpp"
+#include "connect/http/client/libcurl.hpp"
 #include "connect/http/client/trust_store.hpp"
 
 namespace weir::connect::http::client {
@@ -33,13 +33,13 @@ constexpr std::int64_t never = INT64_MAX;
 
 template <auto Free>
 struct freed_by {
-    void operator()(auto* pointer) const { Free(pointer); }
+    void operator()(auto* pointer) const { ((*libcurl()).*Free)(pointer); }
 };
-using easy_handle = std::unique_ptr<CURL, freed_by<curl_easy_cleanup>>;
-using text_list = std::unique_ptr<curl_slist, freed_by<curl_slist_free_all>>;
+using easy_handle = std::unique_ptr<CURL, freed_by<&libcurl_functions::easy_cleanup>>;
+using text_list = std::unique_ptr<curl_slist, freed_by<&libcurl_functions::slist_free_all>>;
 
 void append(text_list& list, const std::string& text) {
-    auto* head = curl_slist_append(list.get(), text.c_str());
+    auto* head = libcurl()->slist_append(list.get(), text.c_str());
     if (!list) list.reset(head);
 }
 
@@ -79,7 +79,7 @@ struct attempt {
 
 // A request in progress. It is reused with its handle for later requests.
 struct transfer {
-    easy_handle easy{curl_easy_init()};
+    easy_handle easy{libcurl()->easy_init()};
     const client_options* options = nullptr;
     trust_store* trust = nullptr;
     request what;  // a redirect changes `to`
@@ -97,16 +97,16 @@ struct transfer {
 
     template <class Value>
     void set(CURLoption option, Value value) {
-        curl_easy_setopt(easy.get(), option, value);
+        libcurl()->easy_setopt(easy.get(), option, value);
     }
     int info(CURLINFO name) const {
         long value = 0;
-        curl_easy_getinfo(easy.get(), name, &value);
+        libcurl()->easy_getinfo(easy.get(), name, &value);
         return static_cast<int>(value);
     }
     std::string header(const char* name) const {
         curl_header* found = nullptr;
-        const auto code = curl_easy_header(easy.get(), name, 0, CURLH_HEADER, -1, &found);
+        const auto code = libcurl()->easy_header(easy.get(), name, 0, CURLH_HEADER, -1, &found);
         return code == CURLHE_OK ? found->value : "";
     }
 };
@@ -286,7 +286,7 @@ std::string cause_of(const transfer& self, CURLcode code) {
     }
     if (const int status = self.info(CURLINFO_HTTP_CONNECTCODE); status >= 300)
         return "the proxy responded with HTTP " + std::to_string(status);
-    std::string detail = self.error[0] != '\0' ? self.error.data() : curl_easy_strerror(code);
+    std::string detail = self.error[0] != '\0' ? self.error.data() : libcurl()->easy_strerror(code);
     if (code != CURLE_PEER_FAILED_VERIFICATION) return detail;
     return "certificate verify failed (" + detail + ")";
 }
@@ -354,7 +354,8 @@ struct client::state {
     client_options options;
     trust_store trust;
     std::map<std::string, route> routes;  // by origin
-    std::unique_ptr<CURLM, freed_by<curl_multi_cleanup>> multi{curl_multi_init()};
+    std::unique_ptr<CURLM, freed_by<&libcurl_functions::multi_cleanup>> multi{
+        libcurl()->multi_init()};
     std::deque<transfer> transfers;
     std::vector<transfer*> active;
     std::vector<transfer*> spare;
@@ -401,7 +402,7 @@ void client::state::begin_attempt(transfer& self, attempt next) {
     self.error[0] = '\0';
     self.set(CURLOPT_FRESH_CONNECT, self.current.kind == attempt_kind::reuse ? 0L : 1L);
     self.set(CURLOPT_FORBID_REUSE, 0L);
-    if (curl_multi_add_handle(multi.get(), self.easy.get()) == CURLM_OK) return;
+    if (libcurl()->multi_add_handle(multi.get(), self.easy.get()) == CURLM_OK) return;
     self.current.got.failure = self.current.got.cause = "libcurl cannot start the request";
     finish(self);
 }
@@ -467,18 +468,18 @@ void client::state::finish(transfer& self) {
 void client::state::cancel(transfer& self) {
     // libcurl would keep an HTTP/2 connection, which may be dead.
     self.set(CURLOPT_FORBID_REUSE, 1L);
-    curl_multi_remove_handle(multi.get(), self.easy.get());
+    libcurl()->multi_remove_handle(multi.get(), self.easy.get());
 }
 
 // Does all that is possible without waiting. Returns the earliest deadline.
 std::int64_t client::state::work() {
     int count = 0;
-    curl_multi_perform(multi.get(), &count);
-    while (const auto* message = curl_multi_info_read(multi.get(), &count)) {
+    libcurl()->multi_perform(multi.get(), &count);
+    while (const auto* message = libcurl()->multi_info_read(multi.get(), &count)) {
         transfer* self = nullptr;
-        curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &self);
+        libcurl()->easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &self);
         const auto code = message->data.result;
-        curl_multi_remove_handle(multi.get(), self->easy.get());
+        libcurl()->multi_remove_handle(multi.get(), self->easy.get());
         end_attempt(*self, code);
     }
     const auto now = base::steady_ms();
@@ -501,15 +502,15 @@ client::~client() {
 }
 
 std::expected<std::unique_ptr<client>, std::string> client::make(client_options options) {
-    static const auto started = curl_global_init(CURL_GLOBAL_DEFAULT);
-    auto made = started == CURLE_OK ? std::make_unique<state>() : nullptr;
-    if (!made || !made->multi) return std::unexpected("cannot initialize libcurl");
+    if (!libcurl()) return std::unexpected(libcurl().error());
+    auto made = std::make_unique<state>();
+    if (!made->multi) return std::unexpected("cannot initialize libcurl");
     auto trust = trust_store::open(options);
     if (!trust) return std::unexpected(trust.error());
     made->trust = std::move(*trust);
     made->options = std::move(options);
-    curl_multi_setopt(made->multi.get(), CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING});
-    curl_multi_setopt(made->multi.get(), CURLMOPT_MAXCONNECTS, kept_connections_max);
+    libcurl()->multi_setopt(made->multi.get(), CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING});
+    libcurl()->multi_setopt(made->multi.get(), CURLMOPT_MAXCONNECTS, kept_connections_max);
     return std::unique_ptr<client>(new client(std::move(made)));
 }
 
@@ -536,7 +537,7 @@ const std::vector<answer>& client::wait(std::int64_t timeout_ms) {
         const auto now = base::steady_ms();
         if (!state.arrived.empty() || state.is_interrupted || now >= end_ms) break;
         const auto pause_ms = static_cast<int>(std::max<std::int64_t>(wake_ms - now, 0));
-        curl_multi_poll(state.multi.get(), nullptr, 0, pause_ms, nullptr);
+        libcurl()->multi_poll(state.multi.get(), nullptr, 0, pause_ms, nullptr);
     }
     state.is_interrupted = false;
     state.given.clear();
@@ -554,7 +555,7 @@ void client::abandon() {
 
 void client::interrupt() {
     state_->is_interrupted = true;
-    curl_multi_wakeup(state_->multi.get());
+    libcurl()->multi_wakeup(state_->multi.get());
 }
 
 }  // namespace weir::connect::http::client
