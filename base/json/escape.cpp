@@ -25,7 +25,7 @@ std::optional<std::uint32_t> code_unit(std::string_view raw) {
 }
 
 // Resolves escapes up to the first invalid one, which stays in `raw`. Returns the output's end.
-char* unescape_prefix(std::string_view& raw, char* out) {
+char* unescape_prefix(std::string_view& raw, char* out, lone_surrogate policy) {
     while (true) {
         const auto plain = raw.substr(0, raw.find('\\'));
         out = std::ranges::copy(plain, out).out;
@@ -38,10 +38,12 @@ char* unescape_prefix(std::string_view& raw, char* out) {
         }
         const auto first = code_unit(raw);
         if (!first) return out;
-        raw.remove_prefix(escape_size_max);
-        const auto pair = join_surrogates(*first, code_unit(raw).value_or(0));
-        if (pair) raw.remove_prefix(escape_size_max);
-        out = write_utf8(pair.value_or(is_surrogate(*first) ? 0xfffd : *first), out);
+        const auto second = code_unit(raw.substr(escape_size_max));
+        const auto pair = join_surrogates(*first, second.value_or(0));
+        const bool is_lone = !pair && is_surrogate(*first);
+        if (is_lone && policy == lone_surrogate::reject) return out;
+        raw.remove_prefix((pair ? 2 : 1) * escape_size_max);
+        out = write_utf8(pair.value_or(is_lone ? 0xfffd : *first), out);
     }
 }
 
@@ -106,15 +108,15 @@ bool is_string_content(std::string_view raw) {
 }
 
 std::optional<std::size_t> unescape(std::string_view raw, char* out) {
-    const char* end = unescape_prefix(raw, out);
+    const char* end = unescape_prefix(raw, out, lone_surrogate::replace);
     if (!raw.empty()) return std::nullopt;
     return static_cast<std::size_t>(end - out);
 }
 
-bool append_unescaped(std::string& out, std::string_view raw) {
+bool append_unescaped(std::string& out, std::string_view raw, lone_surrogate policy) {
     const auto begin = out.size();
     out.resize(begin + raw.size());
-    const char* end = unescape_prefix(raw, out.data() + begin);
+    const char* end = unescape_prefix(raw, out.data() + begin, policy);
     out.resize(static_cast<std::size_t>(end - out.data()));
     return raw.empty();
 }

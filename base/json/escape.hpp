@@ -17,6 +17,9 @@ enum class escape_style : std::uint8_t {
     numeric,   // \u000a and \u001f
 };
 
+// Half of a surrogate pair is not a character. It becomes U+FFFD, or counts as an invalid escape.
+enum class lone_surrogate : std::uint8_t { replace, reject };
+
 inline constexpr std::size_t escape_size_max = 6;
 
 // The size of the prefix that needs no escape. Examines eight bytes at once.
@@ -54,10 +57,11 @@ std::string quoted(std::string_view text, escape_style style = escape_style::sta
 std::size_t escape_size(std::string_view raw);
 // Whether it has only valid escapes, and no bare quote or control character.
 bool is_string_content(std::string_view raw);
-// Writes at most raw.size() bytes and returns their number; nothing if an escape is invalid. A lone
-// surrogate becomes U+FFFD.
+// Writes at most raw.size() bytes and returns their number; nothing if an escape is invalid. Lone
+// surrogates are replaced.
 std::optional<std::size_t> unescape(std::string_view raw, char* out);
 // Stops at the first invalid escape and returns false.
-bool append_unescaped(std::string& out, std::string_view raw);
+bool append_unescaped(std::string& out, std::string_view raw,
+                      lone_surrogate policy = lone_surrogate::replace);
 
 }  // namespace weir::base::json

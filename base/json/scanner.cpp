@@ -29,7 +29,7 @@ std::optional<std::string_view> scanner::name() {
 
 std::optional<std::string_view> scanner::value() {
     peek();
-    const char* begin = rest_.data();
+    const auto text = rest_;
     std::string closers;  // of the objects and arrays that are open
     while (true) {
         const char first = peek();
@@ -46,7 +46,7 @@ std::optional<std::string_view> scanner::value() {
         }
         while (!closers.empty() && take(closers.back()))
             closers.pop_back();
-        if (closers.empty()) return std::string_view(begin, rest_.data());
+        if (closers.empty()) return text.substr(0, text.size() - rest_.size());
         if (!take(',') || (closers.back() == '}' && !name())) return std::nullopt;
     }
 }

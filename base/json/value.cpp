@@ -33,18 +33,20 @@ std::string real_text(double number) {
 }
 
 // Stored position keys are compared as text, so a number has one spelling: as an integer of 64
-// bits, or else as a double. Nothing if it is beyond the range of a double.
+// bits, or else as a double. Nothing if it is too large for a double.
 std::optional<std::string> canonical_number(std::string_view text) {
     if (text == "-0") return "0";
     if (parse_number<std::int64_t>(text) || parse_number<std::uint64_t>(text))
         return std::string(text);
     const auto number = parse_number<double>(text);
-    return number ? std::optional(real_text(*number)) : std::nullopt;
+    if (number) return real_text(*number);
+    if (!text.contains("e-") && !text.contains("E-")) return std::nullopt;
+    return real_text(text.starts_with('-') ? -0.0 : 0.0);
 }
 
-std::string unescaped(std::string_view raw) {
+std::optional<std::string> unescaped(std::string_view raw) {
     std::string out;
-    append_unescaped(out, raw);
+    if (!append_unescaped(out, raw, lone_surrogate::reject)) return std::nullopt;
     return out;
 }
 
@@ -76,7 +78,9 @@ class value::parser {
         into.kind_ = kind::object;
         std::map<std::string, std::size_t> places;
         return in_.members([&](std::string_view raw) {
-            const auto place = places.try_emplace(unescaped(raw), into.members_.size()).first;
+            const auto name = unescaped(raw);
+            if (!name) return false;
+            const auto place = places.try_emplace(*name, into.members_.size()).first;
             if (place->second == into.members_.size()) into.members_.emplace_back();
             auto& added = into.members_[place->second];
             added = {.name = place->first, .content = {}};
@@ -88,7 +92,9 @@ class value::parser {
         const auto text = in_.value();
         if (!text) return false;
         if (text->starts_with('"')) {
-            into = unescaped(text->substr(1, text->size() - 2));
+            auto content = unescaped(text->substr(1, text->size() - 2));
+            if (!content) return false;
+            into = std::move(*content);
         } else if (text == "true" || text == "false") {
             into = text == "true";
         } else if (text != "null") {

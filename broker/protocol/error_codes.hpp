@@ -12,7 +12,7 @@
 namespace weir::broker {
 
 enum class error_code : std::int16_t {
-#define X(code, name, retriable) name = code,
+#define X(code, name, retriable) name = (code),
 #include "broker/protocol/error_codes.tbl"
 #undef X
 };

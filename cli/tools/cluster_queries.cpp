@@ -193,6 +193,7 @@ tool_result<std::vector<listed_group>> list_groups(admin_client& client) {
         }
     }
     std::vector<listed_group> groups;
+    groups.reserve(by_id.size());
     for (auto& [id, group] : by_id)
         groups.push_back(std::move(group));
     java::sort_as_hash_map(groups, [](const listed_group& each) { return java::hash_of(each.id); });

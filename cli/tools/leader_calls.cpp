@@ -134,6 +134,7 @@ partition_numbers ask_leaders(admin_client& client, const std::vector<topic_part
 partition_numbers list_offsets(admin_client& client,
                                const std::map<topic_partition, std::int64_t>& timestamps) {
     std::vector<topic_partition> partitions;
+    partitions.reserve(timestamps.size());
     for (const auto& [which, timestamp] : timestamps)
         partitions.push_back(which);
     return ask_leaders(

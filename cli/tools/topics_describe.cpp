@@ -179,6 +179,7 @@ tool_result<reassignments> ask_reassignments(admin_client& client,
 tool_result<void> print_all(admin_client& client, const command_line& line,
                             std::vector<topic_description> topics) {
     std::vector<config_resource> resources;
+    resources.reserve(topics.size());
     for (const auto& each : topics)
         resources.push_back({.kind = resource_kind::topic, .name = each.name});
     const auto configs = describe_configs(client, resources);

@@ -39,7 +39,7 @@ class arena {
         return {static_cast<T*>(take(count * sizeof(T), alignof(T))), count};
     }
     std::string_view copy(std::string_view text) {
-        if (text.empty()) return {"", 0};
+        if (text.empty()) return "";
         auto* to = take_text(text.size());
         std::memcpy(to, text.data(), text.size());
         return {to, text.size()};

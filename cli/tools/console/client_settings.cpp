@@ -124,6 +124,7 @@ tool_result<void> check_bootstrap(const std::optional<std::string>& servers) {
 
 tool_result<void> check_client(const properties& settings, std::string_view who) {
     std::vector<std::string_view> codecs;
+    codecs.reserve(compression::codec_count);
     for (int each = 0; each < compression::codec_count; ++each)
         codecs.push_back(compression::codec_name(static_cast<compression::codec>(each)));
     const auto codec = settings.get("compression.type");

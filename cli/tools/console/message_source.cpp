@@ -55,11 +55,9 @@ void message_source::on_problem(const consumer::problem& what) {
     switch (error.kind) {
         case client_errc::unknown_topic:
         case client_errc::unknown_partition:
-            // Looked for again.
-            return;
         case client_errc::unreachable:
         case client_errc::timed_out:
-            return;
+            return;  // retried
         case client_errc::fatal:
             fatal_ = exception_of(error);
             return;

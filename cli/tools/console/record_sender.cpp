@@ -177,6 +177,7 @@ tool_result<void> record_sender::queue(const connect::kafka::record& record, std
 
 tool_result<void> record_sender::send(const read_record& record) {
     std::vector<connect::kafka::header> headers;
+    headers.reserve(record.headers.size());
     for (const auto& each : record.headers)
         headers.push_back({.key = each.key, .value = bytes_of(each.value)});
     const connect::kafka::record out{.topic = to_.topic,

@@ -88,6 +88,7 @@ void print_quota(const quota_entry& entry) {
                                          : fmt::format("the default {}", type.text));
     }
     std::vector<std::string> values;
+    values.reserve(entry.values.size());
     for (const auto& each : entry.values)
         values.push_back(fmt::format("{}={}", each.key, java::double_text(each.value)));
     fmt::print("Quota configs for {} are {}\n", join(who, ", "), join(values, ", "));
@@ -110,6 +111,7 @@ tool_result<void> describe_credentials(admin_client& client, const entities& nam
     for (const auto& user : (*reply)->results) {
         if (user.error_code == error_code::resource_not_found) continue;
         std::vector<std::string> credentials;
+        credentials.reserve(user.credential_infos.size());
         for (const auto& each : user.credential_infos) {
             credentials.push_back(
                 fmt::format("{}=iterations={}", mechanism_name(each.mechanism), each.iterations));

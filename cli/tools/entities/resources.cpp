@@ -56,7 +56,7 @@ const kind& kind_of(const entities& named) {
 }
 
 std::string_view source_name(std::int8_t source) {
-    const auto index = static_cast<std::size_t>(source);
+    const auto index = static_cast<std::uint8_t>(source);
     return index < std::size(sources) ? sources[index] : sources[0];
 }
 
@@ -186,6 +186,7 @@ tool_result<void> print(admin_client& client, const entities& named, const std::
     for (const auto& each : entries) {
         if (!all && source != 0 && each.config_source != source) continue;
         std::vector<std::string> synonyms;
+        synonyms.reserve(each.synonyms.size());
         for (const auto& synonym : each.synonyms) {
             synonyms.push_back(fmt::format("{}:{}={}", source_name(synonym.source), synonym.name,
                                            synonym.value.value_or("null")));

@@ -19,6 +19,7 @@ std::string assignment_text(const std::vector<topic_partition>& assignment) {
     for (const auto& each : assignment)
         by_topic[each.topic].insert(each.partition);
     std::vector<std::string> topics;
+    topics.reserve(by_topic.size());
     for (const auto& [topic, partitions] : by_topic)
         topics.push_back(fmt::format("{}:{}", topic, join(partitions, ",")));
     std::ranges::sort(topics);

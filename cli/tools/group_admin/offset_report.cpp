@@ -84,6 +84,7 @@ tool_result<std::vector<offset_row>> offset_rows(admin_client& client,
     const committed_map committed(fetched->begin(), fetched->end());
     // Those with most partitions first.
     std::vector<std::pair<std::size_t, std::size_t>> order;
+    order.reserve(group.members.size());
     for (std::size_t at = 0; at < group.members.size(); ++at)
         order.emplace_back(group.members[at].assignment.size(), at);
     std::ranges::sort(order, [](const auto& a, const auto& b) {

@@ -95,7 +95,7 @@ std::string file_text(std::string_view path) {
 }
 
 std::string absolute_path(std::string_view path) {
-    const auto text = file_text(path);
+    auto text = file_text(path);
     if (text.starts_with('/')) return text;
     std::error_code ignored;
     return file_text(std::filesystem::current_path(ignored).string() + "/" + text);

@@ -80,7 +80,7 @@ void append_json_at(std::string& out, const weir_value& from, int depth);
 // A struct's or map's pairs.
 void append_object(std::string& out, const weir_value& from, int depth) {
     out += '{';
-    for (std::uint32_t index = 0; index < from.count; ++index) {
+    for (std::size_t index = 0; index < from.count; ++index) {
         if (index > 0) out += ',';
         if (from.kind == WEIR_STRUCT) {
             const auto& name = from.schema->fields[index].name;

@@ -17,7 +17,7 @@ bool json_line::read(std::string_view line) {
     const bool is_object = from.members([&](std::string_view name) {
         const auto value = from.value();
         if (!value) return false;
-        const std::string_view whole(name.data() - 1, from.rest().data());
+        const std::string_view whole(name.begin() - 1, value->end());
         members_.push_back({.name = name, .value = *value, .whole = whole});
         has_own_ = has_own_ || std::ranges::find(own_, name) != own_.end();
         return true;

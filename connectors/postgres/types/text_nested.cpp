@@ -161,7 +161,8 @@ std::optional<std::span<const hstore_pair>> parse_hstore(std::string_view text, 
     while (skip_spaces(text, at)) {
         if (used == pairs.size() || !read_pair(text, at, memory, pairs[used])) return std::nullopt;
         ++used;
-        if (at < text.size() && text[at++] != ',') return std::nullopt;
+        if (at >= text.size()) break;
+        if (text[at++] != ',') return std::nullopt;
     }
     return std::span<const hstore_pair>(pairs.first(used));
 }
@@ -180,8 +181,7 @@ std::string_view json_of(std::span<const hstore_pair> pairs, arena& memory) {
         if (each.value) {
             out = write_json_string(*each.value, out);
         } else {
-            std::memcpy(out, "null", 4);
-            out += 4;
+            out = std::ranges::copy(std::string_view("null"), out).out;
         }
     }
     *out++ = '}';

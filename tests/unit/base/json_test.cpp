@@ -69,6 +69,8 @@ TEST(json_value, has_one_spelling_for_a_position_key) {
     EXPECT_EQ(compact("[18446744073709551615,18446744073709551616]"),
               "[18446744073709551615,1.8446744073709552e+19]");
     EXPECT_EQ(compact("1e999"), "invalid");
+    EXPECT_EQ(compact("1e-999"), "0.0");
+    EXPECT_EQ(compact(R"("\ud800")"), "invalid");
     EXPECT_EQ(value::of_real(1).dump(), "1.0");
 }
 

@@ -64,7 +64,7 @@ consumer_group& group_core::loaded_consumer(const std::string& id) {
 
 // The records of a group that went from one protocol to the other end with tombstones.
 template <class Stored>
-void group_core::load_consumer(Stored stored) {
+void group_core::load_consumer(Stored stored) {  // NOLINT(performance-unnecessary-value-param)
     if (stored.value) {
         loaded_consumer(stored.group).load(std::move(stored));
         return;

@@ -50,9 +50,8 @@ TEST(number_text, numbers_are_parsed_as_java_parses_them) {
 TEST(decimal, decimals_are_those_of_java) {
     arena memory;
     for (const auto* same : {"0", "12.34", "-0.05", "123456789012345678901234567890.123",
-                             "-170141183460469231731687303"
-                             "715884105728",
-                             "0.000001", "1E-7", "1E+3", "1.5E+10", "-1.23E-20"}) {
+                             "-170141183460469231731687303715884105728", "0.000001", "1E-7", "1E+3",
+                             "1.5E+10", "-1.23E-20"}) {
         const auto made = parse_decimal(same, memory);
         ASSERT_TRUE(made.has_value()) << same;
         EXPECT_EQ(decimal_text(*made), same);
