@@ -165,13 +165,16 @@ TEST_F(sinks, that_ask_for_a_restart_get_their_records_again) {
     const auto stage = recording_stage_of("renewed");
     stage->interfere = [&stage]() -> std::optional<sdk::outcome> {
         const std::lock_guard lock(stage->mutex);
-        if (stage->partitions.size() > 1) return std::nullopt;
+        // Only during the first assignment: a restart before it would race with joining the group.
+        if (stage->partitions.size() != 1) return std::nullopt;
         return sdk::restart("taken over");
     };
     const auto running = make_worker();
     ASSERT_TRUE(running->start(sink("renewed", {"in"}), recording_connector()).has_value());
     ASSERT_TRUE(eventually([&] { return stage->count() == 5; }));
     EXPECT_EQ(values(*stage), numbers(5));
+    const std::lock_guard lock(stage->mutex);
+    EXPECT_EQ(std::ranges::count(stage->partitions, "+in-0"), 2);
 }
 
 TEST_F(sinks, are_well_again_when_a_call_without_records_succeeds) {
