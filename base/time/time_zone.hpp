@@ -30,8 +30,8 @@ class time_zone {
         std::int32_t offset_s = 0;
     };
     period at(std::int64_t time_s) const;
-    // When a clock there shows `local_s`, counted as if it were UTC. A time that it shows twice is
-    // the later one; one that it never shows is counted with the offset before.
+    // Converts local time to UTC. An ambiguous time gives the later result. A time that a change of
+    // the clocks skips uses the offset before the change.
     std::int64_t time_of(std::int64_t local_s) const;
 
   private:

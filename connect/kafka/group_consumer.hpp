@@ -20,8 +20,8 @@ struct group_events {
 
 class group_consumer {
   public:
-    // `options` with group.id; commits of its own are turned off. `reader` selects the client that
-    // fetches the records.
+    // `options` must set group.id. Automatic commits are turned off. `reader` selects the client
+    // that fetches the records.
     static client_result<std::unique_ptr<group_consumer>> create(client_options options,
                                                                  group_events events,
                                                                  client_choice reader);

@@ -1,8 +1,8 @@
 // admin_core: sends one request at a time, to any broker or to a given one. It resends a request
 // whose link closes, until the caller starts another call. Pure.
 //
-// It never refreshes metadata, so it stays with the bootstrap server that answered. A broker from
-// the metadata might be the one that has just failed.
+// It never refreshes metadata, so it stays with the bootstrap server that answered. The metadata
+// could still list a broker that has just failed.
 #pragma once
 
 #include <optional>

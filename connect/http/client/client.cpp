@@ -234,7 +234,7 @@ text_list header_list(const request& what) {
     for (std::size_t index = 0; index < what.headers.size(); ++index) {
         const auto& name = what.headers[index].first;
         if (is_among(name, index + 1)) continue;
-        // For libcurl, "Name;" is an empty header and "Name:" removes one of its own.
+        // libcurl sends "Name;" as an empty header; "Name:" suppresses its default header.
         const auto value = base::trim(what.headers[index].second, base::blanks);
         append(list, line.assign(name).append(value.empty() ? ";" : ": ").append(value));
     }

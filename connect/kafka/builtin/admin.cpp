@@ -77,7 +77,7 @@ std::vector<std::uint32_t> admin::topic_ids(const std::vector<std::string>& topi
     if (const auto ids = client::admin(admin_settings(bootstrap_)).topic_ids(topics)) {
         std::ranges::transform(*ids, out.begin(), short_id);
     } else if (topics.size() > 1) {
-        // Each topic gets another attempt of its own.
+        // Retry each topic in a separate request.
         for (std::size_t index = 0; index < topics.size(); ++index)
             out[index] = topic_ids({topics[index]}).front();
     }
