@@ -8,19 +8,11 @@
 #include <utility>
 
 #include "base/json/scanner.hpp"
+#include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
 
 namespace weir::base::json {
 namespace {
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-    Number number{};
-    const auto* end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, number);
-    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-    return number;
-}
 
 // The shortest digits, with a fraction or an exponent.
 std::string real_text(double number) {

@@ -8,6 +8,8 @@
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
 #include "base/text/glob.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "base/text/placeholders.hpp"
 #include "base/text/regex.hpp"
 #include "base/text/utf8.hpp"
@@ -44,6 +46,16 @@ TEST(ascii, writes_and_reads_digits) {
     append_number(text, 7, 2);
     append_number(text, INT64_MIN, 2);
     EXPECT_EQ(text, "-00107-9223372036854775808");
+}
+
+TEST(numbers, are_read_only_if_they_are_in_range) {
+    EXPECT_EQ(parse_number<std::int8_t>("-128"), -128);
+    for (const auto* wrong : {"", "128", "+1", " 1", "1x"})
+        EXPECT_FALSE(parse_number<std::int8_t>(wrong)) << wrong;
+}
+
+TEST(lists, keep_their_empty_parts) {
+    EXPECT_EQ(join(split(",a,,b,", ','), "|"), "|a||b|");
 }
 
 TEST(utf8, encodes_the_first_and_last_character_of_each_length) {
