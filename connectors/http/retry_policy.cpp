@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "base/time/backoff.hpp"
 #include "base/time/calendar.hpp"
 
@@ -14,11 +14,8 @@ namespace weir::connectors::http {
 namespace {
 
 std::optional<std::int64_t> parse_number(std::string_view text) {
-    std::int64_t number = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool is_whole = parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size();
-    if (text.empty() || !is_whole || number < 0) return {};
-    return number;
+    const auto number = base::parse_number<std::int64_t>(text);
+    return number && *number >= 0 ? number : std::nullopt;
 }
 
 std::optional<std::int64_t> parse_duration_ms(std::string_view text) {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
 
+#include "base/text/numbers.hpp"
 #include "connectors/file/sink/partition_lock.hpp"
 #include "connectors/file/sink/path_template.hpp"
 
@@ -36,12 +36,7 @@ std::string_view take_word(std::string_view& rest) {
 }
 
 std::optional<std::int64_t> take_number(std::string_view& rest) {
-    const auto word = take_word(rest);
-    std::int64_t out = 0;
-    const auto* end = word.data() + word.size();
-    const auto read = std::from_chars(word.data(), end, out);
-    if (word.empty() || read.ptr != end || read.ec != std::errc()) return std::nullopt;
-    return out;
+    return base::parse_number<std::int64_t>(take_word(rest));
 }
 
 bool is_bucket(std::string_view text) {

@@ -2,12 +2,10 @@
 
 #include <algorithm>
 
+#include "connect/sdk/outcome.hpp"
+
 namespace weir::connectors::file::sink {
 namespace {
-
-std::string_view view(weir_text text) {
-    return {text.data, text.data == nullptr ? 0 : text.size};
-}
 
 // An empty text is quoted, so that it differs from null.
 void append_quoted(std::string& out, std::string_view text, char separator) {
@@ -54,7 +52,8 @@ bool row_writer::read_fields(const weir_value& value) {
     fields_.clear();
     if (value.kind == WEIR_STRUCT && value.schema != nullptr) {
         for (std::uint32_t index = 0; index < value.count; ++index)
-            fields_.push_back({view(value.schema->fields[index].name), &value.of.items[index], {}});
+            fields_.push_back(
+                {sdk::view(value.schema->fields[index].name), &value.of.items[index], {}});
         return true;
     }
     if (value.kind == WEIR_MAP) {

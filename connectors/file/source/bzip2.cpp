@@ -10,7 +10,7 @@
 namespace weir::connectors::file {
 namespace {
 
-class bzip2_inflater : public inflater {
+class bzip2_inflater : public padded_inflater {
   public:
     ~bzip2_inflater() override { end(); }
     bool begin() {
@@ -20,19 +20,10 @@ class bzip2_inflater : public inflater {
         return ready_;
     }
 
-    inflated_step run(std::string_view from, char* into, std::size_t room) override {
-        inflated_step out;
-        if (between_) {
-            if (!first_) out.taken = std::min(from.find_first_not_of('\0'), from.size());
-            if (out.taken == from.size()) {
-                out.between = !first_;
-                return out;
-            }
-            from.remove_prefix(out.taken);
-            out.damaged = !first_ && !begin();
-            if (out.damaged) return out;
-            between_ = first_ = false;
-        }
+  private:
+    bool restart() override { return begin(); }
+
+    inflated_step decode(std::string_view from, char* into, std::size_t room) override {
         constexpr std::size_t limit = std::numeric_limits<unsigned>::max();
         const auto given = std::min(from.size(), limit);
         const auto space = std::min(room, limit);
@@ -41,15 +32,14 @@ class bzip2_inflater : public inflater {
         stream_.next_out = into;
         stream_.avail_out = static_cast<unsigned>(space);
         const int status = ::BZ2_bzDecompress(&stream_);
-        out.taken += given - stream_.avail_in;
+        inflated_step out;
+        out.taken = given - stream_.avail_in;
         out.made = space - stream_.avail_out;
-        between_ = status == BZ_STREAM_END;
-        out.between = between_;
+        out.between = status == BZ_STREAM_END;
         out.damaged = status != BZ_OK && status != BZ_STREAM_END;
         return out;
     }
 
-  private:
     void end() {
         if (ready_) ::BZ2_bzDecompressEnd(&stream_);
         ready_ = false;
@@ -57,8 +47,6 @@ class bzip2_inflater : public inflater {
 
     bz_stream stream_ = {};
     bool ready_ = false;
-    bool first_ = true;
-    bool between_ = true;
 };
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace weir::connectors::file {
 namespace {
 
-class gzip_inflater : public inflater {
+class gzip_inflater : public padded_inflater {
   public:
     ~gzip_inflater() override {
         if (ready_) ::inflateEnd(&stream_);
@@ -20,18 +20,10 @@ class gzip_inflater : public inflater {
         return ready_;
     }
 
-    inflated_step run(std::string_view from, char* into, std::size_t room) override {
-        inflated_step out;
-        if (between_) {
-            if (!first_) out.taken = std::min(from.find_first_not_of('\0'), from.size());
-            if (out.taken == from.size()) {
-                out.between = !first_;
-                return out;
-            }
-            from.remove_prefix(out.taken);
-            ::inflateReset(&stream_);
-            between_ = first_ = false;
-        }
+  private:
+    bool restart() override { return ::inflateReset(&stream_) == Z_OK; }
+
+    inflated_step decode(std::string_view from, char* into, std::size_t room) override {
         constexpr std::size_t limit = std::numeric_limits<uInt>::max();
         const auto given = std::min(from.size(), limit);
         const auto space = std::min(room, limit);
@@ -40,19 +32,16 @@ class gzip_inflater : public inflater {
         stream_.next_out = reinterpret_cast<Bytef*>(into);
         stream_.avail_out = static_cast<uInt>(space);
         const int status = ::inflate(&stream_, Z_NO_FLUSH);
-        out.taken += given - stream_.avail_in;
+        inflated_step out;
+        out.taken = given - stream_.avail_in;
         out.made = space - stream_.avail_out;
-        between_ = status == Z_STREAM_END;
-        out.between = between_;
+        out.between = status == Z_STREAM_END;
         out.damaged = status != Z_OK && status != Z_STREAM_END && status != Z_BUF_ERROR;
         return out;
     }
 
-  private:
     z_stream stream_ = {};
     bool ready_ = false;
-    bool first_ = true;
-    bool between_ = true;
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 // (what needs more is refused); bzip2 4 MiB.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <string_view>
@@ -25,6 +26,33 @@ class inflater {
     // Takes of `from`, makes into `into`; does at least one of the two unless it needs more input
     // or is damaged. Members may follow each other; zeros behind the last one are padding.
     virtual inflated_step run(std::string_view from, char* into, std::size_t room) = 0;
+};
+
+// For libraries that decode one member at a time. Skips the zeros after each member.
+class padded_inflater : public inflater {
+  public:
+    inflated_step run(std::string_view from, char* into, std::size_t room) final {
+        std::size_t padding = 0;
+        if (between_) {
+            if (!first_) padding = std::min(from.find_first_not_of('\0'), from.size());
+            if (padding == from.size()) return {.taken = padding, .between = !first_};
+            if (!first_ && !restart()) return {.taken = padding, .damaged = true};
+            first_ = false;
+        }
+        auto out = decode(from.substr(padding), into, room);
+        out.taken += padding;
+        between_ = out.between;
+        return out;
+    }
+
+  private:
+    // Prepares the decoder for the next member; false if that fails.
+    virtual bool restart() = 0;
+    // Like run(), but stops at the end of the member.
+    virtual inflated_step decode(std::string_view from, char* into, std::size_t room) = 0;
+
+    bool first_ = true;
+    bool between_ = true;
 };
 
 // Null for plain, or when there is no memory.

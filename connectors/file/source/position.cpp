@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "base/json/value.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
 
 namespace weir::connectors::file {
@@ -41,12 +41,9 @@ std::optional<std::string> name_at(const json::value& object, const std::string&
 std::optional<std::uint64_t> number_at(const json::value& object, std::string_view key) {
     const auto& found = object[key];
     const auto digits = found.is_string() ? std::string(found.string()) : found.dump();
-    std::uint64_t number = 0;
-    const auto* end = digits.data() + digits.size();
-    const auto read = std::from_chars(digits.data(), end, number);
-    const std::string_view rest(read.ptr, end);
-    if (read.ec != std::errc() || (!rest.empty() && rest != ".0")) return std::nullopt;
-    return number;
+    std::string_view rest = digits;
+    const auto number = base::take_number<std::uint64_t>(rest);
+    return rest.empty() || rest == ".0" ? number : std::nullopt;
 }
 
 std::uint64_t number_or_zero(const json::value& from, std::string_view key) {
@@ -79,9 +76,9 @@ std::string text_of_marks(const std::vector<content_mark>& marks) {
 std::vector<content_mark> marks_of(std::string_view text, std::uint64_t limit) {
     std::vector<content_mark> out;
     const auto take = [&](std::uint64_t& into, char end) {
-        const auto read = std::from_chars(text.data(), text.data() + text.size(), into);
-        if (read.ec != std::errc()) return false;
-        text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
+        const auto number = base::take_number<std::uint64_t>(text);
+        if (!number) return false;
+        into = *number;
         if (text.empty()) return end == ' ';
         if (text[0] != end) return false;
         text.remove_prefix(1);

@@ -15,6 +15,11 @@
 
 namespace weir::connectors::postgres {
 
+// The table's qualified name, quoted for a statement.
+inline std::string sql_name(const relation& table) {
+    return connection::identifier(table.schema) + "." + connection::identifier(table.table);
+}
+
 struct server_facts {
     std::int32_t version = 0;     // 150018
     std::string version_text;     // "15.18"

@@ -1,19 +1,18 @@
 // cells: converts the text of a result's cell to a value. Pure.
 #pragma once
 
-#include <charconv>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/text/numbers.hpp"
 
 namespace weir::connectors::postgres {
 
 // `otherwise` if the text is empty or not a number.
 template <class Number>
 Number number_from(std::string_view text, Number otherwise = 0) {
-    Number out = otherwise;
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
-    return read.ec == std::errc() ? out : otherwise;
+    return base::take_number<Number>(text).value_or(otherwise);
 }
 
 // The items of an array's text, "{a,\"b c\"}"; one dimension, without nulls.

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -16,23 +17,13 @@ struct freed {
 };
 using options_pointer = std::unique_ptr<PQconninfoOption, freed>;
 
-std::vector<std::string> split(std::string_view list) {
-    std::vector<std::string> out;
-    for (std::size_t at = 0; at <= list.size();) {
-        const auto end = std::min(list.find(',', at), list.size());
-        out.emplace_back(list.substr(at, end - at));
-        at = end + 1;
-    }
-    return out;
-}
-
 bool is_number(std::string_view text) {
     return std::ranges::all_of(text, base::is_digit);
 }
 
 // Whether the part before the first / ends in what is no port.
 bool has_odd_port(std::string_view authority) {
-    return std::ranges::any_of(split(authority), [](std::string_view each) {
+    return std::ranges::any_of(base::split(authority, ','), [](std::string_view each) {
         const auto colon = each.rfind(':');
         return !each.starts_with('[') && colon != each.npos && !is_number(each.substr(colon + 1));
     });
@@ -130,9 +121,9 @@ std::expected<dsn_options, std::string> complete_dsn(const std::string& dsn) {
 }
 
 std::vector<server_place> servers_of(const server_lists& from) {
-    const auto hosts = split(from.hosts);
-    const auto addresses = split(from.addresses);
-    const auto ports = split(from.ports);
+    const auto hosts = base::split(from.hosts, ',');
+    const auto addresses = base::split(from.addresses, ',');
+    const auto ports = base::split(from.ports, ',');
     const auto count = from.addresses.empty() ? hosts.size() : addresses.size();
     const bool fits = (from.hosts.empty() || hosts.size() == count) &&
                       (ports.size() == 1 || ports.size() == count);

@@ -26,6 +26,11 @@ database_error failure_of_statement(std::string_view sqlstate, std::string_view 
 // The error of a call that interrupt() ended.
 database_error interrupted_error();
 
+// The error of a reader that was asked to stop.
+inline database_error stopped_error() {
+    return {.sqlstate = {}, .text = "stopped", .retriable = true};
+}
+
 // On one line, each secret replaced, bounded.
 std::string one_line(std::string_view text, std::span<const std::string> secrets);
 

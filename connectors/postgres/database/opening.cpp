@@ -5,11 +5,11 @@
 #include <poll.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 
 #include "base/time/attempts.hpp"
+#include "connectors/postgres/database/cells.hpp"
 #include "connectors/postgres/database/failure.hpp"
 
 namespace weir::connectors::postgres {
@@ -76,9 +76,7 @@ class attempts {
   private:
     // A connect_timeout of the user's is each attempt's, as libpq has it.
     void read_timeout() {
-        const auto text = dsn_.value("connect_timeout");
-        int seconds = 0;
-        (void)std::from_chars(text.data(), text.data() + text.size(), seconds);
+        const int seconds = number_from<int>(dsn_.value("connect_timeout"));
         if (seconds > 0) timeout_ = std::chrono::seconds(std::max(seconds, 2));
     }
 

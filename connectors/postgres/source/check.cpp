@@ -13,7 +13,6 @@ namespace {
 
 using std::string;
 
-constexpr std::int32_t oldest_version = 130000;
 constexpr std::int64_t kept_much = 64 << 20;  // of WAL, to be told
 
 string mebibytes(std::int64_t bytes) {

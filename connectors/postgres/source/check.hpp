@@ -2,6 +2,7 @@
 // says of version, wal_level, slots, grants, publication and tables. Each problem says what to do.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "connectors/postgres/source/publication/findings.hpp"
 
 namespace weir::connectors::postgres {
+
+inline constexpr std::int32_t oldest_version = 130000;
 
 // The whole of it, as weir_source.check; opens a session of its own if `reach`.
 void check_source(const sdk::settings& given, bool reach, sdk::problems& into);

@@ -20,7 +20,6 @@
 namespace weir::connectors::postgres {
 namespace {
 
-constexpr std::int32_t oldest_version = 130000;
 constexpr std::chrono::seconds slot_wait_max{20};
 constexpr std::chrono::milliseconds slot_wait_step{200};
 

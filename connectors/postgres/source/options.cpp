@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "connectors/postgres/source/option_table.hpp"
 
 namespace weir::connectors::postgres {
@@ -13,11 +13,8 @@ namespace {
 using language = name_pattern::language;
 
 std::optional<std::uint32_t> number_of(std::string_view text) {
-    std::uint32_t out = 0;
-    const auto* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, out);
-    if (read.ec != std::errc() || read.ptr != end || out > 1'000'000) return std::nullopt;
-    return out;
+    const auto number = base::parse_number<std::uint32_t>(text);
+    return number && *number <= 1'000'000 ? number : std::nullopt;
 }
 
 // A value of libpq's connection string.

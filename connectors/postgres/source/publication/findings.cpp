@@ -3,16 +3,13 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 using std::string;
-
-string name_of(const relation& of) {
-    return connection::identifier(of.schema) + "." + connection::identifier(of.table);
-}
 
 class judgement {
   public:
@@ -46,7 +43,7 @@ class judgement {
             warn("tables", table.name() +
                                " is UNLOGGED, so snapshots read its rows but its changes are not "
                                "captured; to capture them, run ALTER TABLE " +
-                               name_of(table.of) + " SET LOGGED");
+                               sql_name(table.of) + " SET LOGGED");
         }
         judge_identity(table);
     }
@@ -57,16 +54,12 @@ class judgement {
         if (!is_part) {
             return error("tables", table.name() + " cannot be read: GRANT USAGE ON SCHEMA " +
                                        connection::identifier(table.of.schema) + " TO " + user_ +
-                                       "; GRANT SELECT ON " + name_of(table.of) + " TO " + user_);
+                                       "; GRANT SELECT ON " + sql_name(table.of) + " TO " + user_);
         }
-        string names;
-        string grants;
-        for (const auto& each : missing) {
-            names += (names.empty() ? "" : ", ") + each;
-            grants += (grants.empty() ? "" : ", ") + connection::identifier(each);
-        }
+        const auto names = base::join(missing, ", ");
+        const auto grants = base::join(missing, ", ", connection::identifier);
         error("tables", table.name() + " has columns that cannot be read (" + names +
-                            "): GRANT SELECT (" + grants + ") ON " + name_of(table.of) + " TO " +
+                            "): GRANT SELECT (" + grants + ") ON " + sql_name(table.of) + " TO " +
                             user_ + ", or exclude them with columns.exclude");
     }
 
@@ -85,7 +78,7 @@ class judgement {
                                " has no replica identity: once it is published, Postgres refuses "
                                "UPDATE and DELETE on it; " +
                                remedy + (table.is_key_deferrable ? " that is not deferrable" : "") +
-                               ", or ALTER TABLE " + name_of(table.of) + " REPLICA IDENTITY FULL");
+                               ", or ALTER TABLE " + sql_name(table.of) + " REPLICA IDENTITY FULL");
         }
     }
 

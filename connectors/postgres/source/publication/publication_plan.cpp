@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "base/text/lists.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
-
-std::string quoted_name(const table_facts& of) {
-    return connection::identifier(of.of.schema) + "." + connection::identifier(of.of.table);
-}
 
 // What is published for the captured tables: each itself, or the topmost partitioned one that is
 // captured, since partitions that come later belong to it.
@@ -23,15 +21,12 @@ std::vector<const table_facts*> wanted_members(const std::vector<table_facts>& a
             each.root != 0 && each.root != each.of.id && roots.contains(each.root);
         if (each.captured && each.logged && !is_within) out.push_back(&each);
     }
-    std::ranges::sort(out, {}, [](const auto* each) { return quoted_name(*each); });
+    std::ranges::sort(out, {}, [](const auto* each) { return sql_name(each->of); });
     return out;
 }
 
 std::string list_of(const std::vector<const table_facts*>& tables) {
-    std::string out;
-    for (const auto* each : tables)
-        out += (out.empty() ? "" : ", ") + quoted_name(*each);
-    return out;
+    return base::join(tables, ", ", [](const auto* each) { return sql_name(each->of); });
 }
 
 std::vector<std::string> create(const publication_settings& settings,

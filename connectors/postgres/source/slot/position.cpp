@@ -1,11 +1,11 @@
 #include "connectors/postgres/source/slot/position.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <utility>
 
 #include "base/json/value.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -18,16 +18,6 @@ std::unexpected<std::string> wrong(std::string_view key) {
         "\"; correct it, or delete the position and drop the slot to start over with a snapshot");
 }
 
-template <class Number = std::uint64_t>
-std::optional<Number> integer_from(std::string_view digits) {
-    Number out = 0;
-    const auto* const begin = digits.data();
-    const auto* const end = begin + digits.size();
-    const auto read = std::from_chars(begin, end, out);
-    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-    return out;
-}
-
 // These return nothing for a member that is missing or of another kind.
 std::optional<std::string> text_in(const json::value& member) {
     if (!member.is_string()) return std::nullopt;
@@ -36,7 +26,8 @@ std::optional<std::string> text_in(const json::value& member) {
 
 // People edit positions, so digits in quotes are a number too.
 std::optional<std::int64_t> number_in(const json::value& member) {
-    return member.is_string() ? integer_from<std::int64_t>(member.string()) : member.integer();
+    return member.is_string() ? base::parse_number<std::int64_t>(member.string())
+                              : member.integer();
 }
 
 std::optional<std::vector<std::string>> texts_in(const json::value& member) {
@@ -110,7 +101,7 @@ std::expected<position, std::string> log_from(const json::value& from) {
     if (!transaction) return wrong("txid");
     out.transaction = *transaction;
     out.committed_us = number_in(from["ts_usec"]).value_or(0);
-    const auto system = integer_from(text_in(from["system_id"]).value_or("0"));
+    const auto system = base::parse_number<std::uint64_t>(text_in(from["system_id"]).value_or("0"));
     if (!system) return wrong("system_id");
     out.system_id = *system;
     const auto timeline = small(from, "timeline");
@@ -141,8 +132,8 @@ std::expected<position, std::string> log_from(const json::value& from) {
 std::optional<known_table> table_from(std::string name, std::string_view numbers) {
     const auto colon = numbers.find(':');
     if (colon == numbers.npos) return std::nullopt;
-    const auto id = integer_from(numbers.substr(0, colon));
-    const auto since = integer_from(numbers.substr(colon + 1));
+    const auto id = base::parse_number<std::uint64_t>(numbers.substr(0, colon));
+    const auto since = base::parse_number<std::uint64_t>(numbers.substr(colon + 1));
     constexpr auto max = std::numeric_limits<std::uint32_t>::max();
     if (!id || !since || *id > max || *since > max) return std::nullopt;
     return known_table{.name = std::move(name),
@@ -168,7 +159,7 @@ std::expected<known_tables, std::string> tables_from(const json::value& from) {
     out.listed_at = *listed_at;
     out.filter = from["filter"].string();
     for (const auto& each : texts_in(from["added"]).value_or(std::vector<std::string>())) {
-        const auto id = integer_from(each);
+        const auto id = base::parse_number<std::uint64_t>(each);
         if (!id) return wrong("added");
         out.added.push_back(static_cast<oid>(*id));
     }
@@ -178,7 +169,7 @@ std::expected<known_tables, std::string> tables_from(const json::value& from) {
 std::expected<slot_claim, std::string> claim_from(const json::value& from) {
     auto slot = text_in(from["slot"]);
     if (!slot) return wrong("slot");
-    const auto system = integer_from(from["system_id"].string());
+    const auto system = base::parse_number<std::uint64_t>(from["system_id"].string());
     if (!system) return wrong("system_id");
     const auto stored = lsn_from(from["stored_lsn"].string());
     if (!stored) return wrong("stored_lsn");

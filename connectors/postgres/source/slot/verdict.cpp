@@ -1,9 +1,9 @@
 #include "connectors/postgres/source/slot/verdict.hpp"
 
-#include <charconv>
 #include <utility>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -190,10 +190,7 @@ std::optional<lsn> timeline_end_in(std::string_view history, std::uint32_t of) {
         const auto size = std::min(history.find('\n'), history.size());
         auto line = history.substr(0, size);
         history.remove_prefix(std::min(size + 1, history.size()));
-        std::uint32_t timeline = 0;
-        const auto read = std::from_chars(line.data(), line.data() + line.size(), timeline);
-        if (read.ec != std::errc() || timeline != of) continue;
-        line.remove_prefix(static_cast<std::size_t>(read.ptr - line.data()));
+        if (base::take_number<std::uint32_t>(line) != of) continue;
         line = base::trim(line, base::blanks);
         if (line.empty()) continue;
         return lsn_from(line.substr(0, line.find_first_of(" \t\r")));

@@ -1,9 +1,9 @@
 #include "connectors/postgres/source/snapshot/backfill.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/text/numbers.hpp"
 #include "connectors/postgres/source/snapshot/chunk_query.hpp"
 #include "connectors/postgres/source/snapshot/chunk_reader.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
@@ -31,11 +31,7 @@ std::vector<std::size_t> all_places(const relation& in) {
 
 std::optional<double> number_of(const std::vector<std::string>& key) {
     if (key.empty()) return std::nullopt;
-    const auto* const end = key[0].data() + key[0].size();
-    double out = 0;
-    const auto read = std::from_chars(key[0].data(), end, out);
-    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-    return out;
+    return base::parse_number<double>(key[0]);
 }
 
 }  // namespace
@@ -191,8 +187,7 @@ bool backfill::message(const logical_message& of) {
     content.remove_prefix(run.size());
     const bool is_low = content.starts_with("low:");
     if (is_low) content.remove_prefix(4);
-    std::uint64_t number = 0;
-    std::from_chars(content.data(), content.data() + content.size(), number);
+    const auto number = base::take_number<std::uint64_t>(content).value_or(0);
     if (is_low) {
         now.reader->saw_low(number);
     } else if (auto chunk = now.reader->take(number)) {

@@ -1,19 +1,12 @@
 #include "connectors/postgres/source/snapshot/chunk_query.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/text/lists.hpp"
+#include "connectors/postgres/database/cells.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
-
-constexpr std::int32_t tid_range_scans_since = 140000;
-
-std::string joined(const std::vector<std::string>& parts) {
-    std::string out;
-    for (const auto& each : parts)
-        out += (out.empty() ? "" : ", ") + each;
-    return out;
-}
 
 std::string select_of(const table_facts& table, const chunk_place& place) {
     const auto source = source_of_chunks(table, place.select);
@@ -47,10 +40,12 @@ chunk_query query_by_key(const table_facts& table, const chunk_place& place,
     std::vector<std::string> conditions;
     // The literals take the types of the columns.
     if (values.size() == names.size())
-        conditions.push_back("(" + joined(compared) + ") > (" + joined(values) + ")");
+        conditions.push_back("(" + base::join(compared, ", ") + ") > (" + base::join(values, ", ") +
+                             ")");
     if (!place.filter.empty()) conditions.push_back("(" + place.filter + ")");
-    out.statement = select_of(table, place) + where(conditions) + " ORDER BY " + joined(names) +
-                    " LIMIT " + std::to_string(place.rows) + ") TO STDOUT";
+    out.statement = select_of(table, place) + where(conditions) + " ORDER BY " +
+                    base::join(names, ", ") + " LIMIT " + std::to_string(place.rows) +
+                    ") TO STDOUT";
     return out;
 }
 
@@ -58,10 +53,8 @@ chunk_query query_by_pages(const table_facts& table, const chunk_place& place) {
     std::int64_t page = 0;
     // Pages of another file are others; a SELECT of the user's has none.
     const bool has_pages = table.kind == 'r' && place.select.empty();
-    if (has_pages && place.after.size() == 3 && place.after[1] == place.file) {
-        const auto& text = place.after[2];
-        std::from_chars(text.data(), text.data() + text.size(), page);
-    }
+    if (has_pages && place.after.size() == 3 && place.after[1] == place.file)
+        page = number_from<std::int64_t>(place.after[2]);
     const auto pages = std::max<std::int64_t>(table.pages, 1);
     const double rows_of_page = std::max(1.0, table.rows / static_cast<double>(pages));
     auto step = std::max<std::int64_t>(
@@ -87,11 +80,9 @@ probed_table source_of_chunks(const table_facts& table, const std::string& selec
     for (const auto& each : table.of.columns)
         names.push_back(connection::identifier(each.name));
     const bool is_table = select.empty();
-    const auto name =
-        connection::identifier(table.of.schema) + "." + connection::identifier(table.of.table);
     return {.id = table.of.id,
-            .columns = joined(names),
-            .from = is_table ? (table.kind == 'p' ? "" : "ONLY ") + name
+            .columns = base::join(names, ", "),
+            .from = is_table ? (table.kind == 'p' ? "" : "ONLY ") + sql_name(table.of)
                              : "(" + select + ") AS weir_rows",
             .has_others = table.kind == 'p' || !is_table,
             .is_select = !is_table};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/time/backoff.hpp"
+#include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
 #include "connectors/postgres/source/snapshot/plan.hpp"
@@ -21,10 +22,6 @@ constexpr milliseconds backoff_max{30'000};
 constexpr milliseconds trouble_pause{30'000};
 constexpr std::uint64_t rows_first = 500;  // while nothing is known of their size
 constexpr std::int32_t messages_since = 140000;
-
-database_error stopped() {
-    return {.sqlstate = {}, .text = "stopped", .retriable = true};
-}
 
 std::vector<oid> types_of(const std::vector<std::string>& key, const relation& in) {
     std::vector<oid> out;
@@ -177,7 +174,7 @@ database_result<void> chunk_reader::step() {
     if (!table_) return {};
     if (is_postponed_) return postpone_table();
     if (!is_prepared_) return prepare();
-    if (!wait_for_room()) return std::unexpected(stopped());
+    if (!wait_for_room()) return std::unexpected(stopped_error());
     return read_chunk();
 }
 
@@ -199,7 +196,7 @@ database_result<void> chunk_reader::open() {
     std::vector<std::uint64_t> unsure;
     {
         const std::scoped_lock lock(mutex_);
-        if (stopped_) return std::unexpected(stopped());
+        if (stopped_) return std::unexpected(stopped_error());
         if (run_.empty()) run_ = named->text("run");
         session_ = std::move(*session);
         for (const auto& each : ready_)
@@ -272,7 +269,7 @@ database_result<void> chunk_reader::prepare() {
         // Chunks that were read by another key go first.
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return stopped_ || ready_.empty(); });
-        if (stopped_) return std::unexpected(stopped());
+        if (stopped_) return std::unexpected(stopped_error());
     }
     auto found = find_table();
     if (!found) return std::unexpected(found.error());
@@ -309,7 +306,7 @@ database_result<bool> chunk_reader::write_low() {
     {
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return stopped_ || low_seen_ >= number; });
-        if (stopped_) return std::unexpected(stopped());
+        if (stopped_) return std::unexpected(stopped_error());
     }
     if (!table_->after.empty()) return true;
     return wait_for_older(*transaction);
@@ -325,7 +322,7 @@ database_result<bool> chunk_reader::wait_for_older(const std::string& transactio
         if (!got) return std::unexpected(got.error());
         if (got->is_true("is_over")) return true;
         if (notice.is_due()) notice.tell(*session_, transaction);
-        if (wait(milliseconds(round < 20 ? 20 : 500))) return std::unexpected(stopped());
+        if (wait(milliseconds(round < 20 ? 20 : 500))) return std::unexpected(stopped_error());
     }
 }
 

@@ -4,12 +4,12 @@
 #include <cmath>
 #include <optional>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/source/rules/name_pattern.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
-constexpr std::int32_t tid_range_scans_since = 140000;
 constexpr std::int64_t ranges_max = 100'000;  // of one table
 // Where statistics say nothing: 100 bytes a row.
 constexpr double bytes_per_row_guess = 100;
@@ -29,23 +29,16 @@ std::vector<const table_facts*> holders_of(const table_facts& table,
 }
 
 std::string select_list(const relation& of, const plan_options& options) {
-    std::string out;
-    for (const auto& each : of.columns) {
-        if (!out.empty()) out += ", ";
+    return base::join(of.columns, ", ", [&](const column& each) {
         const bool kept = !options.keep || options.keep(of, each);
-        out += kept ? connection::identifier(each.name) : "NULL";
-    }
-    return out;
+        return kept ? connection::identifier(each.name) : "NULL";
+    });
 }
 
 bool keeps_all(const relation& of, const plan_options& options) {
     return !options.keep || std::ranges::all_of(of.columns, [&](const column& each) {
         return options.keep(of, each);
     });
-}
-
-std::string name_of(const relation& of) {
-    return connection::identifier(of.schema) + "." + connection::identifier(of.table);
 }
 
 class planner {
@@ -189,7 +182,7 @@ class planner {
                               !has_generated && keeps_all(table.of, options_);
         if (is_plain) {
             // Postgres reads it without its executor.
-            statement = "COPY " + name_of(holder.of) + " (" + select_list(table.of, options_) +
+            statement = "COPY " + sql_name(holder.of) + " (" + select_list(table.of, options_) +
                         ") TO STDOUT";
         } else {
             statement = select(table, holder);
@@ -207,7 +200,7 @@ class planner {
     }
 
     static std::string source_of(const table_facts& holder) {
-        return (holder.kind == 'p' ? "" : "ONLY ") + name_of(holder.of);
+        return (holder.kind == 'p' ? "" : "ONLY ") + sql_name(holder.of);
     }
 
     // Nothing: the table is one range.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/time/backoff.hpp"
+#include "connectors/postgres/database/failure.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -15,10 +16,6 @@ using std::chrono::steady_clock;
 constexpr std::uint64_t attempts_max = 12;  // of one range without a row: about a minute
 constexpr std::string_view insufficient_privilege = "42501";
 constexpr std::string_view lock_not_available = "55P03";
-
-database_error stopped() {
-    return {.sqlstate = {}, .text = "stopped", .retriable = true};
-}
 
 database_error let_go() {
     return {.sqlstate = {},
@@ -92,7 +89,7 @@ database_result<void> reader::open() {
     if (auto set = prepare_for_reading(**session, shared_.plan.has_user_sql); !set) return set;
     const std::scoped_lock lock(mutex_);
     session_ = std::move(*session);
-    if (shared_.queue.is_closed()) return std::unexpected(stopped());
+    if (shared_.queue.is_closed()) return std::unexpected(stopped_error());
     return {};
 }
 
@@ -180,7 +177,7 @@ database_result<reader::standing> reader::leave_out(const snapshot_range& range,
         shared_.queue.fail({.sqlstate = {},
                             .text = text + ": a new snapshot will read the remaining rows",
                             .retriable = true});
-        return std::unexpected(stopped());
+        return std::unexpected(stopped_error());
     }
     // Of a partitioned table, the other partitions are read all the same.
     if (!shared_.given_up[range.holder].exchange(true))
@@ -215,7 +212,7 @@ database_result<reader::standing> reader::copy(std::size_t index, std::uint64_t&
         if (block_.rows() > 0 && !block_.has_room((*next)->size() + 1)) {
             const bool is_let_go = range.resumable && !has_room_soon(index, began);
             if (is_let_go) drop_session();
-            if (!flush(index, false)) return std::unexpected(stopped());
+            if (!flush(index, false)) return std::unexpected(stopped_error());
             if (is_let_go) return std::unexpected(let_go());
         }
         block_.append(**next);

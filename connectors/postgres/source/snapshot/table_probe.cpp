@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/database/cells.hpp"
 
 namespace weir::connectors::postgres {
@@ -22,9 +23,7 @@ constexpr std::string_view others_are_as_they_were =
 }  // namespace
 
 std::string before_query(const std::vector<oid>& tables) {
-    std::string ids;
-    for (const auto each : tables)
-        ids += (ids.empty() ? "" : ",") + std::to_string(each);
+    const auto ids = base::join(tables, ",", [](oid each) { return std::to_string(each); });
     // A partitioned table has no file.
     return "SELECT c.oid, nullif(c.relfilenode, 0), array_agg(a.attnum || ' ' || "
            "CASE t.typtype WHEN 'd' THEN '" +

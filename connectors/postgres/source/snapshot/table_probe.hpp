@@ -6,6 +6,7 @@
 // description of a result, what it is now.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -15,6 +16,9 @@
 #include "connectors/postgres/model/relation.hpp"
 
 namespace weir::connectors::postgres {
+
+// The first server version that scans a range of ctid without reading the whole table.
+inline constexpr std::int32_t tid_range_scans_since = 140000;
 
 struct table_before {
     std::string file;                  // its number

@@ -1,22 +1,14 @@
 #include "connectors/postgres/source/snapshot/window.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
+
+#include "base/text/numbers.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::size_t running_max = 1 << 20;
-
-// A number at the beginning of the text, which is taken away.
-std::optional<std::uint64_t> take_number(std::string_view& from) {
-    std::uint64_t out = 0;
-    const auto read = std::from_chars(from.data(), from.data() + from.size(), out);
-    if (read.ec != std::errc()) return std::nullopt;
-    from.remove_prefix(static_cast<std::size_t>(read.ptr - from.data()));
-    return out;
-}
 
 bool take(std::string_view& from, char one) {
     if (from.empty() || from.front() != one) return false;
@@ -28,15 +20,15 @@ bool take(std::string_view& from, char one) {
 
 std::optional<visible_transactions> visible_transactions::from_text(std::string_view text) {
     visible_transactions out;
-    const auto lowest = take_number(text);
+    const auto lowest = base::take_number<std::uint64_t>(text);
     if (!lowest || !take(text, ':')) return std::nullopt;
-    const auto next = take_number(text);
+    const auto next = base::take_number<std::uint64_t>(text);
     if (!next || !take(text, ':')) return std::nullopt;
     out.lowest_running = *lowest;
     out.next = *next;
     while (!text.empty()) {
         if (!out.running.empty() && !take(text, ',')) return std::nullopt;
-        const auto each = take_number(text);
+        const auto each = base::take_number<std::uint64_t>(text);
         if (!each || out.running.size() >= running_max) return std::nullopt;
         out.running.push_back(*each);
     }
