@@ -11,7 +11,7 @@ import time
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.append(os.path.join(ROOT, "tests/integration"))
 # pylint: disable=wrong-import-position
-from node import free_port  # noqa: E402
+from node import free_port, read_text  # noqa: E402
 
 WEIR = os.environ.get("WEIR_BIN", os.path.join(ROOT, "build/release/bin/weir"))
 SKIPPED = 77  # as ctest knows it
@@ -120,8 +120,7 @@ class Node:
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def end_of_output(self):
-        with open(self.output, encoding="utf-8", errors="replace") as text:
-            return text.read()[-2000:]
+        return read_text(self.output, errors="replace")[-2000:]
 
 
 class Weir(Node):

@@ -18,7 +18,7 @@ import systems
 
 # isort: split
 from cluster import CLUSTER_ID, QUICK_CLIENT, Load, freeze_and_time
-from node import free_port, wait_for
+from node import free_port, read_text, wait_for, write_text
 
 DOCUMENT = os.path.join(systems.ROOT, "docs/BENCHMARKS.md")
 BEGIN, END = "<!-- three nodes: begin -->\n", "<!-- three nodes: end -->"
@@ -177,10 +177,8 @@ def main():
     text = table(results, options)
     print(text)
     if options.write_docs and not options.quick:
-        with open(DOCUMENT, encoding="utf-8") as document:
-            before, rest = document.read().split(BEGIN)
-        with open(DOCUMENT, "w", encoding="utf-8") as document:
-            document.write(before + BEGIN + text + rest[rest.index(END):])
+        before, rest = read_text(DOCUMENT).split(BEGIN)
+        write_text(DOCUMENT, before + BEGIN + text + rest[rest.index(END):])
     return 0
 
 

@@ -15,7 +15,7 @@ import confluent_kafka
 from confluent_kafka.admin import AdminClient, ConfigResource
 
 from harness import Node, check_log, install_kafka
-from node import free_port, wait_for
+from node import free_port, read_text, wait_for
 from reading import read_to_end
 
 WAIT = 90  # seconds, for anything
@@ -87,8 +87,7 @@ class Worker:
             self.process.wait(WAIT)
 
     def log(self):
-        with open(os.path.join(self.directory, "log"), encoding="utf-8") as text:
-            return text.read()
+        return read_text(os.path.join(self.directory, "log"))
 
 
 class Copy:
@@ -113,8 +112,7 @@ class Copy:
     def in_sink(self):
         if not os.path.exists(self.sink):
             return []
-        with open(self.sink, encoding="utf-8") as text:
-            return text.read().splitlines()
+        return read_text(self.sink).splitlines()
 
     def wait_for_topic(self, count):
         """Until the topic's end offset is there; markers count, too."""

@@ -1,23 +1,7 @@
 """Record batches of format 2, made by hand with every field open to be wrong."""
 import struct
 
-
-def _table():
-    for index in range(256):
-        value = index
-        for _ in range(8):
-            value = value >> 1 ^ (0x82F63B78 if value & 1 else 0)
-        yield value
-
-
-TABLE = list(_table())
-
-
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc = TABLE[(crc ^ byte) & 0xFF] ^ crc >> 8
-    return crc ^ 0xFFFFFFFF
+from raw_client import crc32c
 
 
 def varint(value):

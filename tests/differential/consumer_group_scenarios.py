@@ -12,6 +12,7 @@ def create(name, partitions):
 
 
 def topic_id(broker, name):
+    """The id of a topic, by a request that is not compared."""
     answer = broker.send("metadata", 12, {"topics": [{"name": name}]}, "side")
     return answer["topics"][0]["topic_id"]
 

@@ -1,11 +1,7 @@
 """Feature levels (UpdateFeatures) and elections of leaders."""
-from messages import APIS
+from messages import versions
 
 UPGRADE, SAFE, UNSAFE = 1, 2, 3
-
-
-def versions(api):
-    return APIS[api][1]["request"].versions
 
 
 def update(version, *updates, dry=False):

@@ -1,9 +1,5 @@
 """Groups of the classic protocol: membership, offsets and what tools ask about them."""
-from messages import APIS
-
-
-def versions(api):
-    return APIS[api][1]["request"].versions
+from messages import versions
 
 
 def join(group, version, member="", protocols=(("range", b"meta"),), instance=None, **more):

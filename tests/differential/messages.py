@@ -261,3 +261,7 @@ def decode_response(name, version, data):
     values = reader.struct(response.fields)
     assert reader.at == len(data), f"{len(data) - reader.at} bytes too many in {name} v{version}"
     return {"correlation_id": correlation, **values}
+
+
+def versions(api):
+    return APIS[api][1]["request"].versions

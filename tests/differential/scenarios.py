@@ -8,7 +8,8 @@ import feature_scenarios
 import group_scenarios
 import transaction_scenarios
 from batches import batch, record
-from messages import APIS
+from consumer_group_scenarios import topic_id
+from messages import versions
 
 NOW = 1_700_000_000_000
 
@@ -31,19 +32,9 @@ UNORDERED = {"topics", "results", "responses", "configs", "synonyms", "groups", 
              "topic_partitions", "config_resources"}
 
 
-def versions(api):
-    return APIS[api][1]["request"].versions
-
-
 def create(name, partitions=1, **more):
     return {"topics": [{"name": name, "num_partitions": partitions, "replication_factor": 1,
                         **more}], "timeout_ms": 10000}
-
-
-def topic_id(broker, name):
-    """The id of a topic, by a request that is not compared."""
-    answer = broker.send("metadata", 12, {"topics": [{"name": name}]}, "side")
-    return answer["topics"][0]["topic_id"]
 
 
 def create_topics(broker):

@@ -15,10 +15,6 @@ namespace {
 namespace sink = connectors::file::sink;
 namespace generator = connectors::generator;
 
-std::string text_of(const base::bytes& data) {
-    return {reinterpret_cast<const char*>(data.data()), data.size()};
-}
-
 void try_index(const std::string& text) {
     const auto read = sink::parse_index(text);
     for (const auto& each : read.finished)

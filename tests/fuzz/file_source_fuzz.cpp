@@ -15,10 +15,6 @@ namespace {
 
 using namespace connectors::file;
 
-std::string text_of(const base::bytes& from) {
-    return {reinterpret_cast<const char*>(from.data()), from.size()};
-}
-
 void check_position(input& in) {
     const auto partition = text_of(in.take_piece());
     const auto offset = text_of(in.take_rest());

@@ -20,10 +20,6 @@ namespace {
 using namespace connectors::file;
 using lines_of_streams = std::array<std::string, 2>;
 
-std::string text_of(const base::bytes& from) {
-    return {reinterpret_cast<const char*>(from.data()), from.size()};
-}
-
 void check_json(input& in) {
     const auto line = text_of(in.take_rest());
     json_line read({"path", "a"}, {"time", "@timestamp"});

@@ -5,6 +5,7 @@
 #include "tests/fuzz/memory.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/golden/text_codes.hpp"
+#include "tests/support/whole_frame.hpp"
 
 namespace weir::fuzz {
 namespace {
@@ -18,26 +19,11 @@ std::size_t memory_bound(std::size_t size) {
     return floor + std::min(size * 32, size * 2 + 16UL * 1024 * 1024) + size * 4;
 }
 
-base::bytes flattened(const protocol::writer& out) {
-    base::bytes whole;
-    std::size_t done = 0;
-    const auto append = [&whole](base::bytes_view part) {
-        whole.insert(whole.end(), part.begin(), part.end());
-    };
-    for (const auto& each : out.splices()) {
-        append(base::bytes_view(out.buffer()).subspan(done, each.at - done));
-        append(each.what.memory);
-        done = each.at;
-    }
-    append(base::bytes_view(out.buffer()).subspan(done));
-    return whole;
-}
-
 template <class Message>
 base::bytes encoded(const Message& message, std::int16_t version) {
     protocol::writer out;
     message.encode(out, version);
-    return flattened(out);
+    return test::whole_of(out);
 }
 
 template <class Message>

@@ -41,10 +41,6 @@ class memory_files : public spill_files {
     std::map<std::uint32_t, std::string> files_;
 };
 
-std::string text_of(const base::bytes& from) {
-    return {reinterpret_cast<const char*>(from.data()), from.size()};
-}
-
 class stream_check {
   public:
     explicit stream_check(std::uint64_t budget) : by_(files_, budget) { by_.start({}, {}); }

@@ -24,10 +24,6 @@ constexpr std::array shapes = {shape{"RegexRouter", "regex", "replacement"},
                                shape{"MaskField$Value", "replacement", "fields"},
                                shape{"Flatten$Value", "delimiter", "unknown"}};
 
-std::string text_of(const base::bytes& of) {
-    return std::string(base::as_text(of));
-}
-
 // The first text as a pattern, the second as a date of it.
 void check_dates(const std::string& pattern, const std::string& text) {
     const auto made = transforms::smt::make_chain(

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -79,5 +80,9 @@ class output {
   private:
     base::bytes bytes_;
 };
+
+inline std::string text_of(const base::bytes& from) {
+    return std::string(base::as_text(from));
+}
 
 }  // namespace weir::fuzz

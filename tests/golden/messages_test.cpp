@@ -9,6 +9,7 @@
 #include "broker/protocol/messages/json.hpp"
 #include "broker/protocol/records/json.hpp"
 #include "tests/golden/text_codes.hpp"
+#include "tests/support/whole_frame.hpp"
 
 namespace weir::broker::protocol {
 namespace {
@@ -27,14 +28,7 @@ outcome round_trip(const std::string& hex, std::int16_t version) {
     if (!decoded) return {.hex = "", .content = {}, .error = std::string(to_text(decoded.error()))};
     writer out;
     decoded->encode(out, version);
-    std::string written;
-    std::size_t done = 0;
-    for (const auto& each : out.splices()) {
-        written += golden::to_hex(base::bytes_view(out.buffer()).subspan(done, each.at - done));
-        written += golden::to_hex(each.what.memory);
-        done = each.at;
-    }
-    written += golden::to_hex(base::bytes_view(out.buffer()).subspan(done));
+    const auto written = golden::to_hex(test::whole_of(out));
     json_writer json;
     write_json(json, *decoded, version);
     return {.hex = written, .content = std::move(json).take(), .error = ""};

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/text/lists.hpp"
 
 namespace weir::golden {
 
@@ -39,26 +40,16 @@ using row = std::map<std::string, std::string>;
 inline std::vector<row> read_table(const std::string& path) {
     std::ifstream in(path);
     if (!in) throw std::runtime_error(path + ": cannot be read");
-    const auto split = [](const std::string& line) {
-        std::vector<std::string> fields(1);
-        for (const char letter : line) {
-            if (letter == '\t') {
-                fields.emplace_back();
-            } else {
-                fields.back() += letter;
-            }
-        }
-        return fields;
-    };
-    std::string line;
-    std::getline(in, line);
-    const auto names = split(line);
+    std::string header;
+    std::getline(in, header);
+    const auto names = base::split(header, '\t');
     std::vector<row> rows;
+    std::string line;
     while (std::getline(in, line)) {
-        const auto fields = split(line);
+        const auto fields = base::split(line, '\t');
         row each;
         for (std::size_t index = 0; index < names.size() && index < fields.size(); ++index) {
-            each[names[index]] = fields[index];
+            each[std::string(names[index])] = fields[index];
         }
         rows.push_back(std::move(each));
     }

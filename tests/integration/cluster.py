@@ -11,7 +11,7 @@ import time
 import confluent_kafka
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from node import WEIR, Node, free_port, wait_for
+from node import WEIR, Node, free_port, wait_for, write_text
 from raw_client import RawClient
 from reading import read_to_end
 
@@ -234,6 +234,5 @@ def metric_sum(cluster, name):
 
 def write_file(member, name, text):
     path = os.path.join(member.directory, name)
-    with open(path, "w", encoding="utf-8") as out:
-        out.write(text)
+    write_text(path, text)
     return path

@@ -10,7 +10,7 @@ import urllib.error
 import confluent_kafka
 
 from cluster import CLUSTER_ID, Cluster, Member, write_file
-from node import WEIR, wait_for
+from node import WEIR, wait_for, write_text
 from raw_client import RawClient, batch
 from reading import read_to_end
 
@@ -140,8 +140,7 @@ def keeps_other_partitions_online(cluster):
     wait_for(lambda: os.path.exists(metadata), 30, "node 1 has the partition")
     cluster[1].stop()
     os.rename(metadata, f"{cluster[1].directory}/right")
-    with open(metadata, "w", encoding="utf-8") as file:
-        file.write("version: 0\ntopic_id: 4L6g3nShT-eMCtK--X86sw")
+    write_text(metadata, "version: 0\ntopic_id: 4L6g3nShT-eMCtK--X86sw")
     cluster[1].start()
     await_status(cluster[1], "/health", 503, "mixed-0")
     wait_for(lambda: RawClient(cluster[1].port).produce("t", 0, batch([b"a"]))[0] == 0, 60,

@@ -12,7 +12,7 @@ import tempfile
 
 import confluent_kafka
 from confluent_kafka.admin import AdminClient, ConfigResource
-from node import WEIR, free_port, wait_for
+from node import WEIR, free_port, read_text, wait_for, write_text
 from reading import read_to_end
 
 ARCHIVE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../compat/920d972.tar.xz")
@@ -57,15 +57,12 @@ def numbers_in_files(folder):
 
 def check(folder, expected):
     address = f"127.0.0.1:{free_port()}"
-    with open(f"{folder}/weir.toml", encoding="utf-8") as file:
-        text = re.sub(r'listen = ".*"', f'listen = "{address}"', file.read())
-    with open(f"{folder}/weir.toml", "w", encoding="utf-8") as file:
-        file.write(text)
+    text = re.sub(r'listen = ".*"', f'listen = "{address}"', read_text(f"{folder}/weir.toml"))
+    write_text(f"{folder}/weir.toml", text)
     log_path = f"{folder}/run.log"
 
     def log():
-        with open(log_path, encoding="utf-8", errors="replace") as file:
-            return file.read()
+        return read_text(log_path, errors="replace")
 
     with open(log_path, "wb") as out:
         process = subprocess.Popen([os.path.abspath(WEIR), "run", "weir.toml"], cwd=folder,

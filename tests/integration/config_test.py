@@ -4,7 +4,7 @@ import os
 import subprocess
 import tempfile
 
-from node import WEIR, Node, free_port, wait_for
+from node import WEIR, Node, free_port, read_text, wait_for, write_text
 from wire import is_served
 
 
@@ -16,8 +16,7 @@ def run(arguments, **environment):
 def fails(name, text, *wanted):
     with tempfile.TemporaryDirectory() as directory:
         path = os.path.join(directory, name)
-        with open(path, "w", encoding="utf-8") as out:
-            out.write(text)
+        write_text(path, text)
         result = run([path])
         assert result.returncode == 2, result
         for each in wanted:
@@ -62,8 +61,7 @@ def main():
                       f'[broker]\nlisten = "127.0.0.1:{port}"\nflush = "os"\n'
                       f'"num.partitions" = 6\n')
         starts([toml], port)
-        with open(f"{directory}/toml/meta.properties", encoding="utf-8") as meta:
-            assert "node.id=3" in meta.read()
+        assert "node.id=3" in read_text(f"{directory}/toml/meta.properties")
         starts([], port, KAFKA_NODE_ID="4", KAFKA_LISTENERS=f"PLAINTEXT://127.0.0.1:{port}",
                KAFKA_LOG_DIRS=f"{directory}/environment", CLUSTER_ID="4L6g3nShT-eMCtK--X86sw",
                KAFKA_HEAP_OPTS="-Xmx1G", KAFKA_WEIR_METRICS_LISTENER="")

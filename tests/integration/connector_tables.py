@@ -8,7 +8,7 @@ import re
 import subprocess
 import sys
 
-from node import WEIR
+from node import WEIR, read_text, write_text
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 DOCUMENT = os.path.join(HERE, "../../docs/CONNECTORS.md")
@@ -79,14 +79,11 @@ def with_tables(text):
 
 
 def check():
-    with open(DOCUMENT, encoding="utf-8") as text:
-        there = text.read()
+    there = read_text(DOCUMENT)
     assert there == with_tables(there), \
         "docs/CONNECTORS.md: run tests/integration/connector_tables.py --write"
 
 
 if __name__ == "__main__" and "--write" in sys.argv:
-    with open(DOCUMENT, encoding="utf-8") as document:
-        wanted = with_tables(document.read())
-    with open(DOCUMENT, "w", encoding="utf-8") as document:
-        document.write(wanted)
+    wanted = with_tables(read_text(DOCUMENT))
+    write_text(DOCUMENT, wanted)

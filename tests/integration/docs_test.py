@@ -23,7 +23,7 @@ import sys
 import tempfile
 
 import connector_tables
-from node import WEIR, free_port, wait_for
+from node import WEIR, free_port, read_text, wait_for, write_text
 from postgres_server import Postgres
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
@@ -77,8 +77,7 @@ class Document:
         if self.postgres is None:
             self.postgres = Postgres().start()
             self.postgres.sql("create database shop")
-            with open(os.path.join(ROOT, "examples/postgres/shop.sql"), encoding="utf-8") as text:
-                self.postgres.psql(text.read(), "shop")
+            self.postgres.psql(read_text(os.path.join(ROOT, "examples/postgres/shop.sql")), "shop")
         return self.postgres
 
     def run_sql(self, content, output):
@@ -110,8 +109,7 @@ class Document:
             return False
 
     def log(self):
-        with open(os.path.join(self.directory, "server.log"), encoding="utf-8") as text:
-            return text.read()
+        return read_text(os.path.join(self.directory, "server.log"))
 
     def stop(self):
         if self.server is None:
@@ -156,16 +154,14 @@ class Document:
         path = os.path.join(self.directory, "weir.toml")
         if not re.search(r"^\[node\]$", content, re.M):
             content = '[node]\nhttp = "127.0.0.1:8083"\n' + content
-        with open(path, "w", encoding="utf-8") as out:
-            out.write(self.replaced(content))
+        write_text(path, self.replaced(content))
         result = subprocess.run([os.path.abspath(WEIR), "check", path], text=True, timeout=60,
                                 capture_output=True, check=False)
         assert result.returncode == 0 and "warning" not in result.stdout, result.stdout
 
     def run_file(self, language, content):
         name = f"snippet.{language}"
-        with open(os.path.join(self.directory, name), "w", encoding="utf-8") as out:
-            out.write(self.replaced(content))
+        write_text(os.path.join(self.directory, name), self.replaced(content))
         before = self.server is not None
         self.start([os.path.abspath(WEIR), "broker", name], listens=False)
         # What stood before goes on, with the data it had.
@@ -226,8 +222,7 @@ def main():
     documents = ["README.md"] + sorted(f"docs/{name}" for name in os.listdir(f"{ROOT}/docs")
                                        if name.endswith(".md"))
     for path in selected or documents:
-        with open(os.path.join(ROOT, path), encoding="utf-8") as text:
-            print(f"{path}: {run_document(path, text.read())} snippets")
+        print(f"{path}: {run_document(path, read_text(os.path.join(ROOT, path)))} snippets")
 
 
 main()

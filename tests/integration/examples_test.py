@@ -11,20 +11,15 @@ import signal
 import subprocess
 import tempfile
 
-from node import WEIR, Node, free_port, wait_for
+from node import WEIR, Node, free_port, read_text, wait_for
 from reading import read_to_end
 
 LINES = [f"line {number}" for number in range(100)]
 
 
-def read(path):
-    with open(path, encoding="utf-8") as text:
-        return text.read()
-
-
 def is_the_same_but_for_the_cluster():
     def rest(path):
-        text = read(path)
+        text = read_text(path)
         # Without the comment at the top, and without the table.
         text = text[text.index("[node]"):]
         return re.sub(r"^\[(broker|kafka)\]\n[^\n]*\n", "", text, flags=re.M)
@@ -42,7 +37,7 @@ def checks():
 def in_files(place):
     rows = []
     for path in glob.glob(f"{place}/out/logs.system/*/*.jsonl"):
-        rows.extend(json.loads(line)["message"] for line in read(path).splitlines())
+        rows.extend(json.loads(line)["message"] for line in read_text(path).splitlines())
     return rows
 
 
@@ -66,9 +61,9 @@ def runs_beside(node, place):
             node.address, "logs.system", 1, isolation_level="read_committed")]
         assert in_topic == LINES, in_topic
         process.send_signal(signal.SIGTERM)
-        assert process.wait(timeout=60) == 0, read(f"{place}/log")
+        assert process.wait(timeout=60) == 0, read_text(f"{place}/log")
     except AssertionError:
-        print(read(f"{place}/log"))
+        print(read_text(f"{place}/log"))
         raise
     finally:
         if process.poll() is None:
@@ -78,8 +73,8 @@ def runs_beside(node, place):
 
 def tells_the_statements_that_prepare():
     """What the README shows is what prepare.sql does, but for where the password comes from."""
-    shown = re.search(r"```sql\n(.*?)```", read("examples/postgres/README.md"), re.S).group(1)
-    done = re.sub(r"\s*--[^\n]*", "", read("examples/postgres/prepare.sql")).strip()
+    shown = re.search(r"```sql\n(.*?)```", read_text("examples/postgres/README.md"), re.S).group(1)
+    done = re.sub(r"\s*--[^\n]*", "", read_text("examples/postgres/prepare.sql")).strip()
     assert shown.replace("'a password'", ":'password'").strip() == done, (shown, done)
 
 
@@ -96,18 +91,18 @@ def captures_a_shop(place):
                                  stderr=subprocess.STDOUT, start_new_session=True)
 
     def operations():
-        assert shell.poll() is None, read(out)
+        assert shell.poll() is None, read_text(out)
         rows = [json.loads(line) for path in glob.glob(f"{changes}/orders/*.jsonl")
-                for line in read(path).splitlines()]
+                for line in read_text(path).splitlines()]
         return {row["op"] for row in rows}
     try:
         wait_for(lambda: operations() >= {"c", "u", "d"}, 60, "changes of the orders in files")
         os.killpg(shell.pid, signal.SIGINT)
-        assert shell.wait(timeout=60) == 0, read(out)
+        assert shell.wait(timeout=60) == 0, read_text(out)
         left = [name for name in os.listdir(place) if name.startswith("weir-postgres")]
         assert not left, left
     except AssertionError:
-        print(read(out)[-3000:])
+        print(read_text(out)[-3000:])
         raise
     finally:
         if shell.poll() is None:

@@ -10,7 +10,7 @@ import subprocess
 import confluent_kafka
 
 from http_stub import Reply, Stub
-from node import WEIR, wait_for
+from node import WEIR, read_text, wait_for
 from pipeline_process import Pipeline
 from reading import read_to_end
 
@@ -97,8 +97,7 @@ class Loki:
 
 def example_of_loki():
     """The pipeline of the section, without comments."""
-    with open(DOCUMENT, encoding="utf-8") as text:
-        section = text.read().split("\n## Sink loki\n")[1]
+    section = read_text(DOCUMENT).split("\n## Sink loki\n")[1]
     return re.search(r"```pipeline\n(.*?)```", section, re.DOTALL).group(1)
 
 

@@ -6,7 +6,7 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from node import Node, wait_for
+from node import Node, read_text, wait_for
 from raw_client import RawClient, batch
 from wire import Connection, metadata_request
 
@@ -21,8 +21,7 @@ def get(node, path):
 
 def promised_names():
     for name in ("metrics", "exporter_metrics"):
-        with open(f"broker/server/{name}.tbl", encoding="utf-8") as table:
-            yield from re.findall(r'X\(\w+, "(\w+)"', table.read())
+        yield from re.findall(r'X\(\w+, "(\w+)"', read_text(f"broker/server/{name}.tbl"))
 
 
 def values(page):

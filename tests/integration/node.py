@@ -46,6 +46,16 @@ def wait_for(condition, seconds, what):
     return value
 
 
+def read_text(path, errors="strict"):
+    with open(path, encoding="utf-8", errors=errors) as file:
+        return file.read()
+
+
+def write_text(path, text):
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(text)
+
+
 class Node:
     def __init__(self, environment=None, **options):
         self.environment = {**os.environ, **(environment or {})}
@@ -76,8 +86,7 @@ class Node:
         return f"{self.host}:{self.port}"
 
     def log(self):
-        with open(self.log_path, encoding="utf-8", errors="replace") as text:
-            return text.read()
+        return read_text(self.log_path, errors="replace")
 
     def start(self):
         with open(self.log_path, "ab") as log:

@@ -11,7 +11,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../
 
 from counting import compare
 from kafka_node import KafkaNode
-from node import Node, wait_for
+from node import Node, read_text, wait_for, write_text
 from pipeline_process import Pipeline, weir
 from reading import read_to_end
 from tier import FULL
@@ -90,14 +90,11 @@ def takes_over(kafka, pipeline, written):
     kafka.process.terminate()
     kafka.process.wait()
     left = content_of(kafka.directory + "/data")
-    with open(node.file, encoding="utf-8") as file:
-        settings = file.read()
-    with open(node.file, "w", encoding="utf-8") as file:
-        file.write(settings.replace("node.id=1", "node.id=2"))
+    settings = read_text(node.file)
+    write_text(node.file, settings.replace("node.id=1", "node.id=2"))
     assert "the data belongs to node.id 1" in node.start_in_vain()
     assert content_of(kafka.directory + "/data") == left, "it was refused, and is another"
-    with open(node.file, "w", encoding="utf-8") as file:
-        file.write(settings)
+    write_text(node.file, settings)
     with node:
         assert committed(node.address, "logs.raw") == written
         pipeline.start()

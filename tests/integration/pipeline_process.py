@@ -9,7 +9,7 @@ import tempfile
 import urllib.error
 import urllib.request
 
-from node import WEIR, free_port, wait_for
+from node import WEIR, free_port, read_text, wait_for
 
 PLUGINS = os.path.join(os.path.dirname(os.path.abspath(WEIR)), "../tests/plugins")
 
@@ -53,8 +53,7 @@ class Pipeline:
                       + body.replace("{directory}", self.directory))
 
     def log(self):
-        with open(self.log_path, encoding="utf-8", errors="replace") as text:
-            return text.read()
+        return read_text(self.log_path, errors="replace")
 
     def start(self):
         with open(self.log_path, "ab") as log:

@@ -6,7 +6,7 @@ import json
 import os
 import signal
 
-from node import wait_for
+from node import wait_for, write_text
 from pipeline_process import Pipeline, weir
 from reading import read_to_end
 from tier import by_tier
@@ -106,8 +106,7 @@ def reloads(pipeline):
     assert "+ sink.out" in pipeline.reload()
     flows(pipeline)
     # A secret that is another one is told as such.
-    with open(os.path.join(pipeline.directory, "token"), "w", encoding="utf-8") as out:
-        out.write(OTHER)
+    write_text(os.path.join(pipeline.directory, "token"), OTHER)
     said = pipeline.reload()
     assert "~ sink.out: headers: " in said and "(changed)" in said, said
 
@@ -203,8 +202,7 @@ def stops_while_sinks_join():
 
 def run():
     made = Pipeline(SOURCE % 2 + FAILING + SINK % "u", PLANTED=SECRET)
-    with open(os.path.join(made.directory, "token"), "w", encoding="utf-8") as out:
-        out.write("file-" + SECRET)
+    write_text(os.path.join(made.directory, "token"), "file-" + SECRET)
     with made as pipeline:
         carries_records(pipeline)
         reloads(pipeline)

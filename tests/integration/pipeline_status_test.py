@@ -11,7 +11,7 @@ import confluent_kafka
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from http_stub import Reply, Stub
-from node import Node, free_port, wait_for
+from node import Node, free_port, wait_for, write_text
 from pipeline_process import Pipeline, weir
 
 READERS = """
@@ -147,8 +147,7 @@ def inputs_are_unreadable():
     with pipeline:
         expect_problem(pipeline, "source.logs", "cannot access .*/loop", "backlog unknown")
         expect_problem(pipeline, "source.machines", "onnection refused", "backlog unknown")
-        with open(pipeline.path("app.log"), "w", encoding="utf-8") as log:
-            log.write("the other files are read\n")
+        write_text(pipeline.path("app.log"), "the other files are read\n")
         wait_for(lambda: pipeline.metric("kafka_connect_source_task_source_record_write_total",
                                          connector="logs") == 1, 30, "the line is written")
         assert "source.logs" in problems(pipeline)

@@ -13,7 +13,7 @@ import re
 import sys
 import time
 
-from node import wait_for
+from node import read_text, wait_for
 from postgres_capture import Capture, debezium_access
 from postgres_normal_form import NormalForm, differences, stored
 from postgres_server import Postgres, needs_postgres
@@ -72,8 +72,7 @@ INTENDED = [
 def read(path):
     if not os.path.exists(path):
         return ""
-    with open(path, encoding="utf-8") as text:
-        return text.read()
+    return read_text(path)
 
 
 class Case:

@@ -12,7 +12,7 @@ import tempfile
 
 import psycopg2
 
-from node import free_port
+from node import free_port, read_text
 
 BIN = os.environ.get("POSTGRES_BIN", "/usr/lib/postgresql/15/bin")
 PASSWORD = "planted-superuser-secret"
@@ -104,8 +104,7 @@ class Postgres:
                  "60")
 
     def log(self):
-        with open(self.log_path, encoding="utf-8", errors="replace") as text:
-            return text.read()
+        return read_text(self.log_path, errors="replace")
 
     def dsn(self, database="postgres", user="postgres", password=PASSWORD, port=None):
         return f"postgresql://{user}:{password}@127.0.0.1:{port or self.port}/{database}"

@@ -16,7 +16,7 @@ import urllib.request
 
 from confluent_kafka.admin import AdminClient
 
-from node import wait_for
+from node import read_text, wait_for, write_text
 from postgres_capture import TopicReader
 from reading import read_to_end
 
@@ -159,8 +159,7 @@ def run(once, logs=None):
                                  stderr=subprocess.STDOUT, env=environment, start_new_session=True)
 
     def output():
-        with open(out, encoding="utf-8", errors="replace") as text:
-            return text.read()
+        return read_text(out, errors="replace")
 
     try:
         if not once:
@@ -191,8 +190,7 @@ def run_on_logs():
         os.mkdir(os.path.join(logs, "apt"))
         for name, text in (("a.log", "one\n\nthree\n"), ("apt/history.log",
                            "Start-Date: 1\nInstall: a\nStart-Date: 2\nInstall: b\n")):
-            with open(os.path.join(logs, name), "w", encoding="utf-8") as file:
-                file.write(text)
+            write_text(os.path.join(logs, name), text)
         run(once=False, logs=logs)
     finally:
         shutil.rmtree(logs, ignore_errors=True)

@@ -17,7 +17,7 @@ import subprocess
 import sys
 import tempfile
 
-from node import WEIR, Node, free_port
+from node import WEIR, Node, free_port, write_text
 from tier import FULL
 from tool_recording import Recording
 
@@ -269,8 +269,7 @@ def main():
     directory = tempfile.mkdtemp(prefix="weir-tools.")
     try:
         for name, content in FILES.items():
-            with open(os.path.join(directory, name), "w", encoding="utf-8") as out:
-                out.write(content)
+            write_text(os.path.join(directory, name), content)
         with Node() as node:
             found = run_cases(Side(node, BIN, directory))
         if FULL:

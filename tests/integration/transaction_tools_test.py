@@ -8,7 +8,7 @@ import os
 import re
 import time
 
-from node import Node
+from node import Node, write_text
 from tier import FULL
 from tool_pair import Pair
 from tool_recording import Recording
@@ -94,8 +94,7 @@ def elections(pair, node, directory):
                       '{"topic": "t", "partition": 1}]}',
              "none": '{"partitions": []}', "other": '{"x": 1}', "junk": "junk"}
     for name, text in files.items():
-        with open(os.path.join(directory, name), "w", encoding="utf-8") as out:
-            out.write(text)
+        write_text(os.path.join(directory, name), text)
     preferred = ["--election-type", "preferred"]
     for arguments in (
             [*preferred, "--all-topic-partitions"],

@@ -6,6 +6,7 @@
 #include "broker/protocol/messages/all.hpp"
 #include "tests/property/random_values.hpp"
 #include "tests/support/tier.hpp"
+#include "tests/support/whole_frame.hpp"
 
 namespace weir::broker::protocol {
 
@@ -15,21 +16,6 @@ namespace weir::broker::protocol {
 #undef X
 
 namespace {
-
-base::bytes flattened(const writer& out) {
-    base::bytes whole;
-    std::size_t done = 0;
-    const auto append = [&whole](base::bytes_view part) {
-        whole.insert(whole.end(), part.begin(), part.end());
-    };
-    for (const auto& each : out.splices()) {
-        append(base::bytes_view(out.buffer()).subspan(done, each.at - done));
-        append(each.what.memory);
-        done = each.at;
-    }
-    append(base::bytes_view(out.buffer()).subspan(done));
-    return whole;
-}
 
 // What the test needs of a message's type; all else is compiled once for all of them.
 struct message_case {
@@ -73,7 +59,7 @@ void round_trip(const message_case& of, std::int16_t version, std::uint64_t seed
     random_values random(seed);
     writer out;
     of.encode_random(random, version, out);
-    auto bytes = flattened(out);
+    auto bytes = test::whole_of(out);
     ASSERT_EQ(bytes.size(), out.size());
     constexpr std::size_t no_limit = SIZE_MAX / 2;
     reader in(bytes, no_limit);
@@ -83,7 +69,7 @@ void round_trip(const message_case& of, std::int16_t version, std::uint64_t seed
     ASSERT_TRUE(equal.has_value()) << to_text(equal.error());
     EXPECT_EQ(in.left(), 0U);
     EXPECT_TRUE(*equal);
-    EXPECT_EQ(flattened(again), bytes);
+    EXPECT_EQ(test::whole_of(again), bytes);
 }
 
 // Cut anywhere, a message is refused or, where only tagged fields or an array are gone, different.
@@ -91,7 +77,7 @@ void refuse_prefixes(const message_case& of, std::int16_t version, std::uint64_t
     random_values random(seed);
     writer out;
     of.encode_random(random, version, out);
-    const auto bytes = flattened(out);
+    const auto bytes = test::whole_of(out);
     if (bytes.size() > 400) return;
     for (std::size_t size = 0; size < bytes.size(); ++size) {
         base::bytes part(bytes.begin(), bytes.begin() + static_cast<std::ptrdiff_t>(size));
@@ -127,7 +113,7 @@ TEST(message_properties, large_honest_messages_are_within_the_budget) {
         topics.topics->emplace_back().name = "topic-" + std::to_string(index);
     writer out;
     topics.encode(out, metadata_request::max_version);
-    auto bytes = flattened(out);
+    auto bytes = test::whole_of(out);
     reader in(bytes);
     EXPECT_TRUE(metadata_request::decode(in, metadata_request::max_version).has_value());
 }

@@ -4,6 +4,7 @@
 #include "broker/protocol/messages/fetch_response.hpp"
 #include "broker/protocol/messages/produce_request.hpp"
 #include "tests/bench/micro/input.hpp"
+#include "tests/support/whole_frame.hpp"
 
 namespace weir::bench {
 namespace {
@@ -26,17 +27,7 @@ base::bytes make_produce_request(int partitions, base::bytes& batch) {
     }
     broker::protocol::writer out;
     request.encode(out, produce_version);
-    base::bytes bytes;
-    std::size_t copied = 0;
-    for (const auto& splice : out.splices()) {
-        const auto before = base::bytes_view(out.buffer()).subspan(copied, splice.at - copied);
-        bytes.insert(bytes.end(), before.begin(), before.end());
-        bytes.insert(bytes.end(), splice.what.memory.begin(), splice.what.memory.end());
-        copied = splice.at;
-    }
-    const auto rest = base::bytes_view(out.buffer()).subspan(copied);
-    bytes.insert(bytes.end(), rest.begin(), rest.end());
-    return bytes;
+    return test::whole_of(out);
 }
 
 void decode_produce_request(benchmark::State& state) {

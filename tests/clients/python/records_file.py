@@ -32,6 +32,13 @@ def as_read(key, value, headers, timestamp):
             "h": [[name, shown(content)] for name, content in headers or []]}
 
 
+def told(record):
+    """Partition, offset and content of a record of kafka-python or aiokafka."""
+    assert record.timestamp_type == 0, "the timestamp is not the producer's"
+    return (record.partition, record.offset,
+            as_read(record.key, record.value, record.headers, record.timestamp))
+
+
 def expected(records):
     return [as_read(each["k"], each["v"], each["h"], each["t"]) for each in records]
 

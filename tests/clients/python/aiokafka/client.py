@@ -5,7 +5,7 @@ from aiokafka import (AIOKafkaConsumer, AIOKafkaProducer, ConsumerRebalanceListe
                       TopicPartition)
 from aiokafka.admin import AIOKafkaAdminClient, NewPartitions, NewTopic, RecordsToDelete
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
-from records_file import as_read
+from records_file import told
 from scenario import WAIT, main, with_key_or_value
 
 RUNNER = asyncio.Runner()
@@ -13,12 +13,6 @@ RUNNER = asyncio.Runner()
 
 def wait(for_what):
     return RUNNER.run(asyncio.wait_for(for_what, WAIT))
-
-
-def told(record):
-    assert record.timestamp_type == 0, "the timestamp is not the producer's"
-    return (record.partition, record.offset,
-            as_read(record.key, record.value, record.headers, record.timestamp))
 
 
 async def polled(consumer, seconds):

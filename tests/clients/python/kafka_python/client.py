@@ -5,14 +5,8 @@ from kafka import (ConsumerRebalanceListener, KafkaAdminClient, KafkaConsumer, K
                    OffsetAndMetadata, TopicPartition)
 from kafka.admin import NewPartitions, NewTopic
 from kafka.errors import TopicAlreadyExistsError
-from records_file import as_read
+from records_file import told
 from scenario import PARTITIONS, WAIT, main, with_key_or_value
-
-
-def told(record):
-    assert record.timestamp_type == 0, "the timestamp is not the producer's"
-    return (record.partition, record.offset,
-            as_read(record.key, record.value, record.headers, record.timestamp))
 
 
 class Member(ConsumerRebalanceListener):

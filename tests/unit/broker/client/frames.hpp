@@ -3,26 +3,9 @@
 
 #include "broker/protocol/messages/api_keys.hpp"
 #include "broker/protocol/wire.hpp"
+#include "tests/support/whole_frame.hpp"
 
 namespace weir::test {
-
-// With what was not copied into it.
-inline base::bytes whole_of(const broker::protocol::writer& frame) {
-    base::bytes whole;
-    const auto& head = frame.buffer();
-    std::size_t done = 0;
-    const auto take = [&](std::size_t end) {
-        whole.insert(whole.end(), head.begin() + static_cast<std::ptrdiff_t>(done),
-                     head.begin() + static_cast<std::ptrdiff_t>(end));
-        done = end;
-    };
-    for (const auto& splice : frame.splices()) {
-        take(splice.at);
-        whole.insert(whole.end(), splice.what.memory.begin(), splice.what.memory.end());
-    }
-    take(head.size());
-    return whole;
-}
 
 // An answer without its size in front.
 template <class Response>
