@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "config/option_values.hpp"
 
 namespace weir::config {
@@ -295,11 +295,9 @@ std::expected<listener, std::string> parse_endpoint(std::string_view text) {
         made.host = made.host.substr(1, made.host.size() - 2);
     }
     const auto digits = text.substr(colon + 1);
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), made.port);
-    if (error != std::errc{} || end != digits.data() + digits.size()) {
-        return std::unexpected(fmt::format("'{}' is not a port", digits));
-    }
+    const auto port = base::parse_number<std::uint16_t>(digits);
+    if (!port) return std::unexpected(fmt::format("'{}' is not a port", digits));
+    made.port = *port;
     return made;
 }
 

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 
 namespace weir::config {
 namespace {
@@ -85,16 +86,12 @@ void add_tokens(std::string_view text, std::vector<std::string>& into) {
 
 // "host", "host:5432", "[::1]:80", and several of them, as libpq has them.
 bool is_authority(std::string_view text) {
-    while (true) {
-        const auto comma = text.find(',');
-        auto one = text.substr(0, comma);
+    return std::ranges::all_of(base::split(text, ','), [](std::string_view one) {
         if (one.starts_with('[')) one.remove_prefix(std::min(one.find(']'), one.size()));
         const auto colon = one.find(':');
         const auto port = colon == one.npos ? std::string_view() : one.substr(colon + 1);
-        if (!std::ranges::all_of(port, base::is_digit)) return false;
-        if (comma == text.npos) return true;
-        text.remove_prefix(comma + 1);
-    }
+        return std::ranges::all_of(port, base::is_digit);
+    });
 }
 
 // Whether what looks like a host with a port is a user with the beginning of a password, which ends

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
 #include "config/document.hpp"
 
@@ -71,12 +71,10 @@ file_place file_place::parse(const std::string& text) {
     for (int count = 0; count < 2; ++count) {
         const auto colon = out.file.rfind(':');
         if (colon == std::string::npos) break;
-        const auto* end = out.file.data() + out.file.size();
-        std::size_t number = 0;
-        const auto [at, error] = std::from_chars(out.file.data() + colon + 1, end, number);
-        if (error != std::errc{} || at != end) break;
+        const auto number = base::parse_number<std::size_t>(out.file.substr(colon + 1));
+        if (!number) break;
         out.column = out.line;
-        out.line = number;
+        out.line = *number;
         out.file.resize(colon);
     }
     return out;

@@ -1,12 +1,12 @@
 #include "config/units.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <limits>
 #include <span>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::config {
 namespace {
@@ -35,10 +35,9 @@ constexpr unit sizes[] = {
 
 // Takes "64MiB" off the front of `text`.
 std::optional<std::int64_t> take(std::string_view& text, std::span<const unit> units) {
-    std::int64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (text.empty() || !base::is_digit(text.front()) || error != std::errc{}) return std::nullopt;
-    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    if (text.empty() || !base::is_digit(text.front())) return std::nullopt;
+    const auto number = base::take_number<std::int64_t>(text);
+    if (!number) return std::nullopt;
     std::size_t letters = 0;
     while (letters < text.size() && !base::is_digit(text[letters]))
         ++letters;
@@ -46,8 +45,8 @@ std::optional<std::int64_t> take(std::string_view& text, std::span<const unit> u
     text.remove_prefix(letters);
     for (const auto& each : units) {
         if (each.name != name) continue;
-        if (number > std::numeric_limits<std::int64_t>::max() / each.factor) return std::nullopt;
-        return number * each.factor;
+        if (*number > std::numeric_limits<std::int64_t>::max() / each.factor) return std::nullopt;
+        return *number * each.factor;
     }
     return std::nullopt;
 }
@@ -56,11 +55,7 @@ template <class Number>
 std::optional<Number> parse_whole(std::string_view text) {
     text = base::java_trim(text);
     if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-    Number value{};
-    const auto* end = text.data() + text.size();
-    const auto [at, error] = std::from_chars(text.data(), end, value);
-    if (error != std::errc{} || at != end) return std::nullopt;
-    return value;
+    return base::parse_number<Number>(text);
 }
 
 }  // namespace

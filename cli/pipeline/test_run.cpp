@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include "base/text/glob.hpp"
+#include "base/text/numbers.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -190,10 +190,8 @@ class case_run {
 }  // namespace
 
 std::expected<std::int64_t, std::string> test_time_ms(const std::string& text) {
-    std::int64_t number = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool is_number = parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
-    if (is_number && number >= 0 && number < INT64_MAX / 1000) return number;
+    const auto number = base::parse_number<std::int64_t>(text);
+    if (number && *number >= 0 && *number < INT64_MAX / 1000) return *number;
     data::arena memory;
     transforms::sql::call_context in{.memory = memory};
     transforms::sql::datum time;

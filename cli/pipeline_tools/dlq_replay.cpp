@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <map>
 
+#include "base/text/numbers.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/replay_progress.hpp"
@@ -179,20 +179,15 @@ std::string replay::target_of(const dead_letter& letter) const {
 
 // The partition that the record came from, where there is still one of that number.
 std::optional<std::int32_t> replay::partition_of(const dead_letter& letter) {
-    const auto text = letter.field("partition");
-    std::int32_t number = -1;
-    const auto* end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data(), end, number);
-    if (!how_.to.empty() || text.empty() || parsed.ec != std::errc() || parsed.ptr != end) {
-        return std::nullopt;
-    }
+    const auto number = base::parse_number<std::int32_t>(letter.field("partition"));
+    if (!how_.to.empty() || !number) return std::nullopt;
     const std::string topic(letter.field("topic"));
     const auto [known, is_fresh] = partition_counts_.try_emplace(topic, 0);
     if (is_fresh) {
         const auto asked = producer_->topic(topic, broker_timeout);
         if (asked) known->second = static_cast<std::int32_t>(asked->partitions.size());
     }
-    if (number < 0 || number >= known->second) return std::nullopt;
+    if (*number < 0 || *number >= known->second) return std::nullopt;
     return number;
 }
 

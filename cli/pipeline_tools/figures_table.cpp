@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/text/lists.hpp"
 #include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/figures.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
@@ -225,9 +226,7 @@ std::string json_of(const topic_figures& of) {
 
 template <class Items>
 std::string json_list(const Items& items) {
-    std::string out;
-    for (const auto& each : items)
-        out += (out.empty() ? "" : ",") + json_of(each);
+    const auto out = base::join(items, ",", [](const auto& each) { return json_of(each); });
     return fmt::format("[{}]", out);
 }
 

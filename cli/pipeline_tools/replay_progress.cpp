@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
+
+#include "base/text/numbers.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -13,12 +14,8 @@ constexpr std::string_view mark = "weir:";
 constexpr auto offset_max = std::numeric_limits<std::int64_t>::max() - 1;
 
 std::optional<std::int64_t> offset_of(std::string_view text) {
-    std::int64_t out = 0;
-    const auto* end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data(), end, out);
-    if (parsed.ec != std::errc() || parsed.ptr != end || out < 0 || out > offset_max) {
-        return std::nullopt;
-    }
+    const auto out = base::parse_number<std::int64_t>(text);
+    if (!out || *out < 0 || *out > offset_max) return std::nullopt;
     return out;
 }
 

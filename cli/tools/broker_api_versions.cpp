@@ -34,6 +34,7 @@ struct client_api {
 
 constexpr client_api client_apis[] = {
 #define X(key, name, oldest, latest, for_clients) {key, name, oldest, latest, for_clients},
+#include "base/text/lists.hpp"
 #include "cli/tools/client_apis.tbl"
 #undef X
 };
@@ -59,9 +60,7 @@ void print_node(const cluster_node& node, const api_versions_response& served) {
     }
     for (const auto& each : served.api_keys)
         lines[each.api_key] = line_of(each);
-    std::string text;
-    for (const auto& [key, line] : lines)
-        text += fmt::format("{}\t{}", text.empty() ? "" : ",\n", line);
+    const auto text = base::join(lines, ",\n", [](const auto& each) { return "\t" + each.second; });
     fmt::print("{}:{} (id: {} rack: {} isFenced: false) -> (\n{}\n)\n", node.host, node.port,
                node.id, node.rack.value_or("null"), text);
 }

@@ -1,9 +1,9 @@
 #include "cli/tools/cluster_queries.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "broker/protocol/messages/describe_configs_request.hpp"
 #include "broker/protocol/messages/describe_topic_partitions_request.hpp"
 #include "broker/protocol/messages/describe_topic_partitions_response.hpp"
@@ -90,9 +90,8 @@ std::optional<broker::node_id> owner_of(const config_resource& resource) {
     const bool of_broker =
         resource.kind == resource_kind::broker || resource.kind == resource_kind::broker_logger;
     if (!of_broker || resource.name.empty()) return std::nullopt;
-    std::int32_t id = 0;
-    std::from_chars(resource.name.data(), resource.name.data() + resource.name.size(), id);
-    return broker::node_id(id);
+    std::string_view name = resource.name;
+    return broker::node_id(base::take_number<std::int32_t>(name).value_or(0));
 }
 
 }  // namespace

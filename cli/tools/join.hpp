@@ -1,4 +1,5 @@
-// join: a list as text. It compiles much faster than fmt::join. Pure.
+// join: a list of any formattable items as text. It compiles much faster than fmt::join. For a list
+// of strong ids, write tools::join: argument-dependent lookup also finds base::join. Pure.
 #pragma once
 
 #include <fmt/format.h>
@@ -6,17 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "base/text/lists.hpp"
+
 namespace weir::cli::tools {
 
 template <class Range>
 std::string join(const Range& items, std::string_view separator) {
-    std::string out;
-    std::string_view before;
-    for (const auto& each : items) {
-        out += fmt::format("{}{}", before, each);
-        before = separator;
-    }
-    return out;
+    return base::join(items, separator, [](const auto& each) { return fmt::format("{}", each); });
 }
 
 }  // namespace weir::cli::tools

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <set>
 
+#include "base/text/lists.hpp"
 #include "broker/protocol/messages/list_offsets_request.hpp"
 #include "broker/protocol/messages/list_offsets_response.hpp"
 #include "broker/protocol/messages/metadata_request.hpp"
@@ -71,6 +72,10 @@ std::int16_t version_of(std::int64_t timestamp) {
 
 std::string to_text(const topic_partition& of) {
     return fmt::format("{}-{}", of.topic, of.partition);
+}
+
+std::string to_text(const std::vector<topic_partition>& partitions, std::string_view separator) {
+    return base::join(partitions, separator, [](const auto& each) { return to_text(each); });
 }
 
 std::int32_t hash_of(const topic_partition& of) {

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/tools/admin_client.hpp"
@@ -23,6 +24,7 @@ struct topic_partition {
 
 // "topic-0", as Kafka prints it.
 std::string to_text(const topic_partition& of);
+std::string to_text(const std::vector<topic_partition>& partitions, std::string_view separator);
 // TopicPartition.hashCode.
 std::int32_t hash_of(const topic_partition& of);
 

@@ -120,20 +120,14 @@ election_results sorted_out(const elect_leaders_response& response) {
     return results;
 }
 
-std::string joined(const std::vector<topic_partition>& partitions) {
-    std::string text;
-    for (const auto& each : partitions)
-        text += fmt::format("{}{}", text.empty() ? "" : ", ", to_text(each));
-    return text;
-}
-
 tool_result<void> tell(const election_results& results, std::string_view type) {
     if (!results.elected.empty()) {
         fmt::print("Successfully completed leader election ({}) for partitions {}\n", type,
-                   joined(results.elected));
+                   to_text(results.elected, ", "));
     }
     if (!results.unneeded.empty()) {
-        fmt::print("Valid replica already elected for partitions {}\n", joined(results.unneeded));
+        fmt::print("Valid replica already elected for partitions {}\n",
+                   to_text(results.unneeded, ", "));
     }
     for (const auto& [which, error] : results.failed) {
         fmt::print("Error completing leader election ({}) for partition: {}: {}\n", type,

@@ -173,13 +173,13 @@ tool_result<assignment> parse_assignment(std::string_view text) {
                 .exception = "org.apache.kafka.tools.AdminCommandFailedException",
                 .message =
                     fmt::format("Partition replica lists may not contain duplicate entries: {}",
-                                join(repeated, ","))});
+                                tools::join(repeated, ","))});
         }
         if (replicas.size() != partitions.front().size()) {
             return std::unexpected(tool_error{
                 .exception = "org.apache.kafka.tools.AdminOperationException",
                 .message = fmt::format("Partition {} has different replication factor: [{}]",
-                                       partitions.size() - 1, join(replicas, ", "))});
+                                       partitions.size() - 1, tools::join(replicas, ", "))});
         }
     }
     return partitions;

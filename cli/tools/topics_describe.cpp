@@ -24,7 +24,7 @@ using reassignment = list_partition_reassignments_response::ongoing_partition_re
 using reassignments = std::map<std::pair<std::string, std::int32_t>, reassignment>;
 
 std::string listed(const std::vector<node_id>& nodes) {
-    return join(nodes, ",");
+    return tools::join(nodes, ",");
 }
 
 std::string listed(const std::optional<std::vector<node_id>>& nodes) {

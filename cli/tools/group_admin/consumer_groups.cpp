@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "base/text/lists.hpp"
 #include "cli/tools/cluster_queries.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/group_admin/group_reports.hpp"
@@ -200,10 +201,7 @@ std::vector<std::string> as_map_keys(std::vector<std::string> groups) {
 }
 
 std::string quoted_list(const std::vector<std::string>& groups) {
-    std::string out;
-    for (const auto& each : groups)
-        out += fmt::format("{}'{}'", out.empty() ? "" : ", ", each);
-    return out;
+    return base::join(groups, ", ", [](const auto& each) { return fmt::format("'{}'", each); });
 }
 
 tool_result<void> describe(admin_client& client, const command_line& line) {

@@ -313,9 +313,7 @@ tool_result<void> commit_offsets(admin_client& client, const std::string& group,
         }
     }
     java::sort_as_hash_map(failed, [](const auto& each) { return hash_of(each); });
-    std::string list;
-    for (const auto& each : failed)
-        list += fmt::format("{}{}", list.empty() ? "" : ", ", to_text(each));
+    const auto list = to_text(failed, ", ");
     return std::unexpected(error_of(
         code,
         fmt::format("Failed altering group offsets for the following partitions: [{}]", list)));

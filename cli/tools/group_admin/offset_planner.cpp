@@ -30,13 +30,6 @@ void sort_as_map(offset_list& offsets) {
     java::sort_as_hash_map(offsets, [](const auto& each) { return hash_of(each.first); });
 }
 
-std::string joined(const std::vector<topic_partition>& partitions) {
-    std::string out;
-    for (const auto& each : partitions)
-        out += fmt::format("{}{}", out.empty() ? "" : ",", to_text(each));
-    return out;
-}
-
 }  // namespace
 
 tool_error in_execution(const tool_error& error) {
@@ -127,12 +120,12 @@ tool_result<void> offset_planner::check(const partitions& which) {
     if (!missing.empty()) {
         return std::unexpected(
             client_error("UnknownTopicOrPartitionException",
-                         fmt::format("The partitions \"{}\" do not exist", joined(missing))));
+                         fmt::format("The partitions \"{}\" do not exist", to_text(missing, ","))));
     }
     if (!leaderless.empty()) {
-        return std::unexpected(
-            client_error("LeaderNotAvailableException",
-                         fmt::format("The partitions \"{}\" have no leader", joined(leaderless))));
+        return std::unexpected(client_error(
+            "LeaderNotAvailableException",
+            fmt::format("The partitions \"{}\" have no leader", to_text(leaderless, ","))));
     }
     return {};
 }

@@ -2,12 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-#include <cmath>
 #include <filesystem>
-#include <limits>
 
+#include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
+#include "broker/protocol/json_writer.hpp"
 
 namespace weir::cli::tools::java {
 namespace {
@@ -18,10 +17,7 @@ std::optional<Int> parse_signed(std::string_view text) {
         text.remove_prefix(1);
         if (text.starts_with('-')) return std::nullopt;
     }
-    Int value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-    return value;
+    return base::parse_number<Int>(text);
 }
 
 }  // namespace
@@ -64,19 +60,7 @@ std::optional<std::int32_t> parse_int(std::string_view text) {
 }
 
 std::string double_text(double value) {
-    const auto size = std::abs(value);
-    if (value == 0 || (size >= 1e-3 && size < 1e7)) {
-        auto text = fmt::format("{}", value);
-        return text.contains('.') ? text : text + ".0";
-    }
-    // The shortest digits that stand for it: "1.5e+08" becomes "1.5E8".
-    char digits[32];
-    const auto end = std::to_chars(digits, std::end(digits), value, std::chars_format::scientific);
-    const std::string_view text(digits, static_cast<std::size_t>(end.ptr - digits));
-    const auto exponent = text.find('e');
-    auto mantissa = std::string(text.substr(0, exponent));
-    if (!mantissa.contains('.')) mantissa += ".0";
-    return fmt::format("{}E{}", mantissa, parse_int(text.substr(exponent + 1)).value_or(0));
+    return broker::protocol::to_java_text(value);
 }
 
 tool_error number_format(std::string_view text) {

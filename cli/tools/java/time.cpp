@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "base/time/calendar.hpp"
 
 namespace weir::cli::tools::java {
@@ -23,12 +23,8 @@ bool take(std::string_view& text, char letter) {
 }
 
 std::optional<std::int64_t> take_digits(std::string_view& text) {
-    std::int64_t value = 0;
     if (text.empty() || !base::is_digit(text.front())) return std::nullopt;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc()) return std::nullopt;
-    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-    return value;
+    return base::take_number<std::int64_t>(text);
 }
 
 std::optional<std::chrono::minutes> take_zone(std::string_view& text) {

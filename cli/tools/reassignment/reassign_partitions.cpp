@@ -1,5 +1,6 @@
 // kafka-reassign-partitions: proposes, starts, follows and cancels moves of replicas.
 
+#include "base/text/lists.hpp"
 #include "broker/controller/core/placement.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/input_file.hpp"
@@ -95,10 +96,7 @@ tool_result<targets> read_targets(const command_line& line) {
 }
 
 std::string names_of(const replica_map& partitions) {
-    std::string text;
-    for (const auto& [which, replicas] : partitions)
-        text += (text.empty() ? "" : ",") + to_text(which);
-    return text;
+    return base::join(partitions, ",", [](const auto& each) { return to_text(each.first); });
 }
 
 tool_result<void> end_throttles(admin_client& client, const command_line& line, targets of) {
@@ -116,7 +114,7 @@ tool_result<void> end_throttles(admin_client& client, const command_line& line, 
     for (const auto& each : cluster->nodes)
         of.brokers.insert(each.id);
     fmt::print("Clearing broker-level throttles on broker{} {}\n", plural(of.brokers),
-               join(of.brokers, ","));
+               tools::join(of.brokers, ","));
     fmt::print("Clearing topic-level throttles on topic{} {}\n", plural(of.topics),
                join(of.topics, ","));
     return clear_throttles(client, of.brokers, of.topics);
@@ -195,7 +193,7 @@ tool_result<void> verify(admin_client& client, const command_line& line) {
         fmt::print(
             "There is no active reassignment of partition {}, but replica set is {} rather than "
             "{}.\n",
-            to_text(which), join((*current)[which], ","), join(replicas, ","));
+            to_text(which), tools::join((*current)[which], ","), tools::join(replicas, ","));
     }
     fmt::print("\n");
     return running->empty() ? end_throttles(client, line, *wanted) : tool_result<void>();
@@ -233,7 +231,7 @@ tool_result<void> list(admin_client& client, const command_line& /*line*/) {
     fmt::print("{}\n", running->empty() ? "No partition reassignments found."
                                         : "Current partition reassignments:");
     const auto part = [](const char* name, const std::vector<node_id>& nodes) {
-        return nodes.empty() ? "" : fmt::format(" {}: {}.", name, join(nodes, ","));
+        return nodes.empty() ? "" : fmt::format(" {}: {}.", name, tools::join(nodes, ","));
     };
     for (const auto& [which, each] : *running) {
         fmt::print("{}:{}{}{}\n", to_text(which), part("replicas", each.replicas),

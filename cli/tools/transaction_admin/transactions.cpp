@@ -148,9 +148,7 @@ tool_result<void> describe(admin_client& client, const command_line& line) {
     }
     const auto& state = found->state;
     const auto begun = state.transaction_start_time_ms;
-    std::string partitions;
-    for (const auto& each : partitions_of(state))
-        partitions += (partitions.empty() ? "" : ",") + to_text(each);
+    const auto partitions = to_text(partitions_of(state), ",");
     print_table(
         {"CoordinatorId", "TransactionalId", "ProducerId", "ProducerEpoch", "TransactionState",
          "TransactionTimeoutMs", "CurrentTransactionStartTimeMs", "TransactionDurationMs",
