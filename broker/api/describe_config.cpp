@@ -1,7 +1,6 @@
 #include "broker/api/describe_config.hpp"
 
-#include <charconv>
-
+#include "base/text/numbers.hpp"
 #include "config/dynamic_config.hpp"
 #include "config/group_config.hpp"
 
@@ -101,9 +100,7 @@ std::vector<described_config> describe_broker_config(const services& node,
 }
 
 bool is_number(std::string_view text) {
-    std::int32_t value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    return error == std::errc{} && end == text.data() + text.size();
+    return base::parse_number<std::int32_t>(text).has_value();
 }
 
 }  // namespace weir::broker::api

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text/lists.hpp"
 #include "broker/api/controller_access.hpp"
 #include "broker/api/describe_config.hpp"
 #include "broker/protocol/messages/incremental_alter_configs_request.hpp"
@@ -28,20 +29,10 @@ std::unexpected<failure> refuse(error_code code, std::string message) {
 
 std::vector<std::string> items_of(const std::string& list) {
     std::vector<std::string> items;
-    std::size_t at = 0;
-    while (at < list.size()) {
-        const auto comma = std::min(list.find(',', at), list.size());
-        if (comma > at) items.push_back(list.substr(at, comma - at));
-        at = comma + 1;
+    for (const auto each : base::split(list, ',')) {
+        if (!each.empty()) items.emplace_back(each);
     }
     return items;
-}
-
-std::string join_list(const std::vector<std::string>& items) {
-    std::string list;
-    for (const auto& each : items)
-        list += (list.empty() ? "" : ",") + each;
-    return list;
 }
 
 std::string edited(const std::string& current, const std::string& value, operation how) {
@@ -50,7 +41,7 @@ std::string edited(const std::string& current, const std::string& value, operati
         std::erase(items, each);
         if (how == operation::append) items.push_back(each);
     }
-    return join_list(items);
+    return base::join(items, ",");
 }
 
 std::span<const config::option> alterable_options(resource_type type) {

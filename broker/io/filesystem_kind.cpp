@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
+
+#include "base/text/numbers.hpp"
 
 namespace weir::broker::io {
 namespace {
@@ -19,13 +20,11 @@ constexpr std::pair first_that_reports = {5, 17};
 
 // "5.17" in "5.17.0-rc3"; 0.0 when there is no such number.
 std::pair<int, int> version_of(std::string_view release) {
-    std::pair found = {0, 0};
-    const auto* begin = release.data();
-    const auto* end = begin + release.size();
-    const auto major = std::from_chars(begin, end, found.first);
-    if (major.ec != std::errc() || major.ptr == end || *major.ptr != '.') return {0, 0};
-    const auto minor = std::from_chars(major.ptr + 1, end, found.second);
-    return minor.ec == std::errc() ? found : std::pair(0, 0);
+    const auto major = base::take_number<int>(release);
+    if (!major || !release.starts_with('.')) return {0, 0};
+    release.remove_prefix(1);
+    const auto minor = base::take_number<int>(release);
+    return minor ? std::pair(*major, *minor) : std::pair(0, 0);
 }
 
 }  // namespace

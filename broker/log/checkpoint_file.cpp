@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::broker::log {
 namespace {
@@ -19,10 +20,8 @@ std::string_view take_line(std::string_view& text) {
 
 std::vector<std::string> fields_of(std::string_view line) {
     std::vector<std::string> fields;
-    while (!line.empty()) {
-        const auto end = line.find(' ');
-        if (end != 0) fields.emplace_back(line.substr(0, end));
-        line = end == std::string_view::npos ? std::string_view{} : line.substr(end + 1);
+    for (const auto each : base::split(line, ' ')) {
+        if (!each.empty()) fields.emplace_back(each);
     }
     return fields;
 }
@@ -30,22 +29,13 @@ std::vector<std::string> fields_of(std::string_view line) {
 }  // namespace
 
 std::optional<std::int64_t> parse_number(std::string_view text) {
-    std::int64_t value = 0;
-    const auto* end = text.data() + text.size();
-    const auto [at, error] = std::from_chars(text.data(), end, value);
-    if (error != std::errc{} || at != end) return std::nullopt;
-    return value;
+    return base::parse_number<std::int64_t>(text);
 }
 
 std::string format_checkpoint(const checkpoint_rows& rows) {
     std::string text = fmt::format("0\n{}\n", rows.size());
-    for (const auto& row : rows) {
-        for (std::size_t index = 0; index < row.size(); ++index) {
-            if (index > 0) text += ' ';
-            text += row[index];
-        }
-        text += '\n';
-    }
+    for (const auto& row : rows)
+        text += base::join(row, " ") + '\n';
     return text;
 }
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <utility>
 
 #include "base/log.hpp"
+#include "base/text/numbers.hpp"
 #include "broker/io/write_behind.hpp"
 
 namespace weir::broker::log {
@@ -28,11 +28,9 @@ std::optional<offset> offset_in(std::string_view name, std::string_view extensio
     if (name.size() != offset_digits + extension.size() || !name.ends_with(extension)) {
         return std::nullopt;
     }
-    std::int64_t value = 0;
-    const auto* end = name.data() + offset_digits;
-    const auto [at, error] = std::from_chars(name.data(), end, value);
-    if (error != std::errc{} || at != end || value < 0) return std::nullopt;
-    return offset(value);
+    const auto value = base::parse_number<std::int64_t>(name.substr(0, offset_digits));
+    if (!value || *value < 0) return std::nullopt;
+    return offset(*value);
 }
 
 segment::segment(io::disk& disk, const std::string& directory, offset base, std::uint64_t size)

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <optional>
 #include <vector>
 
+#include "base/text/numbers.hpp"
 #include "broker/log/batch_walker.hpp"
 #include "broker/log/checkpoint_file.hpp"
 #include "broker/log/segment.hpp"
@@ -61,9 +61,7 @@ std::vector<std::int32_t> numbers_of(std::string_view key, std::string_view json
     for (auto at = json.find(quoted); at != std::string_view::npos; at = json.find(quoted)) {
         json.remove_prefix(at + quoted.size());
         json.remove_prefix(std::min(json.size(), json.find_first_not_of(' ')));
-        std::int32_t value = 0;
-        const auto parsed = std::from_chars(json.data(), json.data() + json.size(), value);
-        if (parsed.ec == std::errc{}) found.push_back(value);
+        if (const auto value = base::take_number<std::int32_t>(json)) found.push_back(*value);
     }
     return found;
 }

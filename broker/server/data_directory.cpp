@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "base/text/lists.hpp"
 #include "broker/log/checkpoint_file.hpp"
 
 namespace weir::broker::server {
@@ -38,10 +39,7 @@ std::string random_id_text() {
 
 std::map<std::string, std::string> parse_meta(std::string_view text) {
     std::map<std::string, std::string> values;
-    while (!text.empty()) {
-        const auto end = text.find('\n');
-        const auto line = text.substr(0, end);
-        text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
+    for (const auto line : base::split(text, '\n')) {
         const auto equals = line.find('=');
         if (line.starts_with('#') || equals == std::string_view::npos) continue;
         values.emplace(line.substr(0, equals), line.substr(equals + 1));

@@ -1,7 +1,6 @@
 #include "connect/converters/json_values.hpp"
 
-#include <charconv>
-
+#include "base/text/numbers.hpp"
 #include "connect/converters/json_reader.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
@@ -41,9 +40,7 @@ std::string_view node_type(const value& node) {
 std::int64_t long_of(const value& node) {
     if (!is_number(node)) return 0;
     const auto text = data::text(node);
-    std::int64_t out = 0;
-    const auto [at, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-    if (error == std::errc() && at == text.data() + text.size()) return out;
+    if (const auto whole = base::parse_number<std::int64_t>(text)) return *whole;
     return data::number_to_long(text);
 }
 

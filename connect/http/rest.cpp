@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 
+#include "base/text/numbers.hpp"
 #include "connect/http/rest_json.hpp"
 
 namespace weir::connect::http {
@@ -33,11 +33,9 @@ std::optional<connector_view> find_connector(const runtime& from, const std::str
 }
 
 const task_view* find_task(const connector_view& in, const std::string& text) {
-    int number = -1;
-    const auto* end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data(), end, number);
-    if (parsed.ec != std::errc() || parsed.ptr != end) return nullptr;
-    const auto found = std::ranges::find(in.tasks, number, &task_view::id);
+    const auto number = base::parse_number<int>(text);
+    if (!number) return nullptr;
+    const auto found = std::ranges::find(in.tasks, *number, &task_view::id);
     return found == in.tasks.end() ? nullptr : &*found;
 }
 

@@ -3,9 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <vector>
+
+#include "base/text/numbers.hpp"
 
 namespace weir::connect::kafka {
 namespace {
@@ -89,15 +90,8 @@ std::optional<std::string> jaas_value(std::string_view line, std::string_view na
     return std::string(value.substr(0, value.find('"')));
 }
 
-std::optional<std::int64_t> number_of(std::string_view text) {
-    std::int64_t value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-    return value;
-}
-
 std::string value_for(const row& which, const std::string& value) {
-    const auto number = number_of(value);
+    const auto number = base::parse_number<std::int64_t>(value);
     switch (which.way) {
         case how::kibibytes:
             return number ? fmt::format("{}", std::max<std::int64_t>(*number / 1024, 1)) : value;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 #include "connect/pipeline/reader.hpp"
@@ -128,12 +129,9 @@ class component_reader {
         }
         const auto nearest = base::nearest_of(types, made_.type);
         if (!nearest.empty()) return fmt::format("{}; did you mean {}?", out, nearest);
-        std::string list;
-        for (const auto each : types)
-            list += fmt::format("{}{}", list.empty() ? "" : ", ", each);
         return fmt::format(
             "{}; available types: {}; to load a plugin, add its directory to node.plugin_path", out,
-            list);
+            base::join(types, ", "));
     }
 
     const option_row* row_of(std::string_view name) const {

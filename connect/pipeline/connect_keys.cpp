@@ -6,6 +6,7 @@
 #include <array>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "config/units.hpp"
 
 namespace weir::connect::pipeline {
@@ -127,11 +128,8 @@ class refuser {
         };
         const auto* order = find(std::string(transforms));
         const auto listed = order == nullptr ? "" : config::text_of(*order->value).value_or("");
-        for (std::string_view rest = listed; !rest.empty();) {
-            const auto comma = rest.find(',');
-            add(rest.substr(0, comma));
-            rest = comma == rest.npos ? std::string_view{} : rest.substr(comma + 1);
-        }
+        for (const auto alias : base::split(listed, ','))
+            add(alias);
         for (const auto& each : keys_) {
             if (!is_below(each.name, transforms)) continue;
             const auto alias = std::string_view(each.name).substr(transforms.size() + 1);

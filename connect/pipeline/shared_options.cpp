@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "config/units.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 
@@ -14,7 +16,6 @@ namespace {
 constexpr shared_option rows[] = {
 #define X(name, type, initial, valid, use, same_as, text) \
     {{name, WEIR_OPTION_##type, initial, valid, false, false, text}, option_use::use, same_as},
-#include "base/text/ascii.hpp"
 #include "connect/pipeline/shared_options.tbl"
 #undef X
 };
@@ -220,12 +221,9 @@ class applier {
     // Connect's lists are texts with commas.
     static std::vector<std::string> split(const std::vector<std::string>& texts) {
         std::vector<std::string> out;
-        for (std::string_view rest : texts) {
-            while (!rest.empty()) {
-                const auto comma = rest.find(',');
-                const auto part = base::trim(rest.substr(0, comma), " ");
-                rest =
-                    comma == std::string_view::npos ? std::string_view{} : rest.substr(comma + 1);
+        for (const auto& text : texts) {
+            for (const auto each : base::split(text, ',')) {
+                const auto part = base::trim(each, " ");
                 if (!part.empty()) out.emplace_back(part);
             }
         }

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <tuple>
 
+#include "base/text/lists.hpp"
 #include "connect/plugin/plugin_check.hpp"
 #include "connect/sdk/outcome.hpp"
 
@@ -111,11 +112,8 @@ std::vector<std::string> search_path(const char* from_environment,
         if (fs::is_directory(installed, error)) out.push_back(installed.string());
         out.push_back((program.parent_path() / "connectors").string());
     }
-    std::string_view rest = from_environment == nullptr ? "" : from_environment;
-    while (!rest.empty()) {
-        const auto colon = rest.find(':');
-        if (colon != 0) out.emplace_back(rest.substr(0, colon));
-        rest = colon == std::string_view::npos ? std::string_view{} : rest.substr(colon + 1);
+    for (const auto each : base::split(from_environment == nullptr ? "" : from_environment, ':')) {
+        if (!each.empty()) out.emplace_back(each);
     }
     out.insert(out.end(), from_file.begin(), from_file.end());
     return out;

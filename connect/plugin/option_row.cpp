@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "base/text/lists.hpp"
 #include "config/units.hpp"
 #include "connect/sdk/outcome.hpp"
 
@@ -25,20 +26,17 @@ std::optional<double> bound_of(weir_option_type type, std::string_view text) {
     return static_cast<double>(*with_unit);
 }
 
-std::vector<std::string_view> alternatives(std::string_view valid) {
-    std::vector<std::string_view> out;
-    while (!valid.empty()) {
-        const auto bar = valid.find('|');
-        out.push_back(valid.substr(0, bar));
-        valid = bar == std::string_view::npos ? std::string_view{} : valid.substr(bar + 1);
-    }
-    return out;
+// An empty text has no parts, and a separator at the end adds none.
+std::vector<std::string_view> listed_in(std::string_view text, char separator) {
+    auto parts = base::split(text, separator);
+    if (parts.back().empty()) parts.pop_back();
+    return parts;
 }
 
 // Why a number is in none of the ranges "1..", "..9", "1..9|-1".
 std::optional<std::string> check_number(const option_row& of, double number) {
     std::string said;
-    for (const auto each : alternatives(of.valid)) {
+    for (const auto each : listed_in(of.valid, '|')) {
         const auto dots = each.find("..");
         const auto low = bound_of(of.type, each.substr(0, dots));
         if (dots == std::string_view::npos) {
@@ -60,7 +58,7 @@ std::optional<std::string> check_number(const option_row& of, double number) {
 
 std::optional<std::string> check_word(const option_row& of, std::string_view word) {
     std::string said;
-    for (const auto each : alternatives(of.valid)) {
+    for (const auto each : listed_in(of.valid, '|')) {
         if (each == word) return std::nullopt;
         said += fmt::format("{}{}", said.empty() ? "" : ", ", each);
     }
@@ -272,14 +270,9 @@ std::expected<std::optional<component_setting>, std::string> read_initial(const 
     }
     // A list's default is written as Kafka writes lists: joined by commas.
     if (of.type == WEIR_OPTION_LIST) {
-        auto rest = *of.initial;
         value.kind = value_kind::list;
-        while (!rest.empty()) {
-            const auto comma = rest.find(',');
-            value.items.push_back(
-                {.kind = value_kind::text, .text = std::string(rest.substr(0, comma))});
-            rest = comma == std::string_view::npos ? std::string_view{} : rest.substr(comma + 1);
-        }
+        for (const auto each : listed_in(*of.initial, ','))
+            value.items.push_back({.kind = value_kind::text, .text = std::string(each)});
     }
     // An integer in milliseconds may stand for a duration's default, too.
     if (of.type == WEIR_OPTION_DURATION) {

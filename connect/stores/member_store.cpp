@@ -1,13 +1,13 @@
 #include "connect/stores/member_store.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <fstream>
 #include <iterator>
 #include <span>
 #include <system_error>
 #include <utility>
 
+#include "base/text/numbers.hpp"
 #include "connect/stores/bounded_json.hpp"
 
 namespace weir::connect::stores {
@@ -20,11 +20,7 @@ constexpr int version = 1;
 // 3 of "sink.hook-3"; -1 when it is of another component.
 std::int32_t task_of(std::string_view name, std::string_view component) {
     if (!name.starts_with(component) || !name.substr(component.size()).starts_with('-')) return -1;
-    const std::string number(name.substr(component.size() + 1));
-    std::int32_t out = -1;
-    const auto* end = number.data() + number.size();
-    const auto parsed = std::from_chars(number.data(), end, out);
-    return parsed.ec == std::errc() && parsed.ptr == end ? out : -1;
+    return base::parse_number<std::int32_t>(name.substr(component.size() + 1)).value_or(-1);
 }
 
 }  // namespace

@@ -19,12 +19,6 @@ bool is_utf8(std::string_view text) {
     return true;
 }
 
-std::unexpected<errors::failure> decoding_failure(errors::stage at, std::string class_name,
-                                                  std::string reason) {
-    return std::unexpected(errors::failure{
-        .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
-}
-
 }  // namespace
 
 record_decoder::value_result record_decoder::formed(const weir_value& from,
@@ -66,25 +60,20 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::trans
     const kafka::message& from, weir_record record) {
     using errors::stage;
     auto key = tools_.key->to_value(from.key, memory_, schemas_);
-    if (!key)
-        return decoding_failure(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
     auto value = tools_.value->to_value(from.value, memory_, schemas_);
     if (!value)
-        return decoding_failure(stage::value_converter, component_.value_converter.name,
-                                value.error());
+        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     record.key = *key;
     record.value = *value;
     auto kept = tools_.transform->apply(record, memory_);
-    if (!kept)
-        return decoding_failure(stage::transformation, kept.error().transform, kept.error().reason);
+    if (!kept) return failed_at(stage::transformation, kept.error().transform, kept.error().reason);
     if (!*kept) return std::nullopt;
     key = formed(record.key, *tools_.key, key_form_);
-    if (!key)
-        return decoding_failure(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
     value = formed(record.value, *tools_.value, value_form_);
     if (!value)
-        return decoding_failure(stage::value_converter, component_.value_converter.name,
-                                value.error());
+        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     record.key = *key;
     record.value = *value;
     return record;
@@ -101,12 +90,10 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::decod
     set_headers(from, record);
     if (tools_.transform) return transformed(from, record);
     const auto key = value_of(from.key, *tools_.key, key_form_);
-    if (!key)
-        return decoding_failure(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
     const auto value = value_of(from.value, *tools_.value, value_form_);
     if (!value)
-        return decoding_failure(stage::value_converter, component_.value_converter.name,
-                                value.error());
+        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     record.key = *key;
     record.value = *value;
     return record;

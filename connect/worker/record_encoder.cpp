@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/worker/cut_record.hpp"
@@ -19,20 +20,11 @@ base::bytes_view text_bytes(const weir_value& of) {
     return base::as_bytes(of.count == 0 ? std::string_view("") : data::text(of));
 }
 
-std::unexpected<errors::failure> encoding_failure(errors::stage at, std::string class_name,
-                                                  std::string reason) {
-    return std::unexpected(errors::failure{
-        .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
-}
-
 std::string problems_of(const std::vector<data::transform_problem>& all) {
-    std::string out;
-    for (const auto& each : all) {
-        if (!out.empty()) out += "; ";
-        out += fmt::format("smt step {}{}{}: {}", each.step + 1, each.option.empty() ? "" : ": ",
+    return base::join(all, "; ", [](const auto& each) {
+        return fmt::format("smt step {}{}{}: {}", each.step + 1, each.option.empty() ? "" : ": ",
                            each.option, each.reason);
-    }
-    return out;
+    });
 }
 
 }  // namespace
@@ -136,8 +128,7 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
         }
         auto kept = tools_.transform->apply(changed, memory_);
         if (!kept) {
-            return encoding_failure(stage::transformation, kept.error().transform,
-                                    kept.error().reason);
+            return failed_at(stage::transformation, kept.error().transform, kept.error().reason);
         }
         if (!*kept) return std::nullopt;
         record = &changed;
@@ -145,18 +136,16 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
     const auto own = data::view(record->topic);
     kafka::record out{.topic = own.empty() ? std::string_view(component_.topic) : own};
     if (out.topic.empty()) {
-        return encoding_failure(stage::kafka_produce, connector_type_,
-                                "the record has no topic; set topic = \"...\" in the source");
+        return failed_at(stage::kafka_produce, connector_type_,
+                         "the record has no topic; set topic = \"...\" in the source");
     }
     auto key = bytes_of(record->key, *tools_.key, component_.key_converter.name);
-    if (!key)
-        return encoding_failure(stage::key_converter, component_.key_converter.name, key.error());
+    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
     auto value = bytes_of(record->value, *tools_.value, component_.value_converter.name);
     if (!value)
-        return encoding_failure(stage::value_converter, component_.value_converter.name,
-                                value.error());
+        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     const auto headers = headers_of(*record);
-    if (!headers) return encoding_failure(stage::header_converter, "headers", headers.error());
+    if (!headers) return failed_at(stage::header_converter, "headers", headers.error());
     out.key = *key;
     out.value = *value;
     out.headers = with_types(*headers, record->value);
@@ -192,8 +181,7 @@ record_encoder::encoded record_encoder::make_cut(const weir_record& from, std::s
 std::expected<void, errors::failure> record_encoder::encode(const weir_record& from) {
     using errors::stage;
     if (from.error.size > 0) {
-        return encoding_failure(stage::task_poll, connector_type_,
-                                std::string(data::view(from.error)));
+        return failed_at(stage::task_poll, connector_type_, std::string(data::view(from.error)));
     }
     auto made = make(from);
     if (!made) return std::unexpected(std::move(made.error()));
@@ -214,7 +202,7 @@ std::expected<void, errors::failure> record_encoder::encode(const weir_record& f
         }
     }
     if (auto why = refusal_of(**made, limits, now_ms_); !why.empty()) [[unlikely]]
-        return encoding_failure(stage::kafka_produce, connector_type_, std::move(why));
+        return failed_at(stage::kafka_produce, connector_type_, std::move(why));
     push(**made);
     return {};
 }

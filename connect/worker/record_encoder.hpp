@@ -20,6 +20,12 @@
 
 namespace weir::connect::worker {
 
+inline std::unexpected<errors::failure> failed_at(errors::stage at, std::string class_name,
+                                                  std::string reason) {
+    return std::unexpected(errors::failure{
+        .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
+}
+
 // The converters and transforms of a component; the error is one that cannot heal.
 struct record_tools {
     std::unique_ptr<converters::converter> key;

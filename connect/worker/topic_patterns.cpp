@@ -3,14 +3,11 @@
 #include <algorithm>
 
 #include "base/text/glob.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
 #include "connect/stores/position_store.hpp"
 
 namespace weir::connect::worker {
 namespace {
-
-bool is_pattern(std::string_view name) {
-    return name.find_first_of("*?") != std::string_view::npos;
-}
 
 std::string regex_of(std::string_view pattern) {
     std::string out = "^";
@@ -31,8 +28,9 @@ std::string regex_of(std::string_view pattern) {
 }
 
 bool names_internal_topic(const std::vector<std::string>& from) {
-    return std::ranges::any_of(
-        from, [](const auto& each) { return each.starts_with("__") && !is_pattern(each); });
+    return std::ranges::any_of(from, [](const auto& each) {
+        return each.starts_with("__") && !pipeline::has_wildcard(each);
+    });
 }
 
 }  // namespace
@@ -41,8 +39,8 @@ subscription subscription_of(const std::vector<std::string>& from, std::string_v
     subscription out;
     bool patterns = false;
     for (const auto& each : from) {
-        patterns = patterns || is_pattern(each);
-        out.topics.push_back(is_pattern(each) ? regex_of(each) : each);
+        patterns = patterns || pipeline::has_wildcard(each);
+        out.topics.push_back(pipeline::has_wildcard(each) ? regex_of(each) : each);
     }
     if (!patterns) return out;
     const auto hide = [&](std::string_view name, const std::string& regex) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/text/ascii.hpp"
+#include "base/text/numbers.hpp"
 #include "connect/data/decimal.hpp"
 #include "transforms/smt/regex.hpp"
 
@@ -106,20 +107,12 @@ scalar value_of(const operand& from, const data::value& in) {
         *written);
 }
 
-template <class Number>
-std::optional<Number> number_in(std::string_view text) {
-    Number out{};
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
-    const bool whole = !text.empty() && read.ptr == text.data() + text.size();
-    return whole && read.ec == std::errc() ? std::optional(out) : std::nullopt;
-}
-
 // A text counts as the number it shows when it is compared with one.
 std::optional<double> number_of(const scalar& from) {
     if (const auto* whole = std::get_if<std::int64_t>(&from)) return static_cast<double>(*whole);
     if (const auto* real = std::get_if<double>(&from)) return *real;
     const auto* text = std::get_if<std::string_view>(&from);
-    return text == nullptr ? std::nullopt : number_in<double>(*text);
+    return text == nullptr ? std::nullopt : base::parse_number<double>(*text);
 }
 
 template <class Type>
@@ -346,8 +339,8 @@ class parser {
         if (word == "true") return literal(true);
         if (word == "false") return literal(false);
         if (word == "null") return literal(null{});
-        if (const auto whole = number_in<std::int64_t>(word)) return literal(*whole);
-        if (const auto real = number_in<double>(word); real && std::isfinite(*real))
+        if (const auto whole = base::parse_number<std::int64_t>(word)) return literal(*whole);
+        if (const auto real = base::parse_number<double>(word); real && std::isfinite(*real))
             return literal(*real);
         fail_at(begin,
                 "a field such as @.name, a 'string', a number, true, false, null or a /regular "

@@ -1,11 +1,12 @@
 #include "transforms/smt/settings.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::transforms::smt {
 namespace {
@@ -14,21 +15,14 @@ std::vector<std::string> parts_of(std::string_view text) {
     std::vector<std::string> out;
     text = base::java_trim(text);
     if (text.empty()) return out;
-    while (true) {
-        const auto comma = text.find(',');
-        out.emplace_back(base::java_trim(text.substr(0, comma)));
-        if (comma == std::string_view::npos) return out;
-        text.remove_prefix(comma + 1);
-    }
+    for (const auto each : base::split(text, ','))
+        out.emplace_back(base::java_trim(each));
+    return out;
 }
 
 std::optional<std::int32_t> parse_int(std::string_view text) {
     if (text.starts_with('+')) text.remove_prefix(1);
-    std::int32_t out = 0;
-    const auto* const end = text.data() + text.size();
-    const auto [at, error] = std::from_chars(text.data(), end, out);
-    if (error != std::errc() || at != end) return std::nullopt;
-    return out;
+    return base::parse_number<std::int32_t>(text);
 }
 
 std::string invalid(std::string_view name, std::string_view value, std::string_view why) {

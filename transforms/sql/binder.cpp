@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/text/nearest_name.hpp"
+#include "base/text/numbers.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/resolution.hpp"
@@ -176,12 +176,9 @@ result<expression> binder::bind_constant(const node& of) {
         return constant(boolean_type, of.at, boolean_datum(of.text == "true"));
     const auto kept = memory_.copy(of.text);
     if (of.kind == node_kind::string) return constant(unknown_type, of.at, text_datum(kept));
-    std::int64_t number = 0;
-    const auto* end = of.text.data() + of.text.size();
-    const auto parsed = std::from_chars(of.text.data(), end, number);
-    if (parsed.ec == std::errc() && parsed.ptr == end) {
+    if (const auto number = base::parse_number<std::int64_t>(of.text)) {
         const bool is_small = of.kind == node_kind::integer;
-        return constant({is_small ? type_id::int4 : type_id::int8}, of.at, integer_datum(number));
+        return constant({is_small ? type_id::int4 : type_id::int8}, of.at, integer_datum(*number));
     }
     return coerce(constant(unknown_type, of.at, text_datum(kept)), {type_id::numeric},
                   cast_context::written);

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 
+#include "base/text/numbers.hpp"
 #include "connect/data/decimal.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/decoded_record.hpp"
@@ -49,12 +49,6 @@ constexpr encoding_row encodings[] = {
     {encoding::interval, type_id::interval, in_us},
 };
 
-template <class Number>
-bool read_whole(std::string_view text, Number& into) {
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), into);
-    return parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
-}
-
 bool decode_decimal(call_context& in, const json& from, std::int16_t scale, datum& into) {
     constexpr std::int16_t plain_scale_max = 1000;
     if (from.kind == WEIR_JSON && read_decimal(data::text(from), in.memory, into)) return true;
@@ -76,20 +70,20 @@ bool decode_decimal(call_context& in, const json& from, std::int16_t scale, datu
 bool decode_variable_decimal(call_context& in, const json& from, datum& into) {
     const auto* digits = json_member(from, "scale");
     const auto* value = json_member(from, "value");
-    std::int16_t scale = 0;
-    const bool has_scale =
-        digits != nullptr && digits->kind == WEIR_JSON && read_whole(data::text(*digits), scale);
-    if (!has_scale || value == nullptr) return in.fail("invalid encoding of a decimal");
-    return decode_decimal(in, *value, scale, into);
+    const bool is_json = digits != nullptr && digits->kind == WEIR_JSON;
+    const auto scale =
+        is_json ? base::parse_number<std::int16_t>(data::text(*digits)) : std::nullopt;
+    if (!scale || value == nullptr) return in.fail("invalid encoding of a decimal");
+    return decode_decimal(in, *value, *scale, into);
 }
 
 // Debezium writes years as ISO 8601 does: +10000, and 0000 for 1 BC.
 std::string_view with_plain_year(std::string_view text, data::arena& memory) {
     if (text.starts_with('+')) return text.substr(1);
     const auto end = text.find('-', 1);
-    std::int32_t year = 0;
-    if (end == text.npos || !read_whole(text.substr(0, end), year) || year > 0) return text;
-    return memory.copy(fmt::format("{:04}{} BC", std::int64_t{1} - year, text.substr(end)));
+    const auto year = base::parse_number<std::int32_t>(text.substr(0, end));
+    if (end == text.npos || !year || *year > 0) return text;
+    return memory.copy(fmt::format("{:04}{} BC", std::int64_t{1} - *year, text.substr(end)));
 }
 
 }  // namespace
@@ -104,8 +98,9 @@ column_decoder::column_decoder(data::column_type of) : of_(of) {
 
 bool column_decoder::decode_time(call_context& in, std::string_view digits, datum& into) const {
     constexpr std::int64_t endless_from = 9'223'372'036'825'200'000;  // Debezium's least infinity
-    std::int64_t number = 0;
-    if (!read_whole(digits, number)) return in.fail("invalid encoding of a time");
+    const auto parsed = base::parse_number<std::int64_t>(digits);
+    if (!parsed) return in.fail("invalid encoding of a time");
+    const auto number = *parsed;
     if (result_.id == type_id::interval) {
         into = interval_datum(0, static_cast<std::int32_t>(number / day_us), number % day_us);
         return true;

@@ -25,13 +25,4 @@ inline std::unexpected<problem> refuse_types(problem what, bool depends_on_colum
     return std::unexpected(std::move(what));
 }
 
-// "a, b, c". fmt::join is slow to compile.
-template <class Names>
-std::string comma_list(const Names& names) {
-    std::string out;
-    for (std::size_t index = 0; index < names.size(); ++index)
-        out.append(index == 0 ? "" : ", ").append(names[index]);
-    return out;
-}
-
 }  // namespace weir::transforms::sql

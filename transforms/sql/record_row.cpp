@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
 #include "base/text/utf8.hpp"
 
@@ -28,7 +29,7 @@ std::string suggestion(std::string_view name, std::vector<std::string_view> name
         names.resize(listed_max);
         names.emplace_back("...");
     }
-    return "the columns are: " + comma_list(names);
+    return "the columns are: " + base::join(names, ", ");
 }
 
 const data::typed_column* column_in(const schema_pointer& schema, const std::string& name) {

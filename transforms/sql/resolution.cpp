@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/text/lists.hpp"
 #include "transforms/sql/function_table.hpp"
 
 namespace weir::transforms::sql {
@@ -161,7 +162,7 @@ std::string signature(std::string_view name, std::span<const type> given, bool i
     std::vector<std::string> names;
     for (const auto& each : given)
         names.push_back(name_of(each));
-    if (!is_operator) return fmt::format("{}({})", name, comma_list(names));
+    if (!is_operator) return fmt::format("{}({})", name, base::join(names, ", "));
     return names.size() == 1 ? fmt::format("{} {}", name, names[0])
                              : fmt::format("{} {} {}", names[0], name, names[1]);
 }

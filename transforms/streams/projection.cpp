@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
+#include "base/text/numbers.hpp"
 #include "transforms/sql/moment.hpp"
 
 namespace weir::transforms::streams {
@@ -26,9 +26,9 @@ result<json> json_of(sql::row_expression& of, row_cells row, const sql::evaluati
 
 // Logs count from 1970 in seconds, milli-, micro- or nanoseconds; the size of the number decides.
 std::optional<std::int64_t> epoch_us(std::string_view text) {
-    double number = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
+    const auto parsed = base::parse_number<double>(text);
+    if (!parsed) return std::nullopt;
+    const double number = *parsed;
     if (!(number >= 0 && number < 1e20)) return -1;
     const double unit_us = number < 1e11 ? 1e6 : number < 1e14 ? 1e3 : number < 1e17 ? 1 : 1e-3;
     return std::llround(number * unit_us);

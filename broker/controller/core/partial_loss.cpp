@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
+#include "base/text/numbers.hpp"
 
 namespace weir::broker::controller {
 namespace {
@@ -14,9 +14,7 @@ constexpr std::size_t partitions_max = 1000;
 
 template <class Int>
 Int number_in(std::string_view text) {
-    Int number = -1;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return number;
+    return base::take_number<Int>(text).value_or(-1);
 }
 
 template <class Features>

@@ -1,7 +1,6 @@
 #include "connect/http/client/get.hpp"
 
-#include <charconv>
-
+#include "base/text/numbers.hpp"
 #include "connect/http/client/client.hpp"
 
 namespace weir::connect::http::client {
@@ -15,10 +14,7 @@ std::expected<host_port, std::string> parse_address(const std::string& text) {
     if (out.host.size() > 2 && out.host.front() == '[' && out.host.back() == ']') {
         out.host = out.host.substr(1, out.host.size() - 2);
     }
-    std::uint16_t number = 0;
-    const auto* end = out.port.data() + out.port.size();
-    const auto parsed = std::from_chars(out.port.data(), end, number);
-    if (parsed.ec != std::errc() || parsed.ptr != end) {
+    if (!base::parse_number<std::uint16_t>(out.port)) {
         return std::unexpected("'" + out.port + "' in '" + text + "' is not a port");
     }
     return out;

@@ -4,12 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdlib>
 #include <cstring>
 
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::connect::http::client {
 namespace {
@@ -33,11 +34,10 @@ bool is_in_block(const ip_bytes& ip, std::string_view block) {
     const auto first = parse_ip(std::string(block.substr(0, slash)));
     if (!first) return false;
     if (slash == std::string_view::npos) return ip == *first;
-    std::uint8_t length = 0;
-    const auto* end = block.data() + block.size();
-    const auto parsed = std::from_chars(block.data() + slash + 1, end, length);
-    const std::size_t bits = length + (block.contains(':') ? 0U : 96U);
-    if (parsed.ec != std::errc() || parsed.ptr != end || bits > 128) return false;
+    const auto length = base::parse_number<std::uint8_t>(block.substr(slash + 1));
+    if (!length) return false;
+    const std::size_t bits = *length + (block.contains(':') ? 0U : 96U);
+    if (bits > 128) return false;
     for (std::size_t bit = 0; bit < bits; ++bit) {
         if (((ip[bit / 8] ^ (*first)[bit / 8]) & (0x80U >> bit % 8)) != 0) return false;
     }
@@ -49,10 +49,8 @@ bool is_listed(std::string_view list, const url& destination) {
     if (host.ends_with('.')) host.pop_back();
     const auto ip = parse_ip(host);
     const auto with_port = (host.contains(':') ? "[" + host + "]:" : host + ":") + destination.port;
-    while (!list.empty()) {
-        const auto comma = std::min(list.find(','), list.size());
-        auto pattern = base::lower(base::trim(list.substr(0, comma)));
-        list.remove_prefix(std::min(comma + 1, list.size()));
+    for (const auto each : base::split(list, ',')) {
+        auto pattern = base::lower(base::trim(each));
         if (ip && is_in_block(*ip, pattern)) return true;
         // As in curl, a name also matches its subdomains, with or without a leading dot.
         if (pattern.empty()) continue;

@@ -4,12 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <string_view>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "config/units.hpp"
 
 namespace weir::connect::kafka::builtin {
@@ -26,11 +27,8 @@ using broker::protocol::compression::codec;
 using taker = bool (*)(std::string_view value, translated_settings& into);
 
 std::optional<double> number_of(std::string_view text) {
-    double number = 0;
-    const auto* end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, number);
-    if (read.ec != std::errc() || read.ptr != end || !std::isfinite(number)) return std::nullopt;
-    return number;
+    const auto number = base::parse_number<double>(text);
+    return number && std::isfinite(*number) ? number : std::nullopt;
 }
 
 std::optional<std::int64_t> whole_of(std::string_view text, std::int64_t low, std::int64_t high) {
@@ -236,10 +234,8 @@ bool is_of_groups(std::string_view name) {
 std::vector<server_address> parse_bootstrap(std::string_view text) {
     constexpr std::string_view scheme = "PLAINTEXT://";
     std::vector<server_address> out;
-    while (!text.empty()) {
-        const auto comma = text.find(',');
-        auto one = base::trim(text.substr(0, comma), " ");
-        text = comma == std::string_view::npos ? "" : text.substr(comma + 1);
+    for (const auto each : base::split(text, ',')) {
+        auto one = base::trim(each, " ");
         if (base::equals_ignoring_case(one.substr(0, scheme.size()), scheme))
             one.remove_prefix(scheme.size());
         if (one.empty()) continue;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "broker/coordinator/group/core/consumer_member.hpp"
 #include "broker/coordinator/group/core/topic_regex.hpp"
 
@@ -35,9 +36,7 @@ std::optional<refusal> refuse_assignor(const std::optional<std::string>& wanted,
     if (!wanted) return std::nullopt;
     const auto& assignors = options.assignors;
     if (std::ranges::find(assignors, *wanted) != assignors.end()) return std::nullopt;
-    std::string known;
-    for (const auto& each : assignors)
-        known += (known.empty() ? "" : ", ") + each;
+    const auto known = base::join(assignors, ", ");
     return refusal{.code = error_code::unsupported_assignor,
                    .message = "ServerAssignor " + *wanted +
                               " is not supported. Supported assignors: " + known + "."};
