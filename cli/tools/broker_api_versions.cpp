@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text/lists.hpp"
 #include "cli/tools/admin_client.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/join.hpp"
@@ -34,7 +35,6 @@ struct client_api {
 
 constexpr client_api client_apis[] = {
 #define X(key, name, oldest, latest, for_clients) {key, name, oldest, latest, for_clients},
-#include "base/text/lists.hpp"
 #include "cli/tools/client_apis.tbl"
 #undef X
 };

@@ -97,7 +97,6 @@ class dispatch {
     std::uint32_t in_flight() const { return in_flight_; }
     // When to be woken; INT64_MAX: not by time.
     std::int64_t wake_at_ms() const;
-    std::int64_t held_until_ms() const { return held_until_ms_; }
     const request_past& past_of(std::uint32_t request) const { return pasts_[request]; }
 
   private:

@@ -6,8 +6,7 @@
 //   deadline, and response bodies are limited.
 // - If a kept connection fails before the response begins, the request is repeated once on a new
 //   connection.
-// - A name's next address is tried if one refuses, or does not respond within its share of the
-// time.
+// - If an address refuses or exceeds its share of the time, the name's next address is tried.
 // - Redirects (307 and 308; for GET all) are followed up to three times, on the same host.
 #pragma once
 
