@@ -41,7 +41,10 @@ weir_settings component_settings::abi_view(std::vector<weir_setting>& items,
             .reserved = 0,
             .own_files = nullptr,
             .own_file_count = 0,
-            .record_bytes_max = 0};
+            .record_bytes_max = 0,
+            .cluster_id = {},
+            .began_earlier = 0,
+            .reserved_2 = 0};
 }
 
 std::vector<std::pair<std::string, std::string>> component_settings::shown() const {

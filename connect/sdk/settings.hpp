@@ -40,6 +40,16 @@ class settings {
         constexpr auto end = offsetof(weir_settings, record_bytes_max) + sizeof(uint64_t);
         return from_->size >= end ? from_->record_bytes_max : 0;
     }
+    // The id of the Kafka cluster that holds the topics; empty if unknown, and in check().
+    std::string cluster_id() const {
+        constexpr auto end = offsetof(weir_settings, cluster_id) + sizeof(weir_text);
+        return from_->size >= end ? std::string(view(from_->cluster_id)) : std::string();
+    }
+    // Whether an earlier release first ran this sink, which then keeps that release's defaults.
+    bool began_earlier() const {
+        constexpr auto end = offsetof(weir_settings, began_earlier) + sizeof(uint32_t);
+        return from_->size < end || from_->began_earlier != 0;
+    }
 
     bool has(std::string_view name) const { return find(name) != nullptr; }
     // An unset option without a default reads as empty, 0 or false.
