@@ -40,7 +40,7 @@ struct call_context {
 // False: context.error says why, as Postgres does.
 using call_function = bool (*)(call_context& context, const datum* arguments, datum& result);
 
-inline constexpr std::size_t arguments_max = 6;
+inline constexpr std::size_t arguments_max = 7;
 
 struct function {
     std::string_view name;
@@ -60,6 +60,9 @@ struct function {
     bool accepts_unsorted = false;
     // Validates the second argument at bind time. Arguments that are not constant are null.
     call_function check = nullptr;
+    // The names of all arguments, for calls such as f(days => 1). A call may leave out an argument
+    // that has a default, which is read like a quoted literal: "text,years=0,months=0".
+    std::string_view parameters = {};
 };
 
 enum class cast_context : std::uint8_t {
