@@ -62,7 +62,11 @@ struct function {
     call_function check = nullptr;
     // The names of all arguments, for calls such as f(days => 1). A call may leave out an argument
     // that has a default, which is read like a quoted literal: "text,years=0,months=0".
+    // A default has at least one character, so "delimiter=,,quote=\"" has a comma for one.
     std::string_view parameters = {};
+    // For a function that returns an object with fixed members: their names as text[], so that the
+    // binder can refuse a misspelt one. It is called like `check`; a null result allows any name.
+    call_function members = nullptr;
 };
 
 enum class cast_context : std::uint8_t {
