@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <array>
 #include <vector>
 
@@ -55,6 +56,7 @@ std::expected<regex, regex_error> regex::compile(std::string_view pattern,
     settings.set_case_sensitive(!options.ignores_case);
     settings.set_dot_nl(options.dot_matches_newline);
     settings.set_literal(options.is_literal);
+    settings.set_longest_match(options.prefers_longest);
     settings.set_max_mem(options.memory_bytes_max);
     if (options.matches_bytes) settings.set_encoding(RE2::Options::EncodingLatin1);
     regex out;
@@ -72,15 +74,16 @@ bool regex::matches_part(std::string_view text) const {
     return RE2::PartialMatch(to_piece(text), *compiled_);
 }
 
-bool regex::find(std::string_view text, std::size_t from,
-                 std::span<std::string_view> groups) const {
-    if (from > text.size()) return false;
+bool regex::find(std::string_view text, std::size_t from, std::span<std::string_view> groups,
+                 std::size_t until) const {
+    until = std::min(until, text.size());
+    if (from > until) return false;
     // Usual patterns need no allocation.
     std::array<re2::StringPiece, 16> few;
     std::vector<re2::StringPiece> many(groups.size() > few.size() ? groups.size() : 0);
     auto* const pieces = many.empty() ? few.data() : many.data();
     const auto count = static_cast<int>(groups.size());
-    if (!compiled_->Match(to_piece(text), from, text.size(), RE2::UNANCHORED, pieces, count))
+    if (!compiled_->Match(to_piece(text), from, until, RE2::UNANCHORED, pieces, count))
         return false;
     for (std::size_t index = 0; index < groups.size(); ++index)
         groups[index] = {pieces[index].data(), pieces[index].size()};

@@ -18,6 +18,8 @@ struct regex_options {
     bool dot_matches_newline = false;
     bool is_literal = false;
     bool matches_bytes = false;  // instead of UTF-8 characters
+    // As in POSIX, the longest match wins instead of the first alternative that matches.
+    bool prefers_longest = false;
     std::int64_t memory_bytes_max = std::int64_t{8} << 20;
 };
 
@@ -34,8 +36,10 @@ class regex {
     bool matches_whole(std::string_view text) const;
     bool matches_part(std::string_view text) const;
     // Finds the first match at or after byte `from`. groups[0] receives the match and the others
-    // its groups; a group that did not take part has no data().
-    bool find(std::string_view text, std::size_t from, std::span<std::string_view> groups) const;
+    // its groups; a group that did not take part has no data(). The match ends at or before
+    // byte `until`, but $ and \b still see the whole text.
+    bool find(std::string_view text, std::size_t from, std::span<std::string_view> groups,
+              std::size_t until = std::string_view::npos) const;
 
     std::size_t group_count() const;
     // By group number, from 1.
