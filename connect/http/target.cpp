@@ -1,6 +1,6 @@
 #include "connect/http/target.hpp"
 
-#include "base/text/ascii.hpp"
+#include "base/text/percent.hpp"
 
 namespace weir::connect::http {
 namespace {
@@ -13,13 +13,19 @@ std::string_view take_until(std::string_view& text, char mark) {
     return front;
 }
 
+std::optional<std::string> percent_decoded(std::string_view text, base::url_part part) {
+    std::string out;
+    if (!base::append_percent_decoded(out, text, part)) return std::nullopt;
+    return out;
+}
+
 bool parse_query(std::string_view text, text_pairs& into) {
     while (!text.empty()) {
         auto value = take_until(text, '&');
         if (value.empty()) continue;
         const auto name = take_until(value, '=');
-        auto decoded_name = percent_decoded(name, plus_is::blank);
-        auto decoded_value = percent_decoded(value, plus_is::blank);
+        auto decoded_name = percent_decoded(name, base::url_part::query);
+        auto decoded_value = percent_decoded(value, base::url_part::query);
         if (!decoded_name || !decoded_value || into.size() == query_pairs_max) return false;
         into.emplace_back(std::move(*decoded_name), std::move(*decoded_value));
     }
@@ -30,7 +36,7 @@ bool parse_path(std::string_view text, std::vector<std::string>& into) {
     if (!text.starts_with('/')) return false;
     text.remove_prefix(1);
     while (!text.empty()) {
-        auto decoded = percent_decoded(take_until(text, '/'), plus_is::plus);
+        auto decoded = percent_decoded(take_until(text, '/'), base::url_part::path);
         if (!decoded || into.size() == segments_max) return false;
         into.push_back(std::move(*decoded));
     }
@@ -38,26 +44,6 @@ bool parse_path(std::string_view text, std::vector<std::string>& into) {
 }
 
 }  // namespace
-
-std::optional<std::string> percent_decoded(std::string_view text, plus_is plus) {
-    std::string out;
-    out.reserve(text.size());
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        if (text[at] == '+' && plus == plus_is::blank) {
-            out += ' ';
-        } else if (text[at] != '%') {
-            out += text[at];
-        } else {
-            if (text.size() - at < 3) return std::nullopt;
-            const int high = base::hex_value(text[at + 1]);
-            const int low = base::hex_value(text[at + 2]);
-            if (high < 0 || low < 0) return std::nullopt;
-            out += static_cast<char>(high * 16 + low);
-            at += 2;
-        }
-    }
-    return out;
-}
 
 std::optional<target> parse_target(std::string_view text) {
     if (text.size() > target_size_max) return std::nullopt;

@@ -25,8 +25,4 @@ inline constexpr std::size_t query_pairs_max = 64;
 // An absolute target (with scheme and host in front) is taken for its path, as RFC 9112 demands.
 std::optional<target> parse_target(std::string_view text);
 
-// %XX (and, in a query, + as a blank) decoded; nothing when an escape is broken.
-enum class plus_is : bool { plus, blank };
-std::optional<std::string> percent_decoded(std::string_view text, plus_is plus);
-
 }  // namespace weir::connect::http
