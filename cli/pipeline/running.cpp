@@ -113,6 +113,7 @@ std::expected<void, std::string> running_pipeline::start_worker() {
     options.transforms = transforms::smt::make_chain;
     options.streams = transforms::streams::make_sql_transform;
     if (node_ == nullptr) options.worker_id = worker_id_of(of);
+    if (node_ != nullptr) options.cluster_id = node_->cluster_id();
     if (node_ != nullptr && node_->is_clustered()) {
         options.is_clustered = true;
         options.replication_min = replication_for(*of.broker);

@@ -80,6 +80,7 @@ void take_rule(topic_rules& into, std::string_view name, std::string_view value)
         (void)std::from_chars(value.data(), value.data() + value.size(), to);
     };
     if (name == "max.message.bytes") number(into.batch_bytes_max);
+    if (name == "retention.ms") number(into.retention_ms);
     if (name == "cleanup.policy") into.is_compacted = value.find("compact") != value.npos;
     if (name == "message.timestamp.before.max.ms") number(into.behind_ms_max);
     if (name == "message.timestamp.after.max.ms") number(into.ahead_ms_max);

@@ -7,6 +7,7 @@
 
 #include "connect/kafka/client_choice.hpp"
 #include "connect/kafka/handle.hpp"
+#include "connect/kafka/reset_log.hpp"
 #include "connect/kafka/wake_signal.hpp"
 
 namespace weir::connect::kafka {
@@ -18,6 +19,9 @@ using event_owner = std::unique_ptr<rd_kafka_event_t, destroyer<rd_kafka_event_d
 
 // For an answer of the coordinator; then it is asked again.
 constexpr milliseconds place_wait{1000};
+// The same inside a rebalance, where a failure restarts the task.
+constexpr int rebalance_wait_ms = 5000;
+constexpr std::int16_t offset_out_of_range = 1;  // Kafka's number
 
 std::vector<assignment> assignments_of(const rd_kafka_topic_partition_list_t* list) {
     std::vector<assignment> out;
@@ -45,6 +49,8 @@ struct group_consumer::state {
     rd_kafka_queue_t* queue = nullptr;
     std::vector<rd_kafka_message_t*> batch;  // of take_more()
     bool rebalanced = false;
+    bool starts_at_end = false;
+    reset_log resets;
 
     // When it is not librdkafka that reads. `unplaced` are partitions of which it is not known yet
     // what the group has committed.
@@ -72,6 +78,7 @@ struct group_consumer::state {
         if (what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
             if (self->events.on_assigned) self->events.on_assigned(partitions);
             if (self->reader) self->enter(partitions);
+            if (!self->reader && !self->place(list)) fetched = none.get();
             return follow_rebalance(client, true, fetched);
         }
         const bool lost = rd_kafka_assignment_lost(client) != 0;
@@ -105,6 +112,46 @@ struct group_consumer::state {
         }
         reader->add(placed);
         take_out(placed, unplaced);
+        report_missing_offsets(placed);
+    }
+
+    // The same for librdkafka. Its auto.offset.reset cannot say where a new group starts, because
+    // that setting also applies to an offset whose record has expired.
+    bool place(rd_kafka_topic_partition_list_t* list) const {
+        auto error = rd_kafka_committed(client->get(), list, rebalance_wait_ms);
+        for (auto& each : std::span(list->elems, static_cast<std::size_t>(list->cnt))) {
+            if (error == RD_KAFKA_RESP_ERR_NO_ERROR) error = each.err;
+            if (each.offset >= 0) continue;
+            each.offset = starts_at_end ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING;
+        }
+        if (list->cnt == 0 || error == RD_KAFKA_RESP_ERR_NO_ERROR) {
+            report_missing_offsets(assignments_of(list));
+            return true;
+        }
+        report({.error = {.kind = client_errc::fatal,
+                          .text = "cannot read the group's offsets: " + error_of(error).text}});
+        return false;
+    }
+
+    void report_missing_offsets(const std::vector<assignment>& placed) const {
+        for (const auto& each : placed) {
+            if (each.offset < 0 && !starts_at_end && events.on_reset) events.on_reset(each);
+        }
+    }
+
+    void report(const consumer::problem& what) const {
+        if (what.error.code != offset_out_of_range) {
+            if (events.on_problem) events.on_problem(what);
+        } else if (events.on_reset) {
+            events.on_reset(
+                {.topic = what.topic, .partition = what.partition, .offset = what.offset});
+        }
+    }
+
+    void report_resets() {
+        for (const auto& each : resets.take()) {
+            if (events.on_reset) events.on_reset(each);
+        }
     }
 
     // Does what the group asks for; true when partitions came or went.
@@ -137,7 +184,7 @@ struct group_consumer::state {
     // What is no record is told and let go.
     bool is_record(rd_kafka_message_t* from) const {
         if (from->err == RD_KAFKA_RESP_ERR_NO_ERROR) return true;
-        if (events.on_problem) events.on_problem(problem_of(*from));
+        report(problem_of(*from));
         rd_kafka_message_destroy(from);
         return false;
     }
@@ -163,21 +210,25 @@ group_consumer::~group_consumer() = default;
 
 client_result<std::unique_ptr<group_consumer>> group_consumer::create(client_options options,
                                                                       group_events events,
-                                                                      client_choice reader) {
+                                                                      reading how) {
     options.settings.emplace_back("enable.auto.commit", "false");
     options.settings.emplace_back("enable.auto.offset.store", "false");
     auto made = std::make_unique<state>();
     made->events = std::move(events);
-    auto chosen =
-        choose_reader(reader, options, [self = made.get()](const consumer::problem& what) {
-            if (self->events.on_problem) self->events.on_problem(what);
-        });
+    made->starts_at_end = how.starts_at_end;
+    options.settings.emplace_back("auto.offset.reset", how.starts_at_end ? "latest" : "earliest");
+    auto chosen = choose_reader(how.client, options,
+                                [self = made.get()](const auto& what) { self->report(what); });
     if (!chosen) return std::unexpected(chosen.error());
     made->reader = std::move(*chosen);
     if (made->reader) {
         const auto& defaults = options.membership_settings;
         options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
     }
+    options.settings.emplace_back("auto.offset.reset", "earliest");
+    options.on_log = [self = made.get(), log = std::move(options.on_log)](const log_event& line) {
+        if (!self->resets.add(line) && log) log(line);
+    };
     auto opened = handle::create(
         client_kind::consumer, std::move(options), made.get(),
         [](rd_kafka_conf_t* conf) { rd_kafka_conf_set_rebalance_cb(conf, &state::on_rebalance); });
@@ -206,6 +257,7 @@ std::size_t group_consumer::poll(poll_times times, std::size_t count_max, messag
     if (state_->reader) return state_->read(times, count_max, into);
     // The call for many messages waits until it has that many: the first one is waited for alone.
     auto* first = rd_kafka_consume_queue(state_->queue, static_cast<int>(times.wait.count()));
+    state_->report_resets();
     if (first == nullptr) return 0;
     if (!state_->is_record(first)) return 0;
     into.take(first);
@@ -218,14 +270,15 @@ std::size_t group_consumer::poll(poll_times times, std::size_t count_max, messag
         count += state_->take_more(left, enough - count, into);
     }
     if (count < count_max) count += state_->take_more(milliseconds(0), count_max - count, into);
+    state_->report_resets();
     return count;
 }
 
-client_result<void> group_consumer::commit(const std::vector<assignment>& next,
+client_result<void> group_consumer::commit(const std::vector<group_offset>& next,
                                            milliseconds timeout,
                                            const std::function<bool()>& gives_up) {
     if (next.empty()) return {};
-    const auto list = list_of(next);
+    const auto list = partitions_of(next);
     auto* client = state_->client->get();
     const queue_owner queue(rd_kafka_queue_new(client));
     const auto asked = rd_kafka_commit_queue(client, list.get(), queue.get(), nullptr, nullptr);
@@ -261,6 +314,13 @@ std::optional<std::int64_t> group_consumer::end_offset(const std::string& topic,
                                                        std::int32_t partition) const {
     return state_->reader ? state_->reader->end_offset(topic, partition)
                           : state_->client->high_watermark(topic, partition);
+}
+
+client_result<std::vector<assignment>> group_consumer::begin_offsets(std::vector<assignment> of,
+                                                                     milliseconds timeout) {
+    for (auto& each : of)
+        each.offset = from_beginning;
+    return offsets_at_times(state_->client->get(), std::move(of), timeout);
 }
 
 std::string group_consumer::member_id() const {

@@ -15,16 +15,21 @@ struct group_events {
     std::function<void(const std::vector<assignment>&)> on_assigned;
     // `lost`: another member may read them already; commits for them fail.
     std::function<void(const std::vector<assignment>&, bool lost)> on_revoked;
+    // Reading continues at the beginning of this partition, because the offset is not in it, or
+    // because the group has no offset (-1).
+    std::function<void(const assignment&)> on_reset;
     consumer::problem_function on_problem;
 };
 
 class group_consumer {
   public:
-    // `options` must set group.id. Automatic commits are turned off. `reader` selects the client
-    // that fetches the records.
+    struct reading {
+        client_choice client = client_choice::automatic;  // fetches the records
+        bool starts_at_end = false;                       // if the group has no offset
+    };
+    // `options` must set group.id. Automatic commits are turned off.
     static client_result<std::unique_ptr<group_consumer>> create(client_options options,
-                                                                 group_events events,
-                                                                 client_choice reader);
+                                                                 group_events events, reading how);
     ~group_consumer();
     group_consumer(const group_consumer&) = delete;
     group_consumer& operator=(const group_consumer&) = delete;
@@ -40,12 +45,15 @@ class group_consumer {
     };
     std::size_t poll(poll_times times, std::size_t count_max, message_batch& into);
     // Reading begins at these offsets if the group's process ends now.
-    client_result<void> commit(const std::vector<assignment>& next, milliseconds timeout,
+    client_result<void> commit(const std::vector<group_offset>& next, milliseconds timeout,
                                const std::function<bool()>& gives_up = {});
     void pause(const std::vector<assignment>& partitions);
     void resume(const std::vector<assignment>& partitions);
     // The end of a partition as of the last answer of its leader; nothing before the first one.
     std::optional<std::int64_t> end_offset(const std::string& topic, std::int32_t partition) const;
+    // Asks the leaders for the first offset of each partition.
+    client_result<std::vector<assignment>> begin_offsets(std::vector<assignment> of,
+                                                         milliseconds timeout);
     // What the group's coordinator calls it; empty before it has joined.
     std::string member_id() const;
     // Of the last rebalance; -1 before it has joined.

@@ -81,5 +81,8 @@ struct list_destroyer {
 using list_owner = std::unique_ptr<rd_kafka_topic_partition_list_s, list_destroyer>;
 list_owner list_of(const std::vector<assignment>& partitions);
 list_owner partitions_of(const std::vector<group_offset>& of);
+client_result<std::vector<assignment>> offsets_at_times(rd_kafka_s* client,
+                                                        std::vector<assignment> times,
+                                                        milliseconds timeout);
 
 }  // namespace weir::connect::kafka

@@ -44,12 +44,17 @@ client_result<offset_range> offset_range_of(consumer& with, const std::string& t
 client_result<std::vector<assignment>> offsets_at_times(consumer& with,
                                                         std::vector<assignment> times,
                                                         milliseconds timeout) {
+    return offsets_at_times(with.native(), std::move(times), timeout);
+}
+
+client_result<std::vector<assignment>> offsets_at_times(rd_kafka_s* client,
+                                                        std::vector<assignment> times,
+                                                        milliseconds timeout) {
     const list_owner list(rd_kafka_topic_partition_list_new(static_cast<int>(times.size())));
     for (const auto& each : times)
         rd_kafka_topic_partition_list_add(list.get(), each.topic.c_str(), each.partition)->offset =
             each.offset;
-    const auto error =
-        rd_kafka_offsets_for_times(with.native(), list.get(), milliseconds_of(timeout));
+    const auto error = rd_kafka_offsets_for_times(client, list.get(), milliseconds_of(timeout));
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return std::unexpected(error_of(error));
     for (int index = 0; index < list->cnt; ++index) {
         const auto& from = list->elems[index];
@@ -57,6 +62,14 @@ client_result<std::vector<assignment>> offsets_at_times(consumer& with,
         times[static_cast<std::size_t>(index)].offset = from.offset;
     }
     return times;
+}
+
+std::string cluster_id_of(consumer& with, milliseconds timeout) {
+    char* id = rd_kafka_clusterid(with.native(), milliseconds_of(timeout));
+    if (id == nullptr) return {};
+    std::string out(id);
+    rd_kafka_mem_free(with.native(), id);
+    return out;
 }
 
 client_result<std::vector<group_offset>> committed_offsets(consumer& with,

@@ -20,6 +20,9 @@ client_result<std::vector<assignment>> offsets_at_times(consumer& with,
                                                         std::vector<assignment> times,
                                                         milliseconds timeout);
 
+// Empty until a broker has responded.
+std::string cluster_id_of(consumer& with, milliseconds timeout);
+
 // What the consumer's group has committed of the partitions of `of`.
 client_result<std::vector<group_offset>> committed_offsets(consumer& with,
                                                            std::vector<group_offset> of,

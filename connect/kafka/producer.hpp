@@ -28,6 +28,7 @@ struct record {
 struct topic_rules {
     std::int64_t batch_bytes_max = 0;  // max.message.bytes; 0: not known
     bool is_compacted = false;         // a record needs a key
+    std::int64_t retention_ms = -1;
     // By the broker's clock: message.timestamp.before.max.ms and message.timestamp.after.max.ms.
     std::int64_t behind_ms_max = INT64_MAX;
     std::int64_t ahead_ms_max = INT64_MAX;

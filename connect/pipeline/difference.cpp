@@ -21,6 +21,7 @@ class describer {
         add("type", of.type);
         add("topic", of.topic);
         add("partitions", std::to_string(of.partitions));
+        add("compact", fmt::to_string(of.compact));
         add("delivery",
             of.delivery == delivery_mode::exactly_once ? "exactly_once" : "at_least_once");
         add("commit_interval", fmt::format("{}ms", of.commit_interval.count()));

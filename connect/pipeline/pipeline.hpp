@@ -70,6 +70,7 @@ struct component {
     // Of a source: where to, unless its records say so.
     std::string topic;
     std::int32_t partitions = 1;  // of a topic that is created
+    bool compact = false;
     delivery_mode delivery = delivery_mode::exactly_once;
     milliseconds commit_interval{100};  // so long a transaction stays open under load
     std::int64_t record_bytes_max = 0;  // 0: as the client's settings have it

@@ -83,6 +83,7 @@ class applier {
         const auto& name = value.name;
         if (name == "topic") return topic(value.text);
         if (name == "partitions") to_.partitions = static_cast<std::int32_t>(value.integer);
+        if (name == "compact") to_.compact = value.integer != 0;
         if (name == "delivery" && value.text == "at_least_once") {
             to_.delivery = delivery_mode::at_least_once;
         }

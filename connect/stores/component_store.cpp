@@ -69,6 +69,9 @@ std::optional<seen_component> component_of(const json& from) {
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
     out.file = from["file"].string();
+    // Earlier releases did not write this member.
+    const auto* earlier = from.find("began_earlier");
+    out.began_earlier = kind == "sink" && (earlier == nullptr || earlier->is_true());
     const auto& settings = from["settings"];
     if (!settings.is_array()) return std::nullopt;
     out.settings = settings.dump();
@@ -117,6 +120,7 @@ std::string write_components(const seen_components& all) {
                                    {"type", of.type},
                                    {"data_dir", of.data_dir},
                                    {"file", of.file},
+                                   {"began_earlier", of.began_earlier},
                                    {"settings", settings.is_array() ? settings : json::array()}}));
     }
     return out.dump({.indent = 1}) + "\n";

@@ -26,9 +26,10 @@ namespace weir::connect::stores {
 struct seen_component {
     pipeline::component_kind kind = pipeline::component_kind::source;
     std::string type;
-    std::string settings;  // a JSON array, for from_text()
-    std::string data_dir;  // the component's own
-    std::string file;      // the pipeline file that has it; empty: not known
+    std::string settings;        // a JSON array, for from_text()
+    std::string data_dir;        // the component's own
+    std::string file;            // the pipeline file that has it; empty: not known
+    bool began_earlier = false;  // a sink that an earlier release began
 
     // What its connector was told of.
     bool tells_same_as(const seen_component& other) const {

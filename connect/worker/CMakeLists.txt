@@ -1,9 +1,10 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
-  core/lasting_problem.cpp LINK weir_base)
+  core/lasting_problem.cpp core/lost_input.cpp LINK weir_base)
 weir_library(weir_worker
   dead_letter_writer.cpp plugin_task.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp
   sink_reader.cpp sink_run.cpp source_run.cpp source_writer.cpp task_metrics.cpp group_reader.cpp
   record_limits.cpp topic_writer.cpp transform_output.cpp transform_run.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
+       group_offsets.cpp sink_origin.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
        weir_base weir_converters weir_pipeline)

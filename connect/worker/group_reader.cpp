@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/stores/component_store.hpp"
+#include "connect/worker/core/lost_input.hpp"
 #include "connect/worker/topic_patterns.hpp"
 
 namespace weir::connect::worker {
@@ -12,8 +13,8 @@ namespace {
 
 // How long a crash may leave behind a member that is not on disk yet.
 constexpr milliseconds unnamed_poll{5};
-constexpr std::int16_t offset_out_of_range = 1;  // Kafka's number
-constexpr std::int16_t unknown_topic_or_partition = 3;
+constexpr std::int16_t unknown_topic_or_partition = 3;  // Kafka's number
+constexpr milliseconds begin_query_timeout{1000};
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
     std::vector<kafka::assignment> out;
@@ -64,14 +65,13 @@ read_result group_reader::open() {
     options.settings.emplace_back("allow.auto.create.topics", "false");
     group_ = group_of(setup_);
     options.settings.emplace_back("group.id", group_);
-    options.settings.emplace_back("auto.offset.reset",
-                                  component.from_beginning ? "earliest" : "latest");
     auto made = kafka::group_consumer::create(
         std::move(options),
         {.on_assigned = [this](const auto& what) { on_assigned(what); },
          .on_revoked = [this](const auto& what, bool lost) { on_revoked(what, lost); },
+         .on_reset = [this](const auto& what) { on_reset(what); },
          .on_problem = [this](const auto& what) { on_problem(what); }},
-        setup_.options->consumer);
+        {.client = setup_.options->consumer, .starts_at_end = !component.from_beginning});
     if (!made) return std::unexpected(cannot_heal(made.error().text));
     consumer_ = std::move(*made);
     if (auto subscribed = consumer_->subscribe(topics.topics); !subscribed) {
@@ -137,6 +137,26 @@ void group_reader::on_revoked(const partitions& what, bool lost) {
     setup_.metrics->partitions = progress_.assigned().size();
 }
 
+void group_reader::on_reset(const kafka::assignment& from) {
+    // The next record may have a lower offset, if the topic was created again.
+    if (from.offset >= 0 && progress_.wanted_from({from.topic, from.partition}))
+        progress_.assign({from.topic, from.partition});
+    resets_.push_back(from);
+}
+
+void group_reader::report_resets() {
+    const auto begins = consumer_->begin_offsets(resets_, begin_query_timeout);
+    for (std::size_t index = 0; index < resets_.size(); ++index) {
+        const auto& from = resets_[index];
+        const auto begin = begins ? std::optional((*begins)[index].offset) : std::nullopt;
+        const auto lost = core::describe_reset({from.topic, from.partition}, from.offset, begin);
+        if (!lost) continue;
+        base::log_warn("{}: {}", task_name(setup_), lost->text);
+        if (lost->count > 0) setup_.metrics->count_lost_input(lost->count, lost->text);
+    }
+    resets_.clear();
+}
+
 void group_reader::on_problem(const kafka::consumer::problem& what) {
     using kind = kafka::client_errc;
     switch (what.error.kind) {
@@ -155,10 +175,6 @@ void group_reader::on_problem(const kafka::consumer::problem& what) {
             fail(may_heal(what.error.text));
             return;
         default:
-            // What is read now may lie before what was: a topic of the same name.
-            if (what.error.code == offset_out_of_range) {
-                progress_.assign({what.topic, what.partition});
-            }
             // The client retries; log each problem once.
             if (what.error.text == std::exchange(last_problem_, what.error.text)) return;
             const bool is_missing = what.error.code == unknown_topic_or_partition;
@@ -174,6 +190,7 @@ read_result group_reader::poll(kafka::group_consumer::poll_times times, std::siz
     const bool had_name = !member_.empty();
     if (!had_name) times.wait = std::min(times.wait, unnamed_poll);
     consumer_->poll(times, count_max, into);
+    if (!resets_.empty()) report_resets();
     if (!had_name) {
         note_member();
         if (!member_.empty()) take_out_left_members();

@@ -62,6 +62,8 @@ class group_reader {
   private:
     void on_assigned(const partitions& what);
     void on_revoked(const partitions& what, bool lost);
+    void on_reset(const kafka::assignment& from);
+    void report_resets();
     void on_problem(const kafka::consumer::problem& what);
     void fail(run_end how);
     read_result take_failure();
@@ -72,6 +74,7 @@ class group_reader {
     core::sink_progress progress_;
     // Where the partitions ended that were read to their end, until pass_ends().
     std::map<core::partition_name, std::int64_t> ends_;
+    partitions resets_;  // not reported yet
     std::unique_ptr<kafka::group_consumer> consumer_;
     std::string group_;
     std::string member_;  // as stored; empty before the group's coordinator has named it

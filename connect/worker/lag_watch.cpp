@@ -7,7 +7,7 @@
 
 #include "connect/kafka/offsets.hpp"
 #include "connect/worker/core/sink_progress.hpp"
-#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/group_offsets.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -18,14 +18,9 @@ constexpr milliseconds measure_interval{1000};
 constexpr milliseconds measure_timeout{2000};
 
 lags_result query_lags(kafka::consumer& client, const pipeline::component& of) {
-    const auto topics = client.all_topics(measure_timeout);
-    if (!topics) return std::unexpected(topics.error());
-    std::vector<kafka::group_offset> inputs;
-    for (const auto& topic : *topics) {
-        if (!is_subscribed(topic.name, of.from, of.errors.dead_letter_topic)) continue;
-        for (const auto partition : topic.partitions)
-            inputs.push_back({.topic = topic.name, .partition = partition});
-    }
+    const auto committed = input_offsets(client, of, measure_timeout);
+    if (!committed) return std::unexpected(committed.error());
+    const auto& inputs = *committed;
     std::vector<partition_lag> out;
     if (inputs.empty()) return out;
     const auto offsets_at = [&](std::int64_t where) {
@@ -35,8 +30,6 @@ lags_result query_lags(kafka::consumer& client, const pipeline::component& of) {
             wanted.push_back({.topic = each.topic, .partition = each.partition, .offset = where});
         return kafka::offsets_at_times(client, std::move(wanted), measure_timeout);
     };
-    const auto committed = kafka::committed_offsets(client, inputs, measure_timeout);
-    if (!committed) return std::unexpected(committed.error());
     const auto begins = offsets_at(kafka::from_beginning);
     if (!begins) return std::unexpected(begins.error());
     const auto ends = offsets_at(kafka::from_end);
@@ -44,7 +37,7 @@ lags_result query_lags(kafka::consumer& client, const pipeline::component& of) {
     for (std::size_t index = 0; index < inputs.size(); ++index) {
         const auto begin = (*begins)[index].offset;
         const auto end = (*ends)[index].offset;
-        auto next = (*committed)[index].offset;
+        auto next = inputs[index].offset;
         if (next < begin) next = of.from_beginning ? begin : end;
         out.push_back({.topic = inputs[index].topic,
                        .partition = inputs[index].partition,
@@ -53,16 +46,10 @@ lags_result query_lags(kafka::consumer& client, const pipeline::component& of) {
     return out;
 }
 
-// Creates `client` if it is null. The client does not join the group and commits nothing.
+// Creates `client` if it is null.
 lags_result measure_lags(std::unique_ptr<kafka::consumer>& client, const task_setup& setup) {
     if (!client) {
-        auto options = client_options_of(setup, "lag");
-        options.on_log = {};
-        options.settings.emplace_back("group.id", group_of(setup));
-        options.settings.emplace_back("enable.auto.commit", "false");
-        // With read_committed, the query of offsets would wait for a transform's open transaction.
-        options.settings.emplace_back("isolation.level", "read_uncommitted");
-        auto made = kafka::consumer::create(std::move(options), {});
+        auto made = make_offsets_client(setup);
         if (!made) return std::unexpected(made.error());
         client = std::move(*made);
     }

@@ -116,6 +116,9 @@ void add_sink(task_page& page, const task_metrics& of) {
     page.total(prefix + "offset_commit_completion_total", "Successful offset commits.", of.commits);
     page.gauge(prefix + "partition_count", "Partitions that the task reads.",
                static_cast<double>(of.partitions.load()));
+    page.total("weir_task_lost_offsets_total",
+               "Offsets that were deleted from the input before the task read them.",
+               of.offsets_lost);
     for (const auto& each : of.lags()) {
         page.labelled_gauge(
             prefix + "lag", "Records between the committed offset and the end of the partition.",

@@ -159,7 +159,9 @@ call_end sink_plugin::create(weir_sink_wish& wish) {
     wish = {};
     wish.size = sizeof(weir_sink_wish);
     prepare(*error_);
-    const auto status = setup_.component->settings.with_abi([&](const weir_settings& settings) {
+    const auto status = setup_.component->settings.with_abi([&](weir_settings settings) {
+        settings.cluster_id = data::text_of(setup_.origin.cluster_id);
+        settings.began_earlier = setup_.origin.began_earlier ? 1 : 0;
         return table_.create(host_->abi(), &settings, &task_, &wish, error_.get());
     });
     return begun(status);

@@ -186,7 +186,7 @@ std::expected<void, errors::failure> record_encoder::encode(const weir_record& f
     auto made = make(from);
     if (!made) return std::unexpected(std::move(made.error()));
     if (!*made) return {};
-    const auto limits = limits_((*made)->topic);
+    const auto limits = topics_.limits_of(**made);
     const auto bytes_max = limits.bytes_max;
     const auto size = errors::size_of(**made);
     if (size > bytes_max) [[unlikely]] {
@@ -201,6 +201,7 @@ std::expected<void, errors::failure> record_encoder::encode(const weir_record& f
             if (!*made) return {};
         }
     }
+    topics_.adapt(**made, now_ms_, memory_);
     if (auto why = refusal_of(**made, limits, now_ms_); !why.empty()) [[unlikely]]
         return failed_at(stage::kafka_produce, connector_type_, std::move(why));
     push(**made);
@@ -217,7 +218,7 @@ void record_encoder::add_dead_letter(const weir_record& from, const errors::fail
     kafka::record out{.topic = component_.errors.dead_letter_topic,
                       .key = key ? *key : std::nullopt,
                       .value = value ? *value : std::nullopt};
-    made.complete(out, limits_(out.topic).bytes_max);
+    made.complete(out, topics_.limits_of(out).bytes_max);
     if (from.timestamp_ms >= 0) out.timestamp_ms = from.timestamp_ms;
     push(out);
 }

@@ -4,7 +4,6 @@
 
 #include <deque>
 #include <expected>
-#include <functional>
 #include <memory>
 #include <string>
 #include <unordered_map>
@@ -15,8 +14,8 @@
 #include "connect/data/transform.hpp"
 #include "connect/errors/dead_letter.hpp"
 #include "connect/kafka/producer.hpp"
-#include "connect/worker/record_limits.hpp"
 #include "connect/worker/task_setup.hpp"
+#include "connect/worker/topic_writer.hpp"
 
 namespace weir::connect::worker {
 
@@ -34,16 +33,14 @@ struct record_tools {
 };
 std::expected<record_tools, std::string> make_tools(const task_setup& setup);
 
-using limits_function = std::function<const record_limits&(std::string_view topic)>;
-
 class record_encoder {
   public:
-    record_encoder(const task_setup& setup, record_tools tools, limits_function limits)
+    record_encoder(const task_setup& setup, record_tools tools, topic_writer& topics)
         : component_(*setup.component),
           connector_type_(data::view(setup.connector->type)),
           task_(setup.task),
           tools_(std::move(tools)),
-          limits_(std::move(limits)),
+          topics_(topics),
           writes_types_(component_.writes_types()) {}
 
     // Adds the record to out(), or nothing when the transforms drop it. One that is too large is
@@ -79,7 +76,7 @@ class record_encoder {
     std::string connector_type_;
     std::int32_t task_;
     record_tools tools_;
-    limits_function limits_;
+    topic_writer& topics_;
     bool writes_types_;
     std::unordered_map<const weir_schema*, std::string> types_;  // empty: not a table
     std::int64_t now_ms_ = 0;                                    // at the beginning of a batch

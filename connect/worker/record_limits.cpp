@@ -30,9 +30,11 @@ std::string refusal_of(const kafka::record& what, const record_limits& limits,
         return "the record has no key, which a compacted topic needs: set cleanup.policy = delete "
                "for the topic, or give records a key (smt ValueToKey, or AS _key in SQL)";
     }
-    if (!what.timestamp_ms) return {};
-    const auto ahead = *what.timestamp_ms - now_ms;
-    if (ahead <= limits.ahead_ms_max && -ahead <= limits.behind_ms_max) return {};
+    return is_time_allowed(what, limits, now_ms) ? std::string() : time_refusal_of(what, now_ms);
+}
+
+std::string time_refusal_of(const kafka::record& what, std::int64_t now_ms) {
+    const auto ahead = what.timestamp_ms.value_or(now_ms) - now_ms;
     return fmt::format(
         "the record's timestamp is {} s {} the current time, more than the topic allows "
         "(message.timestamp.{}.max.ms)",

@@ -18,6 +18,13 @@ struct record_limits {
     std::int64_t ahead_ms_max = INT64_MAX;
 };
 
+inline bool is_time_allowed(const kafka::record& what, const record_limits& limits,
+                            std::int64_t now_ms) {
+    const auto ahead_ms = what.timestamp_ms.value_or(now_ms) - now_ms;
+    return ahead_ms <= limits.ahead_ms_max && -ahead_ms <= limits.behind_ms_max;
+}
+std::string time_refusal_of(const kafka::record& what, std::int64_t now_ms);
+
 // Why a broker would reject the record; empty if it would not.
 std::string refusal_of(const kafka::record& what, const record_limits& limits, std::int64_t now_ms);
 

@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/builtin/admin.hpp"
+#include "connect/worker/sink_origin.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -33,8 +34,8 @@ sink_reader::sink_reader(const task_setup& setup, sink_plugin& plugin, dead_lett
       letters_(letters) {}
 
 // A topic that was deleted and made again has the same name and other records.
-void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
-    if (!kafka::builtin::supports_admin(setup_.options->client_settings)) return;
+read_result sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
+    if (!kafka::builtin::supports_admin(setup_.options->client_settings)) return {};
     std::vector<std::string> topics;
     topics.reserve(of.size());
     for (const auto& each : of)
@@ -42,16 +43,18 @@ void sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
     std::ranges::sort(topics);
     topics.erase(std::ranges::unique(topics).begin(), topics.end());
     const auto ids = kafka::builtin::admin(setup_.options->bootstrap).topic_ids(topics);
+    if (!ids) return std::unexpected(may_heal("cannot read the topics' ids: " + ids.error().text));
     for (auto& each : of) {
         const auto found = std::ranges::find(topics, data::view(each.topic));
         const auto index = static_cast<std::size_t>(found - topics.begin());
-        each.topic_id = index < ids.size() ? ids[index] : 0;
+        each.topic_id = (*ids)[index];
     }
+    return {};
 }
 
 read_result sink_reader::open_partitions(const partitions& what) {
     auto given = abi_partitions(what);
-    set_topic_ids(given);
+    if (auto set = set_topic_ids(given); !set) return set;
     auto& control = *setup_.control;
     const auto until_ms = base::steady_ms() + open_ms_max;
     auto opened = plugin_.open(given);
@@ -101,14 +104,16 @@ read_result sink_reader::commit_offsets() {
     // It may heal: then there is nothing to commit yet.
     if (told.status == WEIR_RETRY) return {};
     if (!told.is_ok()) return std::unexpected(end_of(told));
-    std::vector<kafka::assignment> offsets;
+    std::vector<kafka::group_offset> offsets;
     for (std::size_t index = 0; index < next.size(); ++index) {
         const auto& each = next[index];
         const auto offset = std::min(asked[index].offset, each.offset);
         const auto known = progress().committed_offset(each.partition);
         if (offset < 0 || (known && offset <= *known)) continue;
-        offsets.push_back(
-            {.topic = each.partition.first, .partition = each.partition.second, .offset = offset});
+        offsets.push_back({.topic = each.partition.first,
+                           .partition = each.partition.second,
+                           .offset = offset,
+                           .metadata = setup_.origin.began_earlier ? "" : origin_mark});
     }
     if (offsets.empty()) return {};
     if (auto durable = letters_.flush(); !durable) {

@@ -23,7 +23,7 @@ class sink_reader final : public group_reader {
     read_result open_partitions(const partitions& what);
     read_result close_partitions(const partitions& what, bool lost);
     read_result commit_offsets();
-    void set_topic_ids(std::vector<weir_partition>& of) const;
+    read_result set_topic_ids(std::vector<weir_partition>& of) const;
 
     sink_plugin& plugin_;
     dead_letter_writer& letters_;

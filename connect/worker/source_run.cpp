@@ -31,11 +31,8 @@ class source_run {
           control_(*setup.control),
           metrics_(*setup.metrics),
           retries_(component_.errors),
-          encoder_(setup, std::move(tools),
-                   [this](std::string_view topic) -> const record_limits& {
-                       return out_.limits_of(topic);
-                   }),
           out_(setup),
+          encoder_(setup, std::move(tools), out_),
           writer_(setup, out_),
           plugin_(setup) {}
 
@@ -264,8 +261,8 @@ class source_run {
     run_control& control_;
     task_metrics& metrics_;
     errors::retry_schedule retries_;
-    record_encoder encoder_;
     topic_writer out_;
+    record_encoder encoder_;
     source_writer writer_;
     source_plugin plugin_;
     clock::time_point pace_until_;  // no transaction begins before

@@ -46,7 +46,8 @@ std::string supervised_task::reason() const {
     if (auto trouble = control->trouble(); !trouble.empty()) return trouble;
     if (time_in_put(*setup.metrics) > setup.options->request_timeout)
         return "the connector has not finished writing a batch";
-    return setup.metrics->measuring_error();
+    if (auto error = setup.metrics->measuring_error(); !error.empty()) return error;
+    return setup.metrics->recent_loss();
 }
 
 bool supervised_task::is_stalled() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
 
 namespace weir::connect::worker {
@@ -10,6 +11,7 @@ namespace {
 
 constexpr std::size_t samples_max = 10000;
 constexpr std::uint32_t labels_max = 32;
+constexpr std::int64_t loss_shown_ms = 3'600'000;
 
 bool is_name(std::string_view name) {
     const auto good = [](char c) { return base::is_alphanumeric(c) || c == '_' || c == ':'; };
@@ -30,6 +32,18 @@ void task_metrics::count_retry(std::int64_t now_ms) {
     ++errors.retries;
     ++errors.record_failures;
     errors.last_error_ms = now_ms;
+}
+
+void task_metrics::count_lost_input(std::uint64_t offsets, std::string text) {
+    add(offsets_lost, offsets);
+    const std::lock_guard lock(mutex_);
+    loss_ = std::move(text);
+    lost_at_ms_ = base::steady_ms();
+}
+
+std::string task_metrics::recent_loss() const {
+    const std::lock_guard lock(mutex_);
+    return base::steady_ms() - lost_at_ms_ < loss_shown_ms ? loss_ : std::string();
 }
 
 void task_metrics::set_sample(const weir_metric& from) {

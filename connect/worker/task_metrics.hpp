@@ -49,6 +49,7 @@ class task_metrics {
     std::atomic<std::int64_t> failing_since_ms{0};  // of a transform; 0 after a commit
     std::atomic<std::int64_t> put_began_ms{0};      // steady clock; 0 outside put()
     std::atomic<bool> had_client_error{false};      // since the lag watch last looked
+    counter offsets_lost{0};                        // deleted from the input before they were read
     counter running_us{0};
     counter paused_us{0};
     errors::error_counts errors;
@@ -56,6 +57,9 @@ class task_metrics {
     void count_batch(std::size_t records, std::uint64_t took_us);
     // Counts a failed attempt that will be retried.
     void count_retry(std::int64_t now_ms);
+    void count_lost_input(std::uint64_t offsets, std::string text);
+    // The text of the latest loss, for an hour after it.
+    std::string recent_loss() const;
 
     // A sample of the connector; beyond 10,000 of them, those that are not known yet are ignored.
     void set_sample(const weir_metric& sample);
@@ -87,6 +91,8 @@ class task_metrics {
     std::vector<partition_lag> lags_;
     std::optional<std::vector<partition_lag>> measured_lags_;
     std::string measuring_error_;
+    std::string loss_;
+    std::int64_t lost_at_ms_ = 0;
 };
 
 }  // namespace weir::connect::worker

@@ -14,6 +14,11 @@
 
 namespace weir::connect::worker {
 
+struct sink_origin {
+    std::string cluster_id;
+    bool began_earlier = false;
+};
+
 struct task_setup {
     std::shared_ptr<const worker_options> options;
     std::shared_ptr<const pipeline::component> component;
@@ -23,6 +28,7 @@ struct task_setup {
     std::shared_ptr<task_metrics> metrics;
     std::shared_ptr<run_control> control;
     std::shared_ptr<std::once_flag> takeover;  // shared by the tasks of a component
+    sink_origin origin = {};                   // set when a run of a sink begins
 };
 
 // "source.applog-0": in log lines, client ids and thread names.

@@ -12,6 +12,7 @@
 namespace weir::connect::worker {
 namespace {
 
+constexpr std::int64_t time_warning_interval_ms = 600'000;
 constexpr milliseconds queue_wait{20};
 // Whatever takes longer is trouble, which the status of the task has to show.
 constexpr milliseconds silent_wait_max{2000};
@@ -137,14 +138,27 @@ write_result topic_writer::open(plan wanted) {
     return {};
 }
 
-write_result topic_writer::make_topic(std::string_view name) {
+write_result topic_writer::make_topic(const kafka::record& first) {
+    const auto name = first.topic;
     if (topics_.is_known(name)) return {};
     const bool dead = name == setup_.component->errors.dead_letter_topic;
     kafka::topic_spec wanted{.name = std::string(name),
                              .partitions = dead ? 1 : setup_.component->partitions};
     if (const auto most = setup_.component->record_bytes_max; most > 0 && !dead)
         wanted.configs = {{"max.message.bytes", fmt::to_string(most)}};
-    return create(std::move(wanted));
+    if (dead || !setup_.component->compact) return create(std::move(wanted));
+    // Records without keys cannot be compacted, so all of them are kept.
+    const auto [setting, value] =
+        first.key ? std::pair("cleanup.policy", "compact") : std::pair("retention.ms", "-1");
+    wanted.configs.emplace_back(setting, value);
+    if (auto made = create(std::move(wanted)); !made) return made;
+    if (const auto rules = topics_.rules_of(name); !rules.is_compacted && rules.retention_ms >= 0) {
+        base::log_warn(
+            "{0}: compact = true does not change the existing topic {1}, whose records expire; "
+            "run: kafka-configs.sh --bootstrap-server {2} --alter --topic {1} --add-config {3}={4}",
+            task_name(setup_), name, setup_.options->bootstrap, setting, value);
+    }
+    return {};
 }
 
 write_result topic_writer::create(kafka::topic_spec topic) {
@@ -157,7 +171,7 @@ write_result topic_writer::make_topics(std::span<const kafka::record> records) {
     if (topic_failed_) return std::unexpected(*std::exchange(topic_failed_, {}));
     for (const auto& each : records) {
         if (each.topic == last_topic_) continue;
-        if (auto made = make_topic(each.topic); !made) return made;
+        if (auto made = make_topic(each); !made) return made;
         last_topic_ = each.topic;
     }
     return {};
@@ -170,11 +184,12 @@ std::size_t topic_writer::fitting(std::int64_t batch_bytes_max) const {
                                             : record_bytes_max_);
 }
 
-const record_limits& topic_writer::limits_of(std::string_view topic) {
+const record_limits& topic_writer::limits_of(const kafka::record& what) {
+    const auto topic = what.topic;
     if (topic == limited_topic_) return limits_;
     limited_topic_ = topic;
     // Sending this batch is what reports it.
-    if (auto made = make_topic(topic); !made) {
+    if (auto made = make_topic(what); !made) {
         if (!topic_failed_) topic_failed_ = made.error();
         limited_topic_.clear();
     }
@@ -184,6 +199,25 @@ const record_limits& topic_writer::limits_of(std::string_view topic) {
                .behind_ms_max = rules.behind_ms_max,
                .ahead_ms_max = rules.ahead_ms_max};
     return limits_;
+}
+
+void topic_writer::adapt(kafka::record& what, std::int64_t now_ms, data::arena& memory) {
+    const auto& limits = limits_of(what);
+    const auto& component = *setup_.component;
+    if (limits.needs_key && !what.key && component.compact) [[unlikely]] {
+        // A truncate, for example. With a unique key it is never compacted away.
+        const auto key = fmt::format(R"({{"__weir.record":"{}-{}"}})", now_ms, ++keys_made_);
+        what.key = base::as_bytes(memory.copy(key));
+    }
+    if (is_time_allowed(what, limits, now_ms)) [[likely]]
+        return;
+    if (component.errors.tolerated != pipeline::tolerance::none) return;
+    if (now_ms - time_warned_at_ms_ >= time_warning_interval_ms) {
+        time_warned_at_ms_ = now_ms;
+        base::log_warn("{}: {}: {}; such records get the current time", task_name(setup_),
+                       what.topic, time_refusal_of(what, now_ms));
+    }
+    what.timestamp_ms.reset();
 }
 
 std::int64_t topic_writer::content_bytes_max() const {

@@ -35,7 +35,7 @@ class topic_writer {
     // Fences earlier producers with the same transactional id and ends their transaction.
     write_result open(plan wanted);
     // Both leave an existing topic as it is; the first takes the settings of the component.
-    write_result make_topic(std::string_view name);
+    write_result make_topic(const kafka::record& first);
     write_result create(kafka::topic_spec topic);
 
     // Copies the records; waits while the queue is full.
@@ -54,7 +54,9 @@ class topic_writer {
     milliseconds patience() const { return producer_->patience(); }
 
     // Creates the topic if it is missing; valid until the next call.
-    const record_limits& limits_of(std::string_view topic);
+    const record_limits& limits_of(const kafka::record& what);
+    // Changes a record that its topic would reject, where that is better than stopping the task.
+    void adapt(kafka::record& what, std::int64_t now_ms, data::arena& memory);
     // Room for key and value in a record of the component's topic.
     std::int64_t content_bytes_max() const;
 
@@ -85,6 +87,8 @@ class topic_writer {
     std::int64_t record_bytes_max_ = 1000000;  // the client's
     std::int64_t component_topic_bytes_max_ = 0;
     bool compresses_ = false;
+    std::uint64_t keys_made_ = 0;
+    std::int64_t time_warned_at_ms_ = 0;
     // Of limits_of().
     std::string limited_topic_;
     record_limits limits_;

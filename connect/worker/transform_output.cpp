@@ -30,8 +30,11 @@ write_result transform_output::take(const kafka::message& input, std::int64_t no
     for (const auto& each : results_) {
         records_.push_back(kafka::record_to_send(each, memory_));
         auto reason = check_topic(each.topic);
-        if (reason.empty())
-            reason = refusal_of(records_.back(), writer_.limits_of(each.topic), now_ms);
+        if (reason.empty()) {
+            auto& record = records_.back();
+            writer_.adapt(record, now_ms, memory_);
+            reason = refusal_of(record, writer_.limits_of(record), now_ms);
+        }
         if (reason.empty()) continue;
         records_.resize(first);
         return reject(input, errors::stage::kafka_produce, std::move(reason));
@@ -67,7 +70,7 @@ write_result transform_output::reject(const kafka::message& input, errors::stage
     }
     ++counts.dead_letter_requests;
     kafka::record letter{.topic = policy.dead_letter_topic, .key = input.key, .value = input.value};
-    const auto& limits = writer_.limits_of(letter.topic);
+    const auto& limits = writer_.limits_of(letter);
     letters_.emplace_back(from, why, input.headers()).complete(letter, limits.bytes_max);
     if (input.timestamp_ms >= 0) letter.timestamp_ms = input.timestamp_ms;
     // Its time may be the reason why it is here.

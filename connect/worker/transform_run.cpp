@@ -59,7 +59,8 @@ class transform_run {
         if (!opened) return opened;
         for (const auto& each : component_.routes) {
             if (each.to.empty()) continue;
-            if (auto made = writer_.make_topic(each.to); !made) return made;
+            const kafka::record keyed{.topic = each.to, .key = base::bytes_view()};
+            if (auto made = writer_.make_topic(keyed); !made) return made;
         }
         return reader_.open();
     }

@@ -17,6 +17,7 @@
 #include "connect/worker/lag_watch.hpp"
 #include "connect/worker/metrics.hpp"
 #include "connect/worker/plugin_task.hpp"
+#include "connect/worker/sink_origin.hpp"
 #include "connect/worker/supervised_task.hpp"
 
 namespace weir::connect::worker {
@@ -174,18 +175,37 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         });
     }
 
-    static run_end run_task(const std::weak_ptr<state>& from, const task_setup& setup) {
+    static run_end run_task(const std::weak_ptr<state>& from, task_setup setup) {
         take_over_group(setup);
-        if (setup.component->kind == pipeline::component_kind::transform)
-            return run_transform(setup);
+        const auto kind = setup.component->kind;
+        if (kind == pipeline::component_kind::transform) return run_transform(setup);
+        if (kind == pipeline::component_kind::sink && !await_origin(from, setup)) return asked();
         {
             const auto self = from.lock();
             if (!self) return asked();
             if (const auto told = self->tell_connector(setup); !told.is_ok()) return end_of(told);
         }
         if (setup.control->is_ending()) return asked();
-        return setup.component->kind == pipeline::component_kind::source ? run_source(setup)
-                                                                         : run_sink(setup);
+        return kind == pipeline::component_kind::source ? run_source(setup) : run_sink(setup);
+    }
+
+    // Sets the origin of a sink, and waits for the cluster if necessary. False: the run is to end.
+    static bool await_origin(const std::weak_ptr<state>& from, task_setup& setup) {
+        std::optional<bool> began_earlier;
+        if (const auto self = from.lock()) {
+            const std::lock_guard lock(self->mutex);
+            const auto& sink = *setup.component;
+            if (const auto known = self->seen(stores::component_key(sink.kind, sink.name)))
+                began_earlier = known->began_earlier;
+        }
+        for (auto& control = *setup.control; !control.is_ending(); control.wait(idle_poll)) {
+            auto found = find_origin(setup, began_earlier);
+            control.set_trouble(found ? std::string() : found.error());
+            if (!found) continue;
+            setup.origin = std::move(*found);
+            return true;
+        }
+        return false;
     }
 
     // One hook of a component at a time, so that its tasks do not tell its connector twice; one
@@ -221,6 +241,7 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         const auto& component = *setup.component;
         const auto key = stores::component_key(component.kind, component.name);
         auto now = stores::seen_of(component);
+        now.began_earlier = setup.origin.began_earlier;
         std::unique_lock lock(mutex);
         if (!begin_hook(lock, key, setup.control)) return {};
         const auto before = seen(key);

@@ -72,6 +72,7 @@ struct failure {
     bool retriable = false;
     bool needs_abort = false;
     bool fenced = false;
+    std::int64_t offset = -1;  // of offset_out_of_range
 };
 
 template <class T>

@@ -270,8 +270,10 @@ void fetch_core::on_records(link& from, const request_under_way& of, protocol::r
                     tell(known, {.kind = failure_kind::from_broker,
                                  .code = each.error_code,
                                  .text = fmt::format("partition {}: offset {} is out of range",
-                                                     known->index, known->next)});
-                    known->next = how_.begin;
+                                                     known->index, known->next),
+                                 .offset = known->next});
+                    // Also for a reader that began at the end: the remaining records are unread.
+                    known->next = at_beginning;
                     known->at_end.reset();
                     break;
                 default:

@@ -12,7 +12,7 @@ inline constexpr std::int64_t at_end = -1;
 
 struct fetch_settings {
     bool committed_only = true;           // isolation.level
-    std::int64_t begin = at_beginning;    // without an offset, or with one that is not there
+    std::int64_t begin = at_beginning;    // without an offset
     std::size_t answer_bytes = 4U << 20;  // of all partitions, and of one
     std::size_t partition_bytes = 4U << 20;
     std::size_t buffer_bytes = 32U << 20;  // of all that came and was not given yet

@@ -72,14 +72,20 @@ client_result<void> admin::clear_group(const std::string& group) const {
     }
 }
 
-std::vector<std::uint32_t> admin::topic_ids(const std::vector<std::string>& topics) const {
+client_result<std::vector<std::uint32_t>> admin::topic_ids(
+    const std::vector<std::string>& topics) const {
     std::vector<std::uint32_t> out(topics.size());
-    if (const auto ids = client::admin(admin_settings(bootstrap_)).topic_ids(topics)) {
+    const auto ids = client::admin(admin_settings(bootstrap_)).topic_ids(topics);
+    if (ids) {
         std::ranges::transform(*ids, out.begin(), short_id);
-    } else if (topics.size() > 1) {
-        // Retry each topic in a separate request.
-        for (std::size_t index = 0; index < topics.size(); ++index)
-            out[index] = topic_ids({topics[index]}).front();
+        return out;
+    }
+    if (topics.size() == 1) return std::unexpected(error_from(ids.error()));
+    // Retry each topic in a separate request.
+    for (std::size_t index = 0; index < topics.size(); ++index) {
+        const auto one = topic_ids({topics[index]});
+        if (!one) return one;
+        out[index] = one->front();
     }
     return out;
 }

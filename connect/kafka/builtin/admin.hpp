@@ -24,8 +24,9 @@ class admin {
     // Removes all members, after a short wait for those that are leaving by themselves.
     client_result<void> clear_group(const std::string& group) const;
     // 32 bits of each topic's id, which differs from that of an earlier topic with the same name.
-    // 0 means unknown.
-    std::vector<std::uint32_t> topic_ids(const std::vector<std::string>& topics) const;
+    // 0 means that the cluster has no id for it.
+    client_result<std::vector<std::uint32_t>> topic_ids(
+        const std::vector<std::string>& topics) const;
 
   private:
     std::string bootstrap_;

@@ -27,13 +27,15 @@ class reader_adapter final : public partition_reader {
   public:
     reader_adapter(translated_settings settings, consumer::problem_function on_problem)
         : on_problem_(std::move(on_problem)),
-          client_(
-              std::move(settings.client), settings.fetch,
-              {.on_end = [this](const auto& of, auto end) { tell_end(of, end); },
-               .on_failure =
-                   [this](const auto& of, const auto& why) {
-                       tell({.error = error_from(why), .topic = of.topic, .partition = of.index});
-                   }}) {}
+          client_(std::move(settings.client), settings.fetch,
+                  {.on_end = [this](const auto& of, auto end) { tell_end(of, end); },
+                   .on_failure =
+                       [this](const auto& of, const auto& why) {
+                           tell({.error = error_from(why),
+                                 .topic = of.topic,
+                                 .partition = of.index,
+                                 .offset = why.offset});
+                       }}) {}
 
     void add(const std::vector<assignment>& partitions) override {
         for (const auto& each : partitions)

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <fstream>
 #include <future>
 #include <set>
 
@@ -49,6 +50,30 @@ TEST_F(sinks, get_every_record_in_order_and_go_on_after_a_restart) {
     EXPECT_EQ(stage->partitions, (std::vector<std::string>{"+in-0", "-in-0", "+in-0", "-in-0"}));
     EXPECT_EQ(stage->taken[0].key, "key");
     EXPECT_EQ(stage->taken[0].value_kind, WEIR_BYTES);
+}
+
+TEST_F(sinks, know_on_every_worker_whether_an_earlier_release_began_them) {
+    create("in");
+    const auto began_earlier = [&](const std::string& name) {
+        const auto stage = recording_stage_of(name);
+        const auto before = stage->count();
+        produce("in", {"x"});
+        const auto running = make_worker();
+        EXPECT_TRUE(running->start(sink(name, {"in"}), recording_connector()).has_value());
+        EXPECT_TRUE(eventually([&] { return stage->count() > before; }));
+        running->stop_all();
+        EXPECT_EQ(stage->cluster_id, node_->cluster_id());
+        return stage->began_earlier;
+    };
+    const auto directory = options().data_dir;
+    std::filesystem::create_directories(directory);
+    std::ofstream(directory / "components.json")
+        << R"({"sink.earlier": {"kind": "sink", "type": "recording", "settings": []}})";
+    for (const bool moves : {false, true, false}) {
+        EXPECT_TRUE(began_earlier("earlier"));
+        EXPECT_FALSE(began_earlier("current"));
+        if (moves) std::filesystem::remove_all(directory);
+    }
 }
 
 TEST_F(sinks, read_the_topics_that_their_patterns_match) {

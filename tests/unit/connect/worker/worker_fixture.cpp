@@ -127,6 +127,9 @@ class recording_sink : public sdk::sink {
                                std::unique_ptr<sdk::sink>& task) {
         auto made = std::make_unique<recording_sink>();
         made->stage_ = recording_stage_of(given.component());
+        const std::lock_guard lock(made->stage_->mutex);
+        made->stage_->cluster_id = given.cluster_id();
+        made->stage_->began_earlier = given.began_earlier();
         wish.key_form = made->stage_->form;
         wish.value_form = made->stage_->form;
         task = std::move(made);

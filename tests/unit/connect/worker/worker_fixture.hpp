@@ -61,6 +61,8 @@ struct recording_stage {
     std::uint64_t opens_to_refuse = 0;  // by each task, with WEIR_RETRY
     std::uint64_t empty_puts = 0;
     std::uint64_t flushes = 0;
+    std::string cluster_id;
+    bool began_earlier = false;
     std::vector<std::string> partitions;  // "+orders-0", "-orders-0"
 
     std::size_t count() {

@@ -1,0 +1,21 @@
+// sink_origin: finds out which cluster a sink reads, and whether an earlier release began it.
+//
+// A sink that this release began commits `origin_mark` with its offsets. A worker that runs the
+// sink for the first time looks for the mark, and then keeps the answer in its component store.
+#pragma once
+
+#include <expected>
+#include <optional>
+#include <string>
+
+#include "connect/worker/task_setup.hpp"
+
+namespace weir::connect::worker {
+
+inline constexpr const char* origin_mark = "weir:3";
+
+// Asks the cluster for what is not known. The error may be temporary.
+std::expected<sink_origin, std::string> find_origin(const task_setup& setup,
+                                                    std::optional<bool> began_earlier);
+
+}  // namespace weir::connect::worker
