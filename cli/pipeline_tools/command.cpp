@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "cli/pipeline/loading.hpp"
+#include "cli/pipeline_tools/text_form.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -43,7 +44,7 @@ std::optional<cluster_access> cluster_of(const broker_choice& choice) {
 }
 
 int fail(std::string_view verb, std::string_view problem) {
-    fmt::print(stderr, "weir {}: {}\n", verb, problem);
+    fmt::print(stderr, "weir {}: {}\n", verb, escaped_lines(problem));
     return exit_failed;
 }
 

@@ -10,6 +10,7 @@
 #include "base/text/numbers.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
+#include "cli/pipeline_tools/later_records.hpp"
 #include "cli/pipeline_tools/replay_progress.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
@@ -53,6 +54,8 @@ struct tally {
     std::int64_t not_chosen = 0;
     std::int64_t without_origin = 0;
     std::int64_t incomplete = 0;  // their value was cut to fit
+    std::int64_t outdated = 0;    // changes of rows that have changed again; not sent
+    std::int64_t reordered = 0;   // other records that were sent behind a later one of their key
 
     std::int64_t total() const {
         std::int64_t out = 0;
@@ -86,6 +89,7 @@ class replay {
     void take(const message& what);
     std::string target_of(const dead_letter& letter) const;
     std::optional<std::int32_t> partition_of(const dead_letter& letter);
+    void begin();
     void send(const message& what, const dead_letter& letter, const std::string& target);
     text_result<void> commit();
     void note_failure(const std::string& text) {
@@ -98,6 +102,7 @@ class replay {
     std::unique_ptr<producer> producer_;
     std::map<std::int32_t, progress> partitions_;
     std::map<std::string, std::int32_t> partition_counts_;
+    later_records later_;
     tally counted_;
     tally round_;  // not committed yet
     bool is_begun_ = false;
@@ -127,18 +132,20 @@ text_result<void> replay::open_producer() {
 }
 
 text_result<void> replay::open() {
-    auto opened = topic_reader::open({.cluster = how_.cluster,
-                                      .topics = {how_.topic},
-                                      .partition = how_.partition,
-                                      .start = start_at::beginning,
-                                      .to_end = true,
-                                      .group = group_});
+    const read_plan plan{.cluster = how_.cluster,
+                         .topics = {how_.topic},
+                         .partition = how_.partition,
+                         .start = start_at::beginning,
+                         .to_end = true,
+                         .group = group_};
+    auto opened = topic_reader::open(plan);
     if (!opened) return std::unexpected(opened.error());
     reader_ = std::move(*opened);
     if (!how_.dry_run) {
         if (auto done = open_producer(); !done) return done;
     }
-    return read_progress();
+    if (auto done = read_progress(); !done || !how_.to.empty()) return done;
+    return later_.find(plan, reader_->parts());
 }
 
 // Where each partition goes on.
@@ -215,20 +222,25 @@ void replay::take(const message& what) {
         ++round_.incomplete;
         return;
     }
-    if (!how_.dry_run) send(what, letter, target);
+    const bool has_later = later_.exist_for(what, letter);
+    const bool is_outdated = has_later && is_row_change(what);
+    if (!how_.dry_run) begin();
+    if (!how_.dry_run && !is_outdated) send(what, letter, target);
     if (failure_) return;
-    ++round_.sent[target];
+    ++(is_outdated ? round_.outdated : round_.sent[target]);
+    if (has_later && !is_outdated) ++round_.reordered;
     of.done.add(what.offset, what.offset);
     of.is_changed = true;
 }
 
+void replay::begin() {
+    if (is_begun_) return;
+    if (auto begun = producer_->begin_transaction(); !begun)
+        return note_failure(begun.error().text);
+    is_begun_ = true;
+}
+
 void replay::send(const message& what, const dead_letter& letter, const std::string& target) {
-    if (!is_begun_) {
-        if (auto begun = producer_->begin_transaction(); !begun) {
-            return note_failure(begun.error().text);
-        }
-        is_begun_ = true;
-    }
     auto headers = what.headers();
     std::erase_if(headers, [](const header& each) { return is_error_header(each.key); });
     connect::kafka::record out{.topic = target,
@@ -292,6 +304,8 @@ text_result<void> replay::one_round() {
     counted_.not_chosen += round_.not_chosen;
     counted_.without_origin += round_.without_origin;
     counted_.incomplete += round_.incomplete;
+    counted_.outdated += round_.outdated;
+    counted_.reordered += round_.reordered;
     return {};
 }
 
@@ -313,9 +327,11 @@ void print_json(const replay& of, const replay_options& how, tools::output& to) 
         to.print("{}{}:{}", first ? "" : ",", json_string(topic), records);
         first = false;
     }
-    to.print(R"(}},"replayed_before":{},"not_chosen":{},"without_origin":{},"incomplete":{}}})"
-             "\n",
+    to.print(R"(}},"replayed_before":{},"not_chosen":{},"without_origin":{},"incomplete":{})",
              counted.before, counted.not_chosen, counted.without_origin, counted.incomplete);
+    if (counted.outdated > 0) to.print(R"(,"outdated":{})", counted.outdated);
+    if (counted.reordered > 0) to.print(R"(,"reordered":{})", counted.reordered);
+    to.put("}\n");
 }
 
 void print_text(const replay& of, const replay_options& how, tools::output& to) {
@@ -333,6 +349,14 @@ void print_text(const replay& of, const replay_options& how, tools::output& to) 
     if (counted.incomplete > 0) {
         to.print("  {:>8} skipped: the value was truncated (use --to to replay them anyway)\n",
                  counted.incomplete);
+    }
+    if (counted.outdated > 0) {
+        to.print("  {:>8} skipped: the topic has a later record of the same row\n",
+                 counted.outdated);
+    }
+    if (counted.reordered > 0) {
+        to.print("warning: {} of the replayed records follow a later record with the same key\n",
+                 counted.reordered);
     }
     if (!how.dry_run) to.print("progress is kept in group {}\n", escaped(of.group()));
 }

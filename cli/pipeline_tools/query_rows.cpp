@@ -1,8 +1,12 @@
 #include "cli/pipeline_tools/query_rows.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/csv.hpp"
+#include "cli/pipeline_tools/text_form.hpp"
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/json_value.hpp"
@@ -12,8 +16,9 @@ namespace {
 
 using namespace transforms::sql;
 
-// So many rows say how wide columns are.
+// The widths of a table's columns are taken from this many rows.
 constexpr std::size_t first_rows = 1000;
+constexpr std::size_t shown_columns_max = 16'384;
 
 std::expected<std::optional<std::string>, std::string> text_of(const datum& of, type is,
                                                                connect::data::arena& memory) {
@@ -23,28 +28,16 @@ std::expected<std::optional<std::string>, std::string> text_of(const datum& of, 
     datum text = of;
     const auto by = is.is_array       ? functions_named("(array to text)").front().run
                     : is == text_type ? nullptr
-                                      : find_cast(is.id, type_id::text)->run;
+                                      : find_output(is.id)->run;
     if (by != nullptr && !by(in, &of, text)) return std::unexpected(in.error);
     if (text.is_null) return std::nullopt;
     return std::string(text.text());
 }
 
-std::string csv_cell(const std::optional<std::string>& text) {
-    if (!text) return {};
-    const bool needs_quotes = text->empty() || text->find_first_of(",\"\r\n") != text->npos;
-    if (!needs_quotes) return *text;
-    std::string out = "\"";
-    for (const char each : *text)
-        out += each == '"' ? std::string("\"\"") : std::string(1, each);
-    return out + '"';
-}
-
 // A line break would tear a row of a table.
 std::string in_one_line(std::string text) {
-    for (auto& each : text) {
-        if (base::is_control(each)) each = ' ';
-    }
-    return text;
+    std::ranges::replace_if(text, base::is_whitespace, ' ');
+    return escaped(text);
 }
 
 std::string padded(const std::string& text, std::size_t width, bool to_the_right) {
@@ -55,16 +48,17 @@ std::string padded(const std::string& text, std::size_t width, bool to_the_right
 
 }  // namespace
 
-std::expected<query_rows::cells, std::string> query_rows::cells_of(
+std::expected<std::vector<query_rows::cell>, std::string> query_rows::cells_of(
     std::span<const datum> row, connect::data::arena& memory) const {
-    cells out;
+    std::vector<cell> out;
     for (std::size_t index = 0; index < columns_.size(); ++index) {
         const auto& column = columns_[index];
         if (column.is_all && !row[index].is_null && row[index].json->kind == WEIR_MAP) {
             const auto members = connect::data::items(*row[index].json);
             for (std::size_t at = 0; at < members.size(); at += 2) {
                 const auto text = text_of_json(members[at + 1], memory);
-                out.push_back({.name = std::string(connect::data::text(members[at])),
+                out.push_back({.column = index,
+                               .name = std::string(connect::data::text(members[at])),
                                .text = text ? std::optional<std::string>(*text) : std::nullopt,
                                .is_number = is_json_number(members[at + 1])});
             }
@@ -76,7 +70,10 @@ std::expected<query_rows::cells, std::string> query_rows::cells_of(
         const bool is_value = column.is.id == type_id::dynamic && !row[index].is_null;
         const bool is_number = is_value ? is_json_number(*row[index].json)
                                         : category_of(column.is) == type_category::number;
-        out.push_back({.name = column.name, .text = std::move(*text), .is_number = is_number});
+        out.push_back({.column = index,
+                       .name = column.name,
+                       .text = std::move(*text),
+                       .is_number = is_number});
     }
     return out;
 }
@@ -104,7 +101,7 @@ std::expected<std::string, std::string> query_rows::json_of(std::span<const datu
 std::expected<void, std::string> query_rows::add(std::span<const datum> row,
                                                  connect::data::arena& memory) {
     ++count_;
-    if (format_ == rows_format::json) {
+    if (style_.format == rows_format::json) {
         auto text = json_of(row, memory);
         if (!text) return std::unexpected(text.error());
         out_ += *text;
@@ -112,75 +109,98 @@ std::expected<void, std::string> query_rows::add(std::span<const datum> row,
     }
     auto made = cells_of(row, memory);
     if (!made) return std::unexpected(made.error());
-    if (has_begun_) {
-        write(*made);
-    } else {
-        waiting_.push_back(std::move(*made));
-        if (waiting_.size() >= first_rows) begin();
+    const auto known = shown_.size();
+    auto placed = place(std::move(*made));
+    if (shown_.size() > shown_columns_max) {
+        return std::unexpected(
+            fmt::format("* has more than {} different members; use --json", shown_columns_max));
     }
+    if (!has_begun_) {
+        waiting_.push_back(std::move(placed));
+        if (waiting_.size() >= first_rows) begin();
+        return {};
+    }
+    if (shown_.size() > known && !style_.defers_heading) {
+        if (style_.format == rows_format::csv) {
+            return std::unexpected(
+                fmt::format("a record has the member \"{}\", but the heading is already printed; "
+                            "list the columns, or use --json",
+                            shown_[known].name));
+        }
+        out_ += '\n' + heading();
+    }
+    out_ += line_of(placed);
     return {};
+}
+
+query_rows::placed_row query_rows::place(std::vector<cell> cells) {
+    const bool is_table = style_.format == rows_format::table;
+    const auto known = shown_.size();
+    placed_row out(known);
+    for (auto& each : cells) {
+        const auto [found, is_first] = places_.try_emplace({each.column, each.name}, shown_.size());
+        if (is_first) {
+            auto name = is_table ? in_one_line(each.name) : each.name;
+            shown_.push_back({.name = name, .width = count_characters(name)});
+            out.emplace_back();
+        }
+        if (!each.text) continue;
+        auto& text = out[found->second];
+        text = is_table ? in_one_line(std::move(*each.text)) : std::move(*each.text);
+        if (has_begun_ && found->second < known) continue;
+        auto& column = shown_[found->second];
+        column.width = std::max(column.width, count_characters(*text));
+        column.is_number = column.is_number && each.is_number;
+    }
+    return out;
 }
 
 void query_rows::begin() {
     has_begun_ = true;
-    const bool has_star = std::ranges::any_of(columns_, &query::column::is_all);
-    for (const auto& row : waiting_) {
-        for (const auto& each : row) {
-            // Without * two columns may have one name, and their position tells them apart.
-            auto found = has_star ? std::ranges::find(shown_, each.name, &shown_column::name)
-                                  : shown_.begin() + (&each - row.data());
-            if (found == shown_.end())
-                found = shown_.insert(found, {.name = each.name, .width = each.name.size()});
-            found->width = std::max(found->width, count_characters(each.text.value_or("")));
-            found->is_number = found->is_number && (each.is_number || !each.text);
-        }
-    }
     if (shown_.empty()) {
+        std::vector<cell> names;
         for (const auto& each : columns_)
-            shown_.push_back({.name = each.name, .width = each.name.size()});
+            names.push_back({.column = names.size(), .name = each.name});
+        place(std::move(names));
     }
-    std::string line;
-    std::string rule;
-    for (const auto& each : shown_) {
-        const bool is_first = &each == &shown_.front();
-        if (format_ == rows_format::csv) {
-            out_ += (is_first ? "" : ",") + csv_cell(each.name);
-            continue;
-        }
-        line += (is_first ? " " : " | ") + padded(each.name, each.width, false);
-        rule += (is_first ? "" : "+") + std::string(each.width + 2, '-');
-    }
-    out_ += format_ == rows_format::csv ? "\n" : line + '\n' + rule + '\n';
+    if (!style_.defers_heading) out_ += heading();
     for (const auto& row : waiting_)
-        write(row);
+        out_ += line_of(row);
     waiting_.clear();
 }
 
-void query_rows::write(const cells& row) {
+std::string query_rows::heading() const {
+    placed_row names;
+    std::string rule;
+    for (const auto& each : shown_) {
+        names.emplace_back(each.name);
+        rule += (rule.empty() ? "" : "+") + std::string(each.width + 2, '-');
+    }
+    return line_of(names, true) + (style_.format == rows_format::csv ? "" : rule + '\n');
+}
+
+std::string query_rows::line_of(const placed_row& row, bool is_heading) const {
+    const std::optional<std::string> missing;
     std::string line;
     for (std::size_t index = 0; index < shown_.size(); ++index) {
-        const auto& column = shown_[index];
-        // Most rows have the same columns in the same places.
-        const auto found = index < row.size() && row[index].name == column.name
-                               ? row.begin() + static_cast<std::ptrdiff_t>(index)
-                               : std::ranges::find(row, column.name, &cell::name);
-        const auto text = found == row.end() ? std::nullopt : found->text;
-        if (format_ == rows_format::csv) {
-            line += (index == 0 ? "" : ",") + csv_cell(text);
+        const auto& text = index < row.size() ? row[index] : missing;
+        if (style_.format == rows_format::csv) {
+            if (index > 0) line += ',';
+            if (text)
+                base::append_csv_cell(line, *text, {.escapes_formulas = style_.escapes_formulas});
         } else {
+            const auto& column = shown_[index];
             line += (index == 0 ? " " : " | ") +
-                    padded(in_one_line(text.value_or("")), column.width, column.is_number);
+                    padded(text.value_or(""), column.width, column.is_number && !is_heading);
         }
     }
-    if (format_ == rows_format::csv) {
-        out_ += line + "\n";
-        return;
-    }
-    out_ += line.erase(line.find_last_not_of(' ') + 1) + '\n';
+    if (style_.format == rows_format::table && !is_heading)
+        line.erase(line.find_last_not_of(' ') + 1);
+    return line + '\n';
 }
 
 std::string query_rows::take(bool all) {
-    if (all && !has_begun_ && format_ != rows_format::json) begin();
+    if (all && !has_begun_ && style_.format != rows_format::json) begin();
     return std::exchange(out_, {});
 }
 

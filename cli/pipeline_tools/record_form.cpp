@@ -52,16 +52,7 @@ std::string pretty_form(const shown_record& record, const shown_as& how) {
     }
     const auto indented = record.value ? indented_json(*record.value) : std::string{};
     if (indented.empty()) return out + value_form(record.value, how.escapes) + '\n';
-    if (!how.escapes) return out + indented + '\n';
-    // Line breaks are the only control characters of a document; what its strings hold beyond
-    // ASCII is still to be escaped.
-    std::string_view rest = indented;
-    while (!rest.empty()) {
-        const auto end = std::min(rest.find('\n'), rest.size());
-        out += escaped(rest.substr(0, end)) + '\n';
-        rest.remove_prefix(std::min(end + 1, rest.size()));
-    }
-    return out;
+    return out + (how.escapes ? escaped_lines(indented) : indented) + '\n';
 }
 
 }  // namespace

@@ -9,10 +9,13 @@
 #include <iterator>
 #include <sstream>
 
+#include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
 #include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/csv_spool.hpp"
 #include "cli/pipeline_tools/query_rows.hpp"
+#include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
@@ -34,6 +37,7 @@ struct sql_options {
     std::string format = "table";
     bool csv = false;
     bool json = false;
+    bool keeps_formulas = false;
     bool follow = false;
     bool skip_errors = false;
     bool quiet = false;
@@ -52,6 +56,8 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
          "table|csv|json", "table"},
         {"--csv", &into.csv, "Same as --format csv"},
         {"--json", &into.json, "Same as --format json"},
+        {"--no-escape-formulas", &into.keeps_formulas,
+         "In CSV, do not put an apostrophe before a text that a spreadsheet would evaluate"},
         {"--follow,-f", &into.follow,
          "Wait for new records, starting at the end unless the query sets a lower "
          "bound on _timestamp"},
@@ -68,29 +74,48 @@ std::string shown_problem(const std::string& text, const transforms::sql::proble
     const auto before = text.rfind('\n', at == 0 ? 0 : at - 1);
     const auto begin = before == text.npos || at == 0 ? 0 : before + 1;
     const auto end = std::min(text.find('\n', at), text.size());
+    auto shown = text.substr(begin, end - begin);
+    std::ranges::replace_if(shown, base::is_whitespace, ' ');
     const auto line = 1 + std::ranges::count(text.substr(0, at), '\n');
-    return fmt::format("{}\nLINE {}: {}\n{}^", what.text, line, text.substr(begin, end - begin),
+    return fmt::format("{}\nLINE {}: {}\n{}^", what.text, line, shown,
                        std::string(at - begin + fmt::format("LINE {}: ", line).size(), ' '));
+}
+
+rows_style style_of(const sql_options& options, const query& asked) {
+    rows_style out{.escapes_formulas = !options.keeps_formulas};
+    if (options.csv || options.format == "csv") out.format = rows_format::csv;
+    if (options.json || options.format == "json") out.format = rows_format::json;
+    out.defers_heading = out.format == rows_format::csv && !options.follow &&
+                         std::ranges::any_of(asked.columns(), &query::column::is_all);
+    return out;
 }
 
 // Reads, asks, prints.
 class sql_run {
   public:
-    sql_run(const sql_options& options, query& asked, rows_format format)
-        : options_(options), query_(asked), rows_(asked.columns(), format), format_(format) {}
+    sql_run(const sql_options& options, query& asked)
+        : options_(options),
+          query_(asked),
+          style_(style_of(options, asked)),
+          rows_(asked.columns(), style_) {}
 
     int run(topic_reader& reader);
 
   private:
     void take(const message& record);
     bool give(std::span<const transforms::sql::datum> row);
+    void print(std::string_view text);
+    void print_rows(bool all);
+    void print_last_rows();
     void show_progress(const topic_reader& reader);
     int finish();
 
     const sql_options& options_;
     query& query_;
+    rows_style style_;
     query_rows rows_;
-    rows_format format_;
+    csv_spool spool_;
+    bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
     tools::output to_{STDOUT_FILENO};
     connect::data::arena memory_;
     std::optional<std::string> failure_;
@@ -123,6 +148,25 @@ void sql_run::take(const message& record) {
     }
 }
 
+void sql_run::print(std::string_view text) {
+    if (!is_terminal_) return to_.put(text);
+    to_.put(escaped_lines(style_.format == rows_format::json ? terminal_json(text) : text));
+}
+
+void sql_run::print_rows(bool all) {
+    const auto rows = rows_.take(all);
+    if (!style_.defers_heading) return print(rows);
+    if (auto kept = spool_.add(rows); !kept && !failure_) failure_ = kept.error();
+}
+
+void sql_run::print_last_rows() {
+    print_rows(true);
+    if (!style_.defers_heading) return;
+    print(rows_.heading());
+    const auto done = spool_.replay(rows_.column_count(), [this](auto row) { print(row); });
+    if (!done && !failure_) failure_ = done.error();
+}
+
 void sql_run::show_progress(const topic_reader& reader) {
     const auto now = steady_clock::now();
     if (options_.quiet || options_.follow || now - shown_at_ < std::chrono::seconds(1)) return;
@@ -140,13 +184,13 @@ int sql_run::finish() {
         const auto done = query_.finish(memory_, [this](auto row) { return give(row); });
         if (!done && !failure_) failure_ = done.error();
     }
-    if (!failure_ || rows_.count() > 0) to_.put(rows_.take(true));
-    if (format_ == rows_format::table && !failure_)
+    if (!failure_ || rows_.count() > 0) print_last_rows();
+    if (style_.format == rows_format::table && !failure_)
         to_.put(fmt::format("({} row{})\n", rows_.count(), rows_.count() == 1 ? "" : "s"));
     to_.flush();
     if (!failure_ && records_ > 0) {
         for (const auto& each : query_.row().missing())
-            fmt::print(stderr, "weir sql: {}\n", each.text);
+            fmt::print(stderr, "weir sql: {}\n", escaped(each.text));
     }
     if (skipped_ > 0) fmt::print(stderr, "weir sql: {} records were skipped\n", skipped_);
     return failure_ ? fail("sql", *failure_) : exit_ok;
@@ -162,7 +206,7 @@ int sql_run::run(topic_reader& reader) {
             failure_ = came.error();
             break;
         }
-        to_.put(rows_.take(options_.follow && rows_.count() > 0));
+        print_rows(options_.follow && rows_.count() > 0);
         // Whoever read this has enough.
         if (!to_.flush()) return exit_ok;
         if (reader.at_end()) break;
@@ -217,7 +261,7 @@ int run_sql(const arguments& given) {
     if (const auto ended = parse_sql(given, options)) return *ended;
     const auto text = query_text(options.text);
     const auto refuse = [&](const transforms::sql::problem& what) {
-        fmt::print(stderr, "weir sql: {}\n", shown_problem(text, what));
+        fmt::print(stderr, "weir sql: {}\n", escaped_lines(shown_problem(text, what)));
         return exit_usage;
     };
     const auto parsed = transforms::sql::parse(text);
@@ -247,10 +291,7 @@ int run_sql(const arguments& given) {
     if (from) {
         if (auto begun = begin_at(**reader, *from); !begun) return fail("sql", begun.error());
     }
-    const auto format = options.json || options.format == "json" ? rows_format::json
-                        : options.csv || options.format == "csv" ? rows_format::csv
-                                                                 : rows_format::table;
-    return sql_run(options, **asked, format).run(**reader);
+    return sql_run(options, **asked).run(**reader);
 }
 
 }  // namespace weir::cli::pipeline_tools

@@ -28,24 +28,34 @@ std::string escaped(std::string_view data) {
     return base::log_line_of(data, base::log_format::text);
 }
 
-std::string json_string(std::string_view text) {
-    const auto content = base::log_line_of(text, base::log_format::json);
-    std::string out = "\"";
-    for (std::size_t at = 0; at < content.size(); ++at) {
-        // Beyond what JSON demands: terminals obey DEL and U+0080 to U+009F, too.
-        const auto code = static_cast<unsigned char>(content[at]);
-        const auto after =
-            at + 1 < content.size() ? static_cast<unsigned char>(content[at + 1]) : 0U;
+std::string escaped_lines(std::string_view text) {
+    std::string out;
+    for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+        out += escaped(text.substr(0, end)) + '\n';
+        text.remove_prefix(end + 1);
+    }
+    return out + escaped(text);
+}
+
+std::string terminal_json(std::string_view json) {
+    std::string out;
+    for (std::size_t at = 0; at < json.size(); ++at) {
+        const auto code = static_cast<unsigned char>(json[at]);
+        const auto after = at + 1 < json.size() ? static_cast<unsigned char>(json[at + 1]) : 0U;
         if (code == 0x7f) {
             out += "\\u007f";
         } else if (code == 0xc2 && after < 0xa0) {
             out += fmt::format("\\u{:04x}", after);
             ++at;
         } else {
-            out += content[at];
+            out += json[at];
         }
     }
-    return out + '"';
+    return out;
+}
+
+std::string json_string(std::string_view text) {
+    return '"' + terminal_json(base::log_line_of(text, base::log_format::json)) + '"';
 }
 
 std::string json_member(std::string_view name, std::string_view data) {

@@ -12,6 +12,10 @@ namespace weir::cli::pipeline_tools {
 // As it may stand on a terminal: control characters and bytes that are no UTF-8 as \x1b and the
 // like, so that a record cannot move the cursor.
 std::string escaped(std::string_view data);
+// The same for each line of a text.
+std::string escaped_lines(std::string_view text);
+// JSON text with DEL and U+0080 to U+009F as escapes. JSON allows them, but terminals obey them.
+std::string terminal_json(std::string_view json);
 // A JSON string with its quotes; what is not UTF-8 as U+FFFD.
 std::string json_string(std::string_view text);
 // "name":"text", or "name_hex":"00ff" when it is no UTF-8.

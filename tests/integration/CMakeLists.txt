@@ -45,6 +45,8 @@ weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
 weir_integration_tests(sql sql transform transform_postgres)
+weir_integration_tests(pipeline pipeline_loss)
+weir_integration_tests(sql sql_output)
 weir_integration_tests(docs docs examples dashboards restore)
 # With --full, these also run Apache Kafka or its tools.
 weir_integration_tests("kafka;tools"
