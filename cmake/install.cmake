@@ -23,6 +23,9 @@ install(DIRECTORY examples/plugin examples/embedded DESTINATION share/weir/examp
 install(DIRECTORY dashboards DESTINATION share/weir COMPONENT program)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+install(CODE "execute_process(COMMAND ${Python3_EXECUTABLE} \"${packaging}/doc_links.py\"
+              \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\" COMMAND_ERROR_IS_FATAL ANY)"
+        COMPONENT program)
 add_custom_command(OUTPUT ${generated}/weir.1 ${generated}/weir.bash ${generated}/weir.zsh
   COMMAND Python3::Interpreter ${packaging}/manual.py $<TARGET_FILE:weir> ${generated}
   DEPENDS weir ${packaging}/manual.py ${packaging}/weir.1.in ${packaging}/weir.bash.in

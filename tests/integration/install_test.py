@@ -4,6 +4,7 @@ of the examples. A fetched broker takes minutes to compile, so the test only con
 compiles the example against it; --full also builds and runs it."""
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -36,6 +37,13 @@ def installs(home):
                                                       home / "weir/lib/weir/connectors")
     assert "weir " + run("kafka-topics.sh", "--version") == run("weir", "--version")
     assert "weir " + run("pkg-config", "--modversion", "weir-sdk") == run("weir", "--version")
+
+
+def links_of_the_docs_lead_somewhere(home):
+    links = [(page, target) for page in (home / "weir/share/doc/weir").glob("*.md")
+             for target in re.findall(r"\]\(([^)#:]+)[)#]", page.read_text())]
+    dead = [(page.name, target) for page, target in links if not (page.parent / target).exists()]
+    assert len(links) > 50 and not dead, dead
 
 
 def builds_the_examples(home):
@@ -96,8 +104,9 @@ def main():
         os.chdir(home)
         os.environ.setdefault("CXX", "clang++-19")
         os.environ.update(TMPDIR=directory, CMAKE_GENERATOR="Ninja")
-        for each in (installs, builds_the_examples, finds_plugins_beside_the_program,
-                     reports_a_missing_broker_library, fetches_the_sdk, fetches_the_broker):
+        for each in (installs, links_of_the_docs_lead_somewhere, builds_the_examples,
+                     finds_plugins_beside_the_program, reports_a_missing_broker_library,
+                     fetches_the_sdk, fetches_the_broker):
             each(home)
             print(each.__name__, flush=True)
 
