@@ -146,14 +146,11 @@ def sync_lines(results):
 
 
 def noise_lines(runs, limit):
-    repeated = [run for run in runs if run["attempt"] > 0]
-    kept = [run for run in runs if run["chosen"] and run["noisy"]]
     failed = [run for run in runs if not run["result"].get("ok")]
-    lines = [f"Noise: {len(runs)} runs; {len(repeated)} were repeats because other processes "
-             f"used more than {limit} cores; {len(kept)} were disturbed in every attempt and are "
-             "marked ~."]
-    lines += [f"- disturbed: {run['system']}, {run['work']}, repetition {run['repetition']}: "
-              f"{run['other_cores']} cores" for run in kept[:20]]
+    lines = []
+    if any(run["chosen"] and run["noisy"] for run in runs):
+        lines.append(f"~ marks a cell with a repetition in which other processes used more than "
+                     f"{limit} cores.")
     lines += [f"- FAILED: {run['system']}, {run['work']}, repetition {run['repetition']}: "
               f"{run['result'].get('error')}" for run in failed]
     return lines

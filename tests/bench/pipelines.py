@@ -231,7 +231,7 @@ class Bench:
             self.watch(mover, lambda: (server.count() or 0) >= count, 120)
             seconds = time.monotonic() - first
             done = count - early
-            self.keep("to http", mover.label.replace("into", "from"),
+            self.keep("to http", "Weir, at least once, from Apache Kafka",
                       records_per_s=round(done / seconds),
                       cpu_s_per_million=round((mover.cpu() - used) / done * 1e6, 2),
                       startup_s=round(first - begin, 2), peak_mib=mover.memory())

@@ -5,7 +5,6 @@ Rate and CPU count from a fifth of the input on, so that the JVM's start and war
 import argparse
 import contextlib
 import os
-import statistics
 import subprocess
 import sys
 import time
@@ -15,11 +14,13 @@ sys.path[:0] = [os.path.join(HERE, "../integration"), os.path.join(HERE, "../pee
 
 import confluent_kafka
 import machine
+import pipelines
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka_node import install
 from node import Node, wait_for
 from pipeline_process import Pipeline, weir
 
+BEGIN, END = "<!-- transforms: begin -->", "<!-- transforms: end -->"
 PARTITIONS = 6
 SQL = ("SELECT id, host, msg AS message, status, (resp->>'ms')::float8 / 1000 AS secs "
        "FROM logs WHERE level = 'error' AND status >= 500")
@@ -92,22 +93,26 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--records", type=int, default=10_000_000)
     parser.add_argument("--repetitions", type=int, default=3)
+    parser.add_argument("--write-docs", action="store_true")
+    parser.set_defaults(directory=HERE)
     options = parser.parse_args()
     install()
     systems = {"Weir": run_weir, "Kafka Streams": run_streams}
-    figures, digests = {name: [] for name in systems}, set()
+    rows, digests = [], set()
     with Node() as node:
         fill(node, options.records)
         for repetition in range(options.repetitions):
             for name, start in systems.items():
-                row, digest = measure(node, start, f"{start.__name__}{repetition}", options.records)
-                figures[name].append(row)
+                (rate, cpu, peak), digest = measure(node, start, f"{start.__name__}{repetition}",
+                                                    options.records)
+                rows.append({"work": "transform", "system": name, "records_per_s": round(rate),
+                             "cpu_s_per_million": round(cpu, 2), "peak_mib": round(peak)})
                 digests.add(digest)
     assert len(digests) == 1, f"the outputs differ: {digests}"
-    print("| | records/s | CPU seconds per million | peak memory, MiB |\n|---|---|---|---|")
-    for name, rows in figures.items():
-        rate, cpu, peak = map(statistics.median, zip(*rows))
-        print(f"| {name} | {rate:,.0f} | {cpu:.2f} | {peak:.0f} |")
+    text = pipelines.table_of(rows)
+    print(text)
+    if options.write_docs:
+        pipelines.write_docs(options, text, "transforms", BEGIN, END)
 
 
 main()
