@@ -18,9 +18,11 @@ struct all_functions {
 
     all_functions() {
         for (const auto table :
-             {logic_functions, number_functions, real_functions, numeric_functions, text_functions,
-              bytes_functions, pattern_functions, time_functions, time_parts_functions,
-              time_text_functions, json_functions, array_functions, log_line_functions,
+             {logic_functions,      number_functions,    real_functions,     numeric_functions,
+              text_functions,       bytes_functions,     pattern_functions,  time_functions,
+              time_parts_functions, time_text_functions, json_functions,     array_functions,
+              json_build_functions, json_cast_functions, log_line_functions, csv_line_functions,
+              syslog_functions,     web_log_functions,   url_functions,      network_functions,
               number_text_functions}) {
             const auto rows = table();
             by_name.insert(by_name.end(), rows.begin(), rows.end());
@@ -32,7 +34,7 @@ struct all_functions {
         for (const auto table :
              {logic_casts, number_casts, real_casts, numeric_casts, text_casts, bytes_casts,
               pattern_casts, time_casts, time_parts_casts, time_text_casts, json_casts, array_casts,
-              log_line_casts, number_text_casts}) {
+              network_casts, number_text_casts}) {
             for (const auto& each : table())
                 casts[std::to_underlying(each.from)][std::to_underlying(each.to)] = &each;
         }
@@ -57,6 +59,11 @@ const std::vector<std::string_view>& function_names() {
 
 const cast* find_cast(type_id from, type_id to) {
     return all().casts[std::to_underlying(from)][std::to_underlying(to)];
+}
+
+const cast* find_output(type_id of) {
+    const auto* own = find_cast(of, type_id::unknown);
+    return own != nullptr ? own : find_cast(of, type_id::text);
 }
 
 const function* find_modifier(type_id of, std::size_t count) {

@@ -11,7 +11,9 @@
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/sql/number_reader.hpp"
 #include "transforms/sql/reused.hpp"
+#include "transforms/sql/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -64,10 +66,12 @@ void append_number(const json& of, std::string& to, json_blanks with) {
                                      : R"("-Infinity")";
         return;
     }
-    if (with == json_blanks::postgres && !is_plain_number(text)) {
+    const bool trims = with == json_blanks::canonical;
+    if (trims || (with == json_blanks::postgres && !is_plain_number(text))) {
         thread_local data::arena memory;
         memory.clear();
-        if (datum exact; read_decimal(text, memory, exact)) text = text_of_decimal(exact, memory);
+        if (datum exact; read_decimal(text, memory, exact))
+            text = text_of_decimal(trims ? trimmed_decimal(exact, memory) : exact, memory);
     }
     if (text.starts_with('-')) {
         to += '-';
@@ -79,7 +83,9 @@ void append_number(const json& of, std::string& to, json_blanks with) {
 }
 
 // Unlike base::json::append_quoted, this makes no pass to validate UTF-8.
-void append_string(std::string_view text, std::string& to) {
+void append_string(std::string_view text, std::string& to, json_blanks with) {
+    using base::json::escape_style;
+    const auto style = with == json_blanks::none ? escape_style::jackson : escape_style::standard;
     to += '"';
     while (!text.empty()) {
         const auto plain = base::json::plain_size(text.data(), text.size());
@@ -87,12 +93,53 @@ void append_string(std::string_view text, std::string& to) {
         text.remove_prefix(plain);
         if (text.empty()) break;
         char escape[base::json::escape_size_max];
-        to.append(escape,
-                  base::json::write_escape(text[0], escape, base::json::escape_style::jackson));
+        to.append(escape, base::json::write_escape(text[0], escape, style));
         text.remove_prefix(1);
     }
     to += '"';
 }
+
+// Adds up the sizes of values until they exceed the limit. A value counts with its text or its
+// memory, whichever is larger.
+struct json_measure {
+    // Without this, every string and number counts with the most that it could need.
+    bool is_exact = false;
+    std::size_t bytes = 0;
+    bool is_too_deep = false;
+
+    std::size_t text_size(const json& of) const {
+        constexpr std::size_t exponent_digits_max = 2100;
+        if (of.kind == WEIR_STRING && !is_exact) return of.count * base::json::escape_size_max;
+        if (of.kind == WEIR_STRING) return escaped_size(data::text(of));
+        if (!is_json_number(of)) return 0;
+        if (!is_exact) return of.count + exponent_digits_max;
+        if (of.kind == WEIR_JSON && is_plain_number(data::text(of))) return of.count;
+        reused<std::string> text;
+        append_number(of, text, json_blanks::postgres);
+        return text.size();
+    }
+
+    static std::size_t escaped_size(std::string_view text) {
+        for (auto size = text.size();; text.remove_prefix(1)) {
+            text.remove_prefix(base::json::plain_size(text.data(), text.size()));
+            if (text.empty()) return size;
+            char escape[base::json::escape_size_max];
+            size += base::json::write_escape(text[0], escape, {}) - 1;
+        }
+    }
+
+    bool add(std::span<const json> values, std::size_t depth) {
+        constexpr std::size_t punctuation = 4;  // quotes, a comma and a blank
+        for (const auto& each : values) {
+            bytes += std::max(text_size(each) + punctuation, sizeof(json));
+            if (bytes > text_bytes_max) return false;
+            if (!is_json_container(each)) continue;
+            is_too_deep = depth >= connect::converters::json_depth_max;
+            if (is_too_deep || !add(data::items(each), depth + 1)) return false;
+        }
+        return true;
+    }
+};
 
 // Of kinds, as jsonb orders them.
 int rank_of(const json& of) {
@@ -203,6 +250,14 @@ datum stored_json(const json& of, data::arena& memory) {
     return json_datum(memory.take_array<json>(1)[0] = of);
 }
 
+bool check_json_size(call_context& in, std::span<const json> parts, std::size_t depth) {
+    if (json_measure().add(parts, depth)) return true;
+    json_measure exact{.is_exact = true};
+    if (exact.add(parts, depth)) return true;
+    return in.fail(exact.is_too_deep ? "jsonb is nested more than 1000 levels deep"
+                                     : "jsonb exceeds the maximum size of 256 MiB");
+}
+
 void append_json(const json& of, std::string& to, json_blanks with) {
     switch (of.kind) {
         case WEIR_NULL:
@@ -212,7 +267,7 @@ void append_json(const json& of, std::string& to, json_blanks with) {
             to += of.of.integer != 0 ? "true" : "false";
             return;
         case WEIR_STRING:
-            return append_string(data::text(of), to);
+            return append_string(data::text(of), to, with);
         case WEIR_ARRAY:
         case WEIR_MAP: {
             const bool is_map = of.kind == WEIR_MAP;
@@ -251,6 +306,26 @@ std::optional<std::string_view> text_of_json(const json& of, data::arena& memory
     return memory.copy(out);
 }
 
+bool give_json_text(call_context& in, const json& of, datum& result) {
+    if (is_json_container(of) && !check_json_size(in, {&of, 1})) return false;
+    const auto text = text_of_json(of, in.memory);
+    result = text ? text_datum(*text) : null_datum();
+    return true;
+}
+
+std::string_view json_type_name(const json& of) {
+    constexpr std::string_view by_rank[] = {"null",    "string", "number",
+                                            "boolean", "array",  "object"};
+    return by_rank[rank_of(of)];
+}
+
+std::optional<std::int32_t> json_index(std::string_view text) {
+    std::int32_t out = 0;
+    text.remove_prefix(std::min(text.find_first_not_of(base::c_whitespace), text.size()));
+    if (read_number(text, out) != number_error::none) return std::nullopt;
+    return out;
+}
+
 const json* json_member(const json& of, std::string_view name) {
     return of.kind == WEIR_MAP ? data::find_field(of, name) : nullptr;
 }
@@ -273,7 +348,7 @@ bool to_json(call_context& in, type is, const datum& of, json& into) {
             if (!to_json(in, is.element(), of.items[index], items[index])) return false;
         }
         into = data::make_array(items);
-        return true;
+        return check_json_size(in, {&into, 1});
     }
     if (is.id == type_id::jsonb || is.id == type_id::dynamic) {
         into = *of.json;
@@ -294,7 +369,7 @@ bool to_json(call_context& in, type is, const datum& of, json& into) {
         return true;
     }
     datum text = of;
-    if (const auto* by = find_cast(is.id, type_id::text); by != nullptr) {
+    if (const auto* by = find_output(is.id); by != nullptr) {
         if (!by->run(in, &of, text)) return false;
     }
     const auto shown = text.text();

@@ -24,20 +24,37 @@ json sorted_json(const json& of, connect::data::arena& memory);
 json json_object(std::span<const json> pairs, connect::data::arena& memory);
 // Copies the top of the value into `memory`.
 datum stored_json(const json& of, connect::data::arena& memory);
+inline bool give_json(call_context& in, const json& of, datum& result) {
+    result = stored_json(of, in.memory);
+    return true;
+}
+// Fails if `parts`, taken together and put into `depth` containers, are nested too deeply or exceed
+// the limit of a text, as text or in memory. Takes no memory, and stops at the limit.
+bool check_json_size(call_context& in, std::span<const json> parts, std::size_t depth = 0);
+
 // `postgres` writes a blank after , and : and expands exponents. `none` writes numbers as they were
-// read, without leading zeros.
-enum class json_blanks : std::uint8_t { postgres, none };
+// read, without leading zeros. `canonical` writes equal values, such as 1 and 1.0, alike.
+enum class json_blanks : std::uint8_t { postgres, none, canonical };
 void append_json(const json& of, std::string& to, json_blanks with = json_blanks::postgres);
 // Objects above arrays above booleans, numbers, strings and null. Both are sorted.
 int order_of_json(const json& left, const json& right, connect::data::arena& memory);
 
+// As jsonb_typeof() has it.
+std::string_view json_type_name(const json& of);
+inline bool is_json_container(const json& of) {
+    return of.kind == WEIR_MAP || of.kind == WEIR_ARRAY;
+}
 inline bool is_json_number(const json& of) {
     return of.kind == WEIR_JSON || of.kind == WEIR_INT64 || of.kind == WEIR_FLOAT64;
 }
 // What ->> gives: a string without its quotes; nothing for null.
 std::optional<std::string_view> text_of_json(const json& of, connect::data::arena& memory);
+// The same as a datum, within the limit of a text.
+bool give_json_text(call_context& in, const json& of, datum& result);
 
 const json* json_member(const json& of, std::string_view name);
+// An element of a path as the index of an array.
+std::optional<std::int32_t> json_index(std::string_view text);
 // From 0, from the end where it is negative.
 const json* json_item(const json& of, std::int64_t index);
 

@@ -22,10 +22,18 @@ TABLE(pattern)      // LIKE, regular expressions
 TABLE(time)         // dates, times, intervals
 TABLE(time_parts)   // extract and the like
 TABLE(time_text)    // to_char and the like
-TABLE(json)         // jsonb, values of records
-TABLE(log_line)     // parse_json, parse_logfmt
+TABLE(network)      // inet, cidr
 TABLE(array)
 #undef TABLE
+std::span<const function> json_functions();        // reading jsonb and values of records
+std::span<const function> json_build_functions();  // building and changing jsonb
+std::span<const function> json_cast_functions();
+std::span<const cast> json_casts();
+std::span<const function> log_line_functions();  // parse_json, parse_logfmt
+std::span<const function> csv_line_functions();
+std::span<const function> syslog_functions();
+std::span<const function> web_log_functions();  // nginx, Apache
+std::span<const function> url_functions();
 
 // Copies the text into the call's memory.
 inline bool give_text(call_context& in, std::string_view text, datum& result) {

@@ -94,8 +94,4 @@ std::span<const function> log_line_functions() {
     return rows;
 }
 
-std::span<const cast> log_line_casts() {
-    return {};
-}
-
 }  // namespace weir::transforms::sql
