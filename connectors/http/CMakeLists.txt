@@ -2,7 +2,8 @@ find_package(ZLIB REQUIRED)
 # The part that connectors/prometheus shares.
 weir_plugin_library(weir_http_access access_options.cpp LINK weir_http_client)
 weir_connector(http record_template.cpp retry_policy.cpp fact_finder.cpp batch_plan.cpp
-  dispatch.cpp body.cpp bulk.cpp loki.cpp json_text.cpp json_reply.cpp gzip.cpp credentials.cpp
-  sink_options.cpp judge.cpp http_sink.cpp
+  dispatch.cpp body.cpp bulk.cpp loki.cpp json_text.cpp json_reply.cpp gzip.cpp record_fields.cpp
+  record_origins.cpp judge.cpp http_sink.cpp sink_answers.cpp
+  COLD credentials.cpp sink_options.cpp sink_option_table.cpp sink_servers.cpp sink_setup.cpp
   LINK weir_http_access ZLIB::ZLIB)
 # plugin.cpp is in the plugin only.

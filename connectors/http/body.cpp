@@ -43,12 +43,13 @@ std::size_t join(std::span<const weir_record> records, std::span<const std::uint
 }
 
 body_part list_actions(std::span<const weir_record> records, std::span<const std::uint32_t> numbers,
-                       const bulk_shape& shape, std::size_t bytes_max, std::string& into) {
+                       const body_context& context, std::size_t bytes_max, std::string& into) {
     body_part out;
     into.clear();
     for (const auto number : numbers) {
         const auto before = into.size();
-        const auto added = append_action(records[number], shape, into);
+        const auto added =
+            append_action(records[number], context.shape.bulk, context.origins, into);
         if (before > 0 && into.size() > bytes_max) {
             into.resize(before);
             break;
@@ -62,14 +63,14 @@ body_part list_actions(std::span<const weir_record> records, std::span<const std
 }  // namespace
 
 body_part build_body(std::span<const weir_record> records, std::span<const std::uint32_t> numbers,
-                     const body_shape& shape, std::size_t bytes_max, std::string& into) {
-    switch (shape.kind) {
+                     const body_context& context, std::size_t bytes_max, std::string& into) {
+    switch (context.shape.kind) {
         case body_kind::bulk:
-            return list_actions(records, numbers, shape.bulk, bytes_max, into);
+            return list_actions(records, numbers, context, bytes_max, into);
         case body_kind::loki:
-            return {build_streams(records, numbers, shape.loki, bytes_max, into), {}};
+            return {context.streams.build(numbers, bytes_max, into), {}};
         default:
-            return {join(records, numbers, shape.joined, bytes_max, into), {}};
+            return {join(records, numbers, context.shape.joined, bytes_max, into), {}};
     }
 }
 
@@ -87,7 +88,7 @@ std::size_t bytes_around(const body_shape& shape) {
 }
 
 std::string idempotency_key(std::span<const weir_record> records,
-                            std::span<const std::uint32_t> numbers) {
+                            std::span<const std::uint32_t> numbers, const record_origins* origins) {
     if (numbers.empty()) return {};
     const auto& first = records[numbers.front()];
     const auto topic = sdk::view(first.topic);
@@ -103,14 +104,14 @@ std::string idempotency_key(std::span<const weir_record> records,
     append_place(first, out);
     out += '-';
     base::append_number(out, records[numbers.back()].offset);
-    if (is_run) return out;
-    for (const auto number : numbers)
-        hash = hash_of_place(records[number], hash);
-    out += '-';
-    for (int shift = 56; shift >= 0; shift -= 8) {
-        const auto byte = static_cast<char>(hash >> static_cast<unsigned>(shift));
-        out += base::to_hex({&byte, 1});
+    if (is_run && origins == nullptr) return out;
+    if (origins != nullptr) {
+        hash = hash_of_number(origins->of_record(first), hash);
+        hash = hash_of_number(origins->of_record(records[numbers.back()]), hash);
     }
+    for (const auto number : is_run ? numbers.first(0) : numbers)
+        hash = hash_of_place(records[number], hash);
+    append_hash(hash, 16, out += '-');
     return out;
 }
 

@@ -32,6 +32,12 @@ struct body_shape {
     loki_shape loki;
 };
 
+struct body_context {
+    const body_shape& shape;
+    const record_origins& origins;
+    loki_streams& streams;
+};
+
 struct refused_record {
     std::uint32_t number = 0;
     std::string reason;
@@ -44,15 +50,16 @@ struct body_part {
 
 // The records with these numbers, into `into`, which is emptied.
 body_part build_body(std::span<const weir_record> records, std::span<const std::uint32_t> numbers,
-                     const body_shape& shape, std::size_t bytes_max, std::string& into);
+                     const body_context& context, std::size_t bytes_max, std::string& into);
 
 // About how many bytes a record takes, and those around all records.
 std::size_t bytes_in_body(const weir_record& of, const body_shape& shape);
 std::size_t bytes_around(const body_shape& shape);
 
 // An idempotency key: the same records have the same key, other records another one.
-// TOPIC-PARTITION-FIRST-LAST for a run of offsets; else a hash of all of them follows.
+// TOPIC-PARTITION-FIRST-LAST-HASH. Without `origins` (records.version 1), the hash covers only the
+// offsets, and is left out if they are consecutive.
 std::string idempotency_key(std::span<const weir_record> records,
-                            std::span<const std::uint32_t> numbers);
+                            std::span<const std::uint32_t> numbers, const record_origins* origins);
 
 }  // namespace weir::connectors::http

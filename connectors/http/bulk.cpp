@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 #include "base/time/time_text.hpp"
 #include "connectors/http/json_text.hpp"
 
@@ -57,34 +58,59 @@ void append_document(const weir_record& of, std::string_view json, bool needs_ti
     into += '}';
 }
 
+// The error says why the record has no ID.
+std::expected<void, std::string> append_id(const weir_record& of, const bulk_shape& shape,
+                                           const record_origins& origins, std::string& into) {
+    constexpr std::size_t id_bytes_max = 512;
+    if (!shape.id_is_key()) {
+        append_place(of, into);
+        if (shape.id == document_id::unique) append_hash(origins.of_record(of), 16, into += '-');
+        return {};
+    }
+    const auto key = bytes_of(of.key);
+    if (key.empty()) return std::unexpected("id = \"key\": the record has no key");
+    const auto begin = into.size();
+    const bool is_text = base::is_utf8(key);
+    if (is_text) {
+        append_json_text(key, into);
+    } else if (shape.has_hex_keys) {
+        into += "0x" + base::to_hex(key);
+    } else {
+        append_json_text_bytewise(key, into);
+    }
+    if ((is_text ? key.size() : into.size() - begin) <= id_bytes_max) return {};
+    return std::unexpected("id = \"key\": the key is longer than 512 bytes");
+}
+
 }  // namespace
 
 std::expected<void, std::string> append_action(const weir_record& of, const bulk_shape& shape,
-                                               std::string& into) {
+                                               const record_origins& origins, std::string& into) {
     const auto begin = into.size();
     const bool is_delete = of.value.kind == WEIR_NULL;
     const bool is_update = shape.operation == bulk_operation::update && !is_delete;
+    if (is_delete && shape.index.needs_value())
+        return std::unexpected("index: a tombstone has no value from which to take the index name");
     std::string index;
     if (auto expanded = shape.index.expand(of, escape::index, index); !expanded) return expanded;
-    if (shape.has_id && shape.id_is_key && of.key.kind == WEIR_NULL)
-        return std::unexpected("id = \"key\": the record has no key");
     into += "{\"";
     into += action_name(of, shape.operation);
-    into += "\":{\"_index\":\"";
-    append_json_text(index, into);
-    if (shape.has_id) {
-        into += "\",\"_id\":\"";
-        const auto id_begin = into.size();
-        std::string place;
-        if (!shape.id_is_key) append_place(of, place);
-        append_json_text(shape.id_is_key ? bytes_of(of.key) : std::string_view(place), into);
-        if (into.size() - id_begin > 512) {
+    into += "\":{";
+    if (shape.has_index) {
+        into += R"("_index":")";
+        append_json_text(index, into);
+        into += '"';
+    }
+    if (shape.id != document_id::none) {
+        into += shape.has_index ? R"(,"_id":")" : R"("_id":")";
+        if (auto added = append_id(of, shape, origins, into); !added) {
             into.resize(begin);
-            return std::unexpected("id = \"key\": the key is longer than 512 bytes");
+            return added;
         }
+        into += '"';
     }
     // Others may change the same document meanwhile: the server reads it again then.
-    into += is_update ? "\",\"retry_on_conflict\":3}}\n" : "\"}}\n";
+    into += is_update ? ",\"retry_on_conflict\":3}}\n" : "}}\n";
     if (is_delete) return {};
     if (is_update) into += "{\"doc\":";
     append_document(of, bytes_of(of.value), shape.operation == bulk_operation::create, into);
@@ -96,10 +122,10 @@ std::size_t action_bytes(const weir_record& of, const bulk_shape& shape) {
     constexpr std::size_t of_action = 36;  // {"index":{"_index":"","_id":""}} and line breaks
     constexpr std::size_t of_update = 58;  // {"doc":,"doc_as_upsert":true}, ,"retry_on_conflict":3
     constexpr std::size_t of_document = 52;  // {"message":,"@timestamp":"..."}
-    constexpr std::size_t of_place = 10;
+    constexpr std::size_t of_place = 27;
     const auto value = bytes_of(of.value);
     const auto id =
-        shape.id_is_key ? bytes_of(of.key).size() : sdk::view(of.topic).size() + of_place;
+        shape.id_is_key() ? bytes_of(of.key).size() : sdk::view(of.topic).size() + of_place;
     auto out = of_action + shape.index.bytes_about(of) + id + value.size();
     if (shape.operation == bulk_operation::update) out += of_update;
     if (!value.starts_with('{') || shape.operation == bulk_operation::create) out += of_document;

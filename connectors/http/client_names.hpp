@@ -1,10 +1,17 @@
-// client_names: makes the names of connect/http/client available to the HTTP connectors.
+// client_names: the names of connect/http/client that the HTTP connectors use.
 #pragma once
 
 #include "connect/http/client/client.hpp"
 
 namespace weir::connectors::http {
 
-using namespace connect::http::client;
+using connect::http::client::answer;
+using connect::http::client::client;
+using connect::http::client::client_options;
+using connect::http::client::has_dot_segment;
+using connect::http::client::parse_url;
+using connect::http::client::percent_encode;
+using connect::http::client::request;
+using connect::http::client::url;
 
 }  // namespace weir::connectors::http

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/base64.hpp"
+
 namespace weir::connectors::http {
 
 namespace {
@@ -12,6 +14,12 @@ constexpr std::int64_t lifetime_s_assumed = 300;
 constexpr std::int64_t margin_ms_max = 30'000;
 
 }  // namespace
+
+std::vector<std::string> secrets_of(const auth_options& auth) {
+    std::vector<std::string> out = {auth.password, auth.token, auth.client_secret};
+    if (!auth.password.empty()) out.push_back(base::to_base64(auth.user + ":" + auth.password));
+    return out;
+}
 
 std::string token_request_body(const auth_options& options) {
     std::string out = "grant_type=client_credentials";

@@ -5,12 +5,16 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "connectors/http/access_options.hpp"
 #include "connectors/http/json_reply.hpp"
 #include "connectors/http/retry_policy.hpp"
 
 namespace weir::connectors::http {
+
+// The secrets of the configuration that a server might repeat.
+std::vector<std::string> secrets_of(const auth_options& auth);
 
 // The body of the token request (RFC 6749, 4.4.2).
 std::string token_request_body(const auth_options& options);

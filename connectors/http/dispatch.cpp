@@ -49,8 +49,10 @@ void dispatch::on(const judged& event, std::int64_t now_ms) {
 void dispatch::failed(std::uint32_t request, lane_state& lane, const verdict& how,
                       std::int64_t now_ms) {
     auto& past = pasts_[request];
-    const bool singled_out = is_singled_out(request, how);
-    if (past.since_ms < 0) past.since_ms = now_ms;
+    const bool singled_out = !how.is_blocked && is_singled_out(request, how);
+    // The time spent on a block does not count against the records afterwards.
+    const bool is_unblocked = std::exchange(past.was_blocked, how.is_blocked) && !how.is_blocked;
+    if (past.since_ms < 0 || is_unblocked) past.since_ms = now_ms;
     past.last_ms = now_ms;
     ++past.failures;
     past.may_have_worked = past.may_have_worked || how.may_have_worked;
@@ -61,7 +63,8 @@ void dispatch::failed(std::uint32_t request, lane_state& lane, const verdict& ho
         if (singled_out) return refuse(lane, how);
         is_away_ = true;
         // Or it fails on one of the records: smaller requests will show it.
-        const bool may_be_a_record = how.answered && !how.unavailable && how.divisible;
+        const bool may_be_a_record =
+            how.answered && !how.unavailable && how.divisible && !how.is_blocked;
         if (may_be_a_record && sends_) return refuse(lane, how);
         leave(lane, how.reason);
         return on(stopping{}, now_ms);

@@ -8,6 +8,7 @@
 //   is halved: both parts take its place in the lane.
 // - A request is given up only while the server takes others. One that takes nothing is away, be it
 //   silent or answering 503, and that is no fault of the records: they are given back, for ever.
+// - A blocked request is never given up.
 #pragma once
 
 #include <cstdint>
@@ -35,6 +36,7 @@ struct verdict {
     bool unavailable = false;         // of again: it says that it serves nobody now
     bool may_have_worked = false;     // of again: what was sent may have been taken all the same
     bool divisible = false;           // perhaps not all of its records are the reason
+    bool is_blocked = false;  // of again: a state of the server, which is never a record's fault
 };
 
 // How often a request failed, and when first and last; since_ms -1: it did not.
@@ -43,6 +45,7 @@ struct request_past {
     std::int64_t last_ms = -1;
     std::uint32_t failures = 0;
     bool may_have_worked = false;  // one of the tries
+    bool was_blocked = false;      // the last try
 };
 
 struct begun {

@@ -19,14 +19,8 @@ fact_finder::fact_finder(const sink_options& options)
     : options_(options), has_one_destination_(goes_to_one_place(options)) {}
 
 std::uint64_t fact_finder::order_of(const weir_record& of) {
-    if (options_.order == record_order::none) return 0;
-    if (options_.body.kind == body_kind::loki) {
-        // A stream is what has to be in order there.
-        if (options_.body.loki.is_one_stream) return 1;
-        scratch_.clear();
-        append_labels(of, options_.body.loki, scratch_);
-        return hash_of_text(scratch_, hash_seed) | 1;
-    }
+    // In Loki, the stream decides the order.
+    if (options_.order == record_order::none || options_.body.kind == body_kind::loki) return 0;
     const bool is_by_key = options_.order == record_order::key;
     if (is_by_key && of.key.kind == WEIR_NULL) return 0;
     const auto topic = sdk::view(of.topic);

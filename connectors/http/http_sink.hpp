@@ -16,6 +16,7 @@
 #include "connectors/http/dispatch.hpp"
 #include "connectors/http/fact_finder.hpp"
 #include "connectors/http/judge.hpp"
+#include "connectors/http/server_choice.hpp"
 #include "connectors/http/sink_options.hpp"
 
 namespace weir::connectors::http {
@@ -26,14 +27,18 @@ class http_sink : public sdk::sink {
                                weir_sink_wish& wish, std::unique_ptr<sdk::sink>& task);
     static void check(const sdk::settings& given, bool reach, sdk::problems& found);
 
-    http_sink(const sdk::host& host, sink_options options, std::unique_ptr<client> over);
+    http_sink(const sdk::host& host, sink_options options, std::unique_ptr<client> over,
+              std::string_view cluster_id);
 
+    sdk::outcome open(std::span<const weir_partition> partitions) override;
     // Ends when each record has its result; those that a server would not take for long come back
     // as WEIR_RETRY so that the host can go on with its own duties.
     sdk::outcome put(std::span<const weir_record> records, std::span<weir_result> results) override;
     void request_stop() override;
 
   private:
+    static constexpr std::uint64_t token_id = UINT64_MAX;  // of the request for a token
+
     struct counters {
         double requests = 0;
         double records = 0;
@@ -45,10 +50,14 @@ class http_sink : public sdk::sink {
         std::uint64_t token = 0;     // the number of the token it was sent with
         bool renewed_token = false;  // for this request
         std::size_t bytes = 0;       // of the body
+        std::size_t server = 0;
+        bool has_items = false;  // its response has a result for each record
     };
 
     // From records to requests.
     void take_facts();
+    void report_missing_field(const weir_record& record);
+    void report_overflow();
     std::vector<request_past> pasts_of_requests();
 
     // The course of one put().
@@ -58,7 +67,11 @@ class http_sink : public sdk::sink {
     void send(std::uint32_t request);
     void divide(std::uint32_t request, std::size_t count);
     void settle(const settle_request& what);
+
+    // Responses (sink_answers.cpp).
     void take_answer(const answer& given);
+    void choose_server(std::uint32_t request, verdict& how);
+    void take_loki_answer(std::uint32_t request, const answer& given, verdict& how);
     void take_token_answer(const answer& given);
     verdict judge_answer(std::uint32_t request, const answer& given);
     void take_items(std::uint32_t request, bulk_verdict& how);
@@ -90,6 +103,9 @@ class http_sink : public sdk::sink {
     std::vector<std::string> secrets_;
     std::string authorization_;
     fact_finder finder_;
+    record_origins origins_;
+    loki_streams streams_;
+    server_choice servers_;
     std::atomic<bool> is_stopped_ = false;
 
     // Of the put() under way.
@@ -108,6 +124,8 @@ class http_sink : public sdk::sink {
     std::vector<std::shared_ptr<std::string>> buffers_;
     counters counted_;
     std::int64_t warned_ms_ = INT64_MIN;
+    bool has_reported_field_ = false;
+    bool has_reported_overflow_ = false;
 };
 
 }  // namespace weir::connectors::http

@@ -19,21 +19,26 @@ constexpr std::size_t depth_max = 64;
 std::string read_text(std::string_view value) {
     std::string out;
     if (value.starts_with('"')) json::append_unescaped(out, value.substr(1, value.size() - 2));
-    out.resize(std::min(out.size(), error_bytes_max));
+    if (out.size() > error_bytes_max)
+        out.resize(base::first_characters(out, error_bytes_max).size());
+    std::ranges::replace_if(out, base::is_control, ' ');
     return out;
 }
 
-// A string, or {"type": "", "reason": ""}.
-std::string read_error(std::string_view value) {
+// A string, or {"type": "", "reason": "", "caused_by": {...}}.
+std::string read_error(std::string_view value, int causes_max = 3) {
     std::string type;
+    std::string cause;
     auto reason = read_text(value);
     json::scanner in(value);
     in.members([&](std::string_view name) {
         const auto member = in.value().value_or("");
         if (name == "type") type = read_text(member);
         if (name == "reason") reason = read_text(member);
+        if (name == "caused_by" && causes_max > 0) cause = read_error(member, causes_max - 1);
         return true;
     });
+    if (!cause.empty()) reason += "; caused by " + cause;
     return type.empty() ? reason : type + ": " + reason;
 }
 

@@ -11,7 +11,7 @@ namespace weir::connectors::http {
 
 struct bulk_item {
     int status = 0;
-    std::string error;  // "type: reason" of a failed one; bounded
+    std::string error;  // "type: reason; caused by ..." of a failed one; bounded
 };
 
 struct bulk_reply {

@@ -6,23 +6,12 @@
 
 namespace weir::connectors::http {
 
-void append_json_text(std::string_view text, std::string& into) {
-    // append_escaped() would replace a whole invalid sequence with one U+FFFD, which would change
-    // the document IDs of binary keys.
-    std::size_t valid = 0;
-    while (true) {
-        valid += base::ascii_size(text.substr(valid));
-        const auto next =
-            valid < text.size() ? base::front_sequence(text.substr(valid)) : base::utf8_sequence{};
-        if (next.valid) {
-            valid += next.size;
-            continue;
-        }
-        base::json::append_escaped(into, text.substr(0, valid), base::json::escape_style::numeric);
-        if (valid == text.size()) return;
-        base::append_utf8(into, 0xfffd);
-        text.remove_prefix(valid + 1);
-        valid = 0;
+void append_json_text_bytewise(std::string_view text, std::string& into) {
+    while (!text.empty()) {
+        const auto next = base::front_sequence(text);
+        const auto size = next.valid ? next.size : 1;
+        append_json_text(text.substr(0, size), into);
+        text.remove_prefix(size);
     }
 }
 
@@ -38,7 +27,7 @@ bool has_member(std::string_view object, std::string_view name) {
 }
 
 void append_place(const weir_record& of, std::string& into) {
-    into += sdk::view(of.topic);
+    append_json_text(sdk::view(of.topic), into);
     base::append_number(into += '-', of.partition);
     base::append_number(into += '-', of.offset);
 }

@@ -1,6 +1,7 @@
 #include "connectors/http/judge.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/text/ascii.hpp"
@@ -26,6 +27,48 @@ bool may_be_of_one_record(int status) {
     return status == 400 || status == 409 || status == 413 || status == 422;
 }
 
+// Loki's status for lines that it dropped because the tenant's ingestion is blocked.
+constexpr int loki_blocked = 260;
+
+// Whether a 400 is about the URL or the options, and not about the body.
+bool is_misdirected(const answer& given, server_kind server) {
+    const std::string_view body = given.body;
+    if (body.starts_with("Client sent an HTTP request to an HTTPS server")) return true;
+    if (body.contains("<title>400 The plain HTTP request was sent to HTTPS port")) return true;
+    return server == server_kind::index &&
+           (body.contains("contains unrecognized parameter") || body.contains("index is missing"));
+}
+
+// Whether the response describes the server, the credentials or the URL.
+bool blocks_request(const answer& given, server_kind server, const retry_policy& policy) {
+    constexpr std::array of_access = {401, 402, 403, 405, 407, 415, 421, 423, 426, 511};
+    const int status = given.status;
+    if (std::ranges::find(of_access, status) != of_access.end()) return true;
+    if (status == 404 || status == 410) return server != server_kind::by_record;
+    if (status == 400) return is_misdirected(given, server);
+    // A redirect that was not followed. 303 means that the request was processed.
+    if (status / 100 == 3) return status != 303;
+    // An application may answer 503 because of one record; an index or Loki does not.
+    const bool is_store = server == server_kind::index || server == server_kind::loki;
+    return policy.covers(status) && (is_store ? says_unavailable(status) : status == 429);
+}
+
+// Whether the error describes the index or the cluster. Only the start of an error is compared,
+// because the rest may quote the document.
+bool blocks_item(const bulk_item& item, const bulk_action& action, const retry_policy& policy) {
+    constexpr std::array<std::string_view, 5> of_index = {
+        "cluster_block_exception", "index_closed_exception",
+        "illegal_argument_exception: no write index",
+        "illegal_argument_exception: pipeline with id", "validation_exception"};
+    const std::string_view error = item.error;
+    if (item.status == 401 || item.status == 403 || item.status == 404) return true;
+    if (says_unavailable(item.status) && policy.covers(item.status)) return true;
+    if (error.starts_with("invalid_index_name_exception")) return !action.key_names_index;
+    if (error.starts_with("illegal_argument_exception: Validation Failed"))
+        return error.contains("shards open");
+    return std::ranges::any_of(of_index, [error](auto each) { return error.starts_with(each); });
+}
+
 // "only write ops with an op_type of create are allowed in data streams"
 bool wants_create(const bulk_item& item, const bulk_action& action) {
     return item.status == 400 && action.may_create &&
@@ -33,7 +76,8 @@ bool wants_create(const bulk_item& item, const bulk_action& action) {
 }
 
 verdict judge_item(const bulk_item& item, const bulk_action& action, const retry_policy& policy) {
-    const bool is_gone_already = action.is_delete && item.status == 404;
+    const bool is_gone_already =
+        action.is_delete && item.status == 404 && !item.error.contains("[require_alias]");
     const bool is_there_already = action.creates && action.is_ours && item.status == 409;
     // Somebody else changed the document at the same time.
     const bool is_in_the_way = !action.creates && item.status == 409;
@@ -41,8 +85,10 @@ verdict judge_item(const bulk_item& item, const bulk_action& action, const retry
     out.answered = true;
     out.has_reached = true;
     if (item.status / 100 == 2 || is_gone_already || is_there_already) return out;
-    const bool may_heal = policy.covers(item.status) || is_in_the_way || wants_create(item, action);
-    out.what = may_heal ? fate::again : fate::refused;
+    out.is_blocked = blocks_item(item, action, policy);
+    const bool may_heal = out.is_blocked || policy.covers(item.status) || is_in_the_way;
+    const bool is_retried = may_heal && !policy.rejects(item.status);
+    out.what = is_retried || wants_create(item, action) ? fate::again : fate::refused;
     out.reason = "status " + std::to_string(item.status);
     if (!item.error.empty()) out.reason += ", " + item.error;
     return out;
@@ -63,15 +109,17 @@ std::string reason_of(const answer& given) {
     return out;
 }
 
-verdict judge(const answer& given, bool may_have_worked, const retry_policy& policy,
+verdict judge(const answer& given, const judged_request& request, const retry_policy& policy,
               std::int64_t now_unix_ms) {
     verdict out;
     out.answered = given.status != 0;
     out.has_reached = given.has_reached;
-    if (given.status / 100 == 2) return out;
-    const bool may_heal = given.status == 0 || policy.covers(given.status) ||
-                          (given.status == 409 && may_have_worked);
-    out.what = may_heal ? fate::again : fate::refused;
+    const bool is_dropped = request.server == server_kind::loki && given.status == loki_blocked;
+    if (given.status / 100 == 2 && !is_dropped) return out;
+    out.is_blocked = is_dropped || blocks_request(given, request.server, policy);
+    const bool may_heal = out.is_blocked || given.status == 0 || policy.covers(given.status) ||
+                          (given.status == 409 && request.may_have_worked);
+    out.what = may_heal && !policy.rejects(given.status) ? fate::again : fate::refused;
     out.reason = reason_of(given);
     out.divisible = may_heal || may_be_of_one_record(given.status);
     if (out.what != fate::again) return out;
@@ -82,14 +130,19 @@ verdict judge(const answer& given, bool may_have_worked, const retry_policy& pol
     return out;
 }
 
+bool is_too_far_behind(const answer& given) {
+    return given.status == 400 && given.body.contains("too far behind");
+}
+
 bulk_verdict judge_bulk(const answer& given, std::span<const bulk_action> actions,
                         const retry_policy& policy, std::int64_t now_unix_ms) {
     bulk_verdict out;
-    out.whole = judge(given, false, policy, now_unix_ms);
+    out.whole = judge(given, {.server = server_kind::index}, policy, now_unix_ms);
     if (out.whole.what != fate::done) return out;
     const auto reply = parse_bulk_reply(given.body, actions.size());
     if (!reply) {
         out.whole.what = fate::again;
+        out.whole.is_blocked = true;
         out.whole.reason = reply.error() + ": " + reason_of(given);
         return out;
     }
@@ -100,10 +153,16 @@ bulk_verdict judge_bulk(const answer& given, std::span<const bulk_action> action
         out.items.push_back(judge_item(item, actions[index], policy));
         out.wants_create = out.wants_create || wants_create(item, actions[index]);
     }
-    const auto again = std::ranges::find(out.items, fate::again, &verdict::what);
-    if (again == out.items.end()) return out;
-    out.whole.what = fate::again;
-    out.whole.reason = again->reason;
+    for (const auto& each : out.items) {
+        const bool is_first = out.whole.what != fate::again;
+        if (each.what != fate::again || !(is_first || each.is_blocked)) continue;
+        out.whole.what = fate::again;
+        out.whole.reason = each.reason;
+        out.whole.is_blocked = each.is_blocked;
+        if (each.is_blocked) break;
+    }
+    if (out.whole.what != fate::again) return out;
+    out.whole.divisible = true;
     const auto done = std::ranges::find(out.items, fate::done, &verdict::what);
     out.whole.took_others = done != out.items.end();
     out.whole.retry_after_ms = retry_after_of(given, now_unix_ms);

@@ -13,11 +13,26 @@
 
 namespace weir::connectors::http {
 
-// Done: 2xx. Again: no answer, or a status that the policy tries again, with Retry-After if there
-// is one; and a conflict (409) when an earlier try may have worked, which the server may still be
-// busy with. Refused: any other. Reasons have status and head of the body.
-verdict judge(const answer& given, bool may_have_worked, const retry_policy& policy,
+enum class server_kind : std::uint8_t {
+    plain,
+    by_record,  // plain, and the URL names a record, as /users/{key} does
+    index,
+    loki,
+};
+
+struct judged_request {
+    server_kind server = server_kind::plain;
+    bool may_have_worked = false;  // an earlier attempt
+};
+
+// Done: 2xx. Blocked: a state of the server, such as a refused password or a rate limit. Again: no
+// answer, a status that the policy retries, or a conflict (409) with an earlier attempt that the
+// server may still be processing. Refused: any other. Reasons have the status and the body's start.
+verdict judge(const answer& given, const judged_request& request, const retry_policy& policy,
               std::int64_t now_unix_ms);
+
+// Whether Loki rejected a line for being much older than the newest of its stream.
+bool is_too_far_behind(const answer& given);
 
 // What was done with one record in a _bulk request.
 struct bulk_action {
@@ -25,6 +40,7 @@ struct bulk_action {
     bool creates = false;     // only what is not there yet
     bool is_ours = false;     // of these: what is there already (409) is this very document
     bool may_create = false;  // could as well create, which is all that a data stream takes
+    bool key_names_index = false;
 };
 
 // Of a _bulk request whose answer is 2xx: a verdict for each action, in its order; for all of them

@@ -85,12 +85,20 @@ bool take_word(std::string_view word, date_parts& into) {
     return true;
 }
 
+bool is_among(int status, std::span<const status_rule> rules) {
+    return std::ranges::any_of(rules, [status](const status_rule& each) {
+        return status >= each.first && status <= each.last;
+    });
+}
+
 }  // namespace
 
 bool retry_policy::covers(int status) const {
-    return std::ranges::any_of(statuses, [status](const status_rule& each) {
-        return status >= each.first && status <= each.last;
-    });
+    return is_among(status, statuses);
+}
+
+bool retry_policy::rejects(int status) const {
+    return is_among(status, never);
 }
 
 std::int64_t retry_policy::backoff_ms(std::uint32_t failures, std::uint64_t random) const {

@@ -22,8 +22,10 @@ struct retry_policy {
     std::int64_t backoff_min_ms = 200;
     std::int64_t backoff_max_ms = 30'000;
     std::vector<status_rule> statuses = {{408, 408}, {425, 425}, {429, 429}, {500, 599}};
+    std::vector<status_rule> never;  // statuses that make bad records at once
 
     bool covers(int status) const;
+    bool rejects(int status) const;
     // How long to wait after failure number `failures` (from 1): doubles up to the maximum, then
     // between half of it and all of it, by `random`.
     std::int64_t backoff_ms(std::uint32_t failures, std::uint64_t random) const;

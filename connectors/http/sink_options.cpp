@@ -5,141 +5,12 @@
 #include <tuple>
 
 #include "base/text/ascii.hpp"
+#include "connectors/http/record_fields.hpp"
+#include "connectors/http/sink_servers.hpp"
 
 namespace weir::connectors::http {
 
 namespace {
-
-constexpr std::array own_options = {
-    sdk::option{
-        .name = "url",
-        .required = true,
-        .text =
-            "URL to send records to. The part after the host may contain the placeholders {topic}, "
-            "{partition}, {key}, {offset} and {ts:%Y-%m-%d}, whose values are percent-encoded."},
-    sdk::option{.name = "mode",
-                .initial = "records",
-                .valid = "records|bulk|loki",
-                .text = "Request format. records: the record values; bulk: the Elasticsearch _bulk "
-                        "API; loki: the Grafana Loki push API (/loki/api/v1/push)."},
-    sdk::option{.name = "method",
-                .initial = "POST",
-                .valid = "POST|PUT|PATCH|DELETE",
-                .text = "HTTP method."},
-    sdk::option{
-        .name = "headers",
-        .type = WEIR_OPTION_MAP,
-        .text = "Additional request headers. Values may contain the same placeholders as url."},
-    sdk::option{
-        .name = "content_type",
-        .text = "Value of the Content-Type header. The default depends on the body format."},
-    sdk::option{
-        .name = "body",
-        .initial = "json_array",
-        .valid = "json_array|json_lines|single",
-        .text =
-            "How records are combined into a request body. single sends one request per record."},
-    sdk::option{.name = "prefix",
-                .text = "Text before the first record. The default depends on body."},
-    sdk::option{.name = "separator", .text = "Text between records. The default depends on body."},
-    sdk::option{.name = "suffix",
-                .text = "Text after the last record. The default depends on body."},
-    sdk::option{.name = "value",
-                .initial = "json",
-                .valid = "json|bytes",
-                .text = "Whether values are sent as JSON or as the bytes stored in the topic."},
-    sdk::option{.name = "tombstone",
-                .initial = "send",
-                .valid = "send|delete|skip|fail",
-                .text = "How to handle a record without a value. send: send null; skip: drop it; "
-                        "fail: report a bad record. In bulk mode, send and delete both delete the "
-                        "document if id = \"key\", and otherwise drop the record."},
-    sdk::option{.name = "compression",
-                .initial = "none",
-                .valid = "none|gzip",
-                .text = "Compression of request bodies."},
-    sdk::option{.name = "batch.max",
-                .type = WEIR_OPTION_INTEGER,
-                .initial = "500",
-                .valid = "1..100000",
-                .text = "Maximum number of records per request."},
-    sdk::option{.name = "batch.bytes",
-                .type = WEIR_OPTION_BYTES,
-                .initial = "1MB",
-                .valid = "1..1073741824",
-                .text = "Maximum size of a request body before compression; a larger record is "
-                        "sent alone. The sink lowers the limit after a 413 response."},
-    sdk::option{.name = "batch.every",
-                .type = WEIR_OPTION_DURATION,
-                .initial = "0ms",
-                .valid = "0..3600000",
-                .text = "Maximum time a record waits for its batch to fill."},
-    sdk::option{.name = "in_flight",
-                .type = WEIR_OPTION_INTEGER,
-                .initial = "4",
-                .valid = "1..64",
-                .text = "Maximum number of concurrent requests."},
-    sdk::option{.name = "order",
-                .initial = "key",
-                .valid = "key|partition|none",
-                .text = "Which records are delivered in order: those with the same key, those in "
-                        "the same partition, or none."},
-    sdk::option{.name = "idempotency_header",
-                .initial = "Idempotency-Key",
-                .text = "Name of the header that identifies the records in a request. An empty "
-                        "name omits the header."},
-    sdk::option{.name = "retry.for",
-                .type = WEIR_OPTION_DURATION,
-                .initial = "10m",
-                .text = "How long to retry a request while the server accepts other requests. "
-                        "After that, its records are bad records."},
-    sdk::option{
-        .name = "retry.backoff",
-        .initial = "200ms..30s",
-        .text =
-            "Initial and maximum delay between retries. The delay doubles each time, with jitter."},
-    sdk::option{.name = "retry.status",
-                .type = WEIR_OPTION_LIST,
-                .text = "HTTP statuses to retry. Default: 408, 425, 429 and 5xx."},
-    sdk::option{.name = "timeout.request",
-                .type = WEIR_OPTION_DURATION,
-                .initial = "30s",
-                .valid = "1..",
-                .text = "Maximum time from the start of a request to the end of its response."},
-    sdk::option{.name = "index",
-                .initial = "{topic}",
-                .text = "Index name in bulk mode, in lower case. May contain the same placeholders "
-                        "as url, and dates such as %Y.%m.%d."},
-    sdk::option{
-        .name = "op",
-        .initial = "index",
-        .valid = "index|create|update",
-        .text = "Operation in bulk mode. update also creates missing documents. Data streams "
-                "require create, which adds the record's time to documents without @timestamp."},
-    sdk::option{.name = "id",
-                .initial = "offset",
-                .valid = "offset|key|none",
-                .text = "Document ID in bulk mode. offset: TOPIC-PARTITION-OFFSET; key: the "
-                        "record's key; none: assigned by the server."},
-    sdk::option{.name = "labels",
-                .type = WEIR_OPTION_MAP,
-                .text = "Stream labels in loki mode. Values may contain the same placeholders as "
-                        "url. Default: job = \"weir\", topic = \"{topic}\"."},
-    sdk::option{.name = "tenant_id", .text = "Tenant in loki mode, sent as X-Scope-OrgID."},
-};
-
-constexpr auto http_options = joined(own_options, access_option_table);
-
-constexpr auto with_mode(std::string_view mode) {
-    auto out = http_options;
-    for (auto& each : out) {
-        if (each.name == "mode") each.initial = mode;
-    }
-    return out;
-}
-
-constexpr auto elasticsearch_options = with_mode("bulk");
-constexpr auto loki_options = with_mode("loki");
 
 constexpr std::array reserved_headers = {"host", "content-length", "transfer-encoding",
                                          "connection", "content-encoding"};
@@ -153,42 +24,6 @@ bool is_header_name(std::string_view text) {
 
 bool is_header_value(std::string_view text) {
     return std::ranges::none_of(text, base::is_control);
-}
-
-// Whether a brace stands in front of the host, where no place may be.
-bool has_brace_in_login(std::string_view url) {
-    const auto scheme = std::min(url.find("://"), url.size());
-    const auto authority = url.substr(0, url.find_first_of("/?#", scheme + 3));
-    const auto at = authority.rfind('@');
-    return at != std::string_view::npos && authority.find_first_of("{}") < at;
-}
-
-void read_target(const sdk::settings& given, const report_function& report, sink_options& into) {
-    const auto text = with_date_places(given.text("url"));
-    auto compiled = record_template::compile(text);
-    if (!compiled && has_brace_in_login(text)) {
-        return report("url",
-                      "the user or password in the URL contains a brace, which must be "
-                      "percent-encoded: write %7B for {, %7D for }");
-    }
-    if (!compiled) return report("url", compiled.error());
-    into.target = std::move(*compiled);
-    // A record must not choose the server.
-    const auto head = into.target.head();
-    const auto scheme = head.find("://");
-    const bool has_host = scheme != std::string_view::npos &&
-                          head.find_first_of("/?", scheme + 3) != std::string_view::npos;
-    if (!into.target.is_constant() && !has_host)
-        return report("url",
-                      "placeholders such as {topic} are allowed only after the host and a /");
-    auto parsed = parse_url(head);
-    if (!parsed) return report("url", parsed.error());
-    into.fixed_target = request_target(*parsed, into.body.kind);
-    if (into.auth.kind == auth_kind::none && !parsed->user.empty()) {
-        into.auth.kind = auth_kind::basic;
-        into.auth.user = parsed->user;
-        into.auth.password = parsed->password;
-    }
 }
 
 void read_headers(const sdk::settings& given, const report_function& report, sink_options& into) {
@@ -230,26 +65,60 @@ void read_joined(const sdk::settings& given, sink_options& into) {
     if (given.has("suffix")) shape.suffix = given.text("suffix");
 }
 
+// The path before /_bulk is an index for curl, but a proxy's prefix for Filebeat.
+void read_index(const sdk::settings& given, const report_function& report, sink_options& into) {
+    constexpr std::string_view ending = "/_bulk";
+    const bool has_ending = into.path.ends_with(ending);
+    const auto prefix = into.path.substr(0, into.path.size() - (has_ending ? ending.size() : 0));
+    const bool names_index = has_ending && prefix.rfind('/') == 0;
+    auto& shape = into.body.bulk;
+    const bool is_set = given.has("index");
+    shape.has_index = is_set || !names_index || !into.has_unique_ids;
+    if (!shape.has_index) return;
+    const auto written = is_set ? given.text("index") : "{topic}";
+    if ((names_index || (!is_set && !prefix.empty())) && prefix != "/" + written) {
+        into.warnings.emplace_back("url", "documents go to the index " + written + ", not to " +
+                                              prefix.substr(1) + "; set index, and if " + prefix +
+                                              " is a proxy's prefix, write the URL without /_bulk");
+    }
+    // Braces in <logs-{{now}}> belong to the server's date math.
+    const auto text = written.starts_with('<') ? written : with_field_places(written);
+    auto index = record_template::compile(with_date_places(text));
+    if (!index) report("index", index.error());
+    if (index) shape.index = std::move(*index);
+}
+
+document_id read_id(const std::string& text, bool has_unique_ids) {
+    if (text == "key") return document_id::key;
+    if (text == "none") return document_id::none;
+    const bool is_unique = text.empty() ? has_unique_ids : text == "unique";
+    return is_unique ? document_id::unique : document_id::offset;
+}
+
 void read_bulk(const sdk::settings& given, const report_function& report, sink_options& into) {
     into.value_form = WEIR_FORM_JSON;
     into.content_type = "application/x-ndjson";
     auto& shape = into.body.bulk;
     const auto operation = given.text("op");
-    const auto id = given.text("id");
     shape.operation = operation == "create"   ? bulk_operation::create
                       : operation == "update" ? bulk_operation::update
                                               : bulk_operation::index;
-    shape.id_is_key = id == "key";
-    shape.has_id = id != "none";
-    auto index = record_template::compile(with_date_places(given.text("index")));
-    if (!index) report("index", index.error());
-    if (index) shape.index = std::move(*index);
-    if (operation == "update" && !shape.has_id) report("id", "op = \"update\" needs an id");
+    shape.id = read_id(given.text("id"), into.has_unique_ids);
+    shape.has_hex_keys = into.has_unique_ids;
+    read_index(given, report, into);
+    if (operation == "update" && shape.id == document_id::none)
+        report("id", "op = \"update\" needs an id");
     // Documents that overwrite each other must do so in order.
-    if (shape.id_is_key && into.order == record_order::none) into.order = record_order::key;
+    if (shape.id_is_key() && into.order == record_order::none) into.order = record_order::key;
     // There is no document of a tombstone's own id that could be deleted.
     if (into.tombstones == tombstone::send) into.tombstones = tombstone::remove;
-    if (into.tombstones == tombstone::remove && !shape.id_is_key) into.tombstones = tombstone::skip;
+    if (into.tombstones == tombstone::remove && !shape.id_is_key())
+        into.tombstones = tombstone::skip;
+    if (into.tombstones == tombstone::remove && shape.index.needs_value()) {
+        into.warnings.emplace_back("index",
+                                   "a tombstone has no value, so it will be a bad record; use a "
+                                   "field of the key, or set tombstone = \"skip\"");
+    }
     // The results of all items, and room for long reasons.
     into.client.body_bytes_max =
         (std::size_t{1} << 20) + std::size_t{4096} * into.limits.records_max;
@@ -259,19 +128,25 @@ void read_loki(const sdk::settings& given, const report_function& report, sink_o
     into.value_form = WEIR_FORM_BYTES;  // lines are text, as they stand in the topic
     into.content_type = "application/json";
     auto labels = given.map("labels");
-    if (labels.empty()) labels = {{"job", "weir"}, {"topic", "{topic}"}};
     auto& shape = into.body.loki;
-    shape.is_one_stream = true;
+    shape.names_origin = labels.empty() && into.has_unique_ids;
+    shape.predicts_late = into.has_unique_ids;
+    shape.streams_max = static_cast<std::size_t>(given.integer("streams_max"));
+    if (labels.empty()) labels = {{"job", "weir"}, {"topic", "{topic}"}};
     for (const auto& [name, value] : labels) {
-        auto compiled = record_template::compile(value);
+        auto compiled = record_template::compile(with_field_places(value));
+        if (name == "late" || name == "overflow")
+            into.warnings.emplace_back(
+                "labels", "the sink may itself add the label " + name + "; choose another name");
         if (!is_label_name(name))
             report("labels", name + ": a label name may contain only letters, digits and _");
         if (!compiled) {
             report("labels", name + ": " + compiled.error());
             continue;
         }
-        shape.is_one_stream = shape.is_one_stream && compiled->is_constant();
-        shape.labels.emplace_back(name, std::move(*compiled));
+        const bool is_limited =
+            into.has_unique_ids ? compiled->names_record() : compiled->has_fields();
+        shape.labels.push_back({name, std::move(*compiled), is_limited});
     }
     const auto tenant = given.text("tenant_id");
     if (!is_header_value(tenant)) report("tenant_id", "contains a control character");
@@ -280,17 +155,25 @@ void read_loki(const sdk::settings& given, const report_function& report, sink_o
     if (into.tombstones != tombstone::refuse) into.tombstones = tombstone::skip;
 }
 
+std::vector<status_rule> read_statuses(const sdk::settings& given, std::string_view option,
+                                       const report_function& report) {
+    std::vector<status_rule> out;
+    for (const auto& each : given.list(option)) {
+        const auto rule = parse_status_rule(each);
+        if (!rule) report(option, rule.error());
+        if (rule) out.push_back(*rule);
+    }
+    return out;
+}
+
 void read_retry(const sdk::settings& given, const report_function& report, sink_options& into) {
     into.retry.for_ms = given.integer("retry.for");
     const auto backoff = parse_backoff(given.text("retry.backoff"));
     if (!backoff) report("retry.backoff", backoff.error());
     if (backoff) std::tie(into.retry.backoff_min_ms, into.retry.backoff_max_ms) = *backoff;
-    if (given.has("retry.status")) into.retry.statuses.clear();
-    for (const auto& each : given.list("retry.status")) {
-        const auto rule = parse_status_rule(each);
-        if (!rule) report("retry.status", rule.error());
-        if (rule) into.retry.statuses.push_back(*rule);
-    }
+    if (given.has("retry.status"))
+        into.retry.statuses = read_statuses(given, "retry.status", report);
+    into.retry.never = read_statuses(given, "retry.never", report);
 }
 
 tombstone read_tombstone(const std::string& text) {
@@ -300,30 +183,6 @@ tombstone read_tombstone(const std::string& text) {
 }
 
 }  // namespace
-
-std::span<const sdk::option> http_option_table() {
-    return http_options;
-}
-
-std::span<const sdk::option> elasticsearch_option_table() {
-    return elasticsearch_options;
-}
-
-std::span<const sdk::option> loki_option_table() {
-    return loki_options;
-}
-
-url request_target(url of, body_kind kind) {
-    if (kind == body_kind::joined) return of;
-    const std::string_view ending = kind == body_kind::bulk ? "/_bulk" : "/push";
-    const std::string_view added = kind == body_kind::bulk ? "/_bulk" : "/loki/api/v1/push";
-    const auto question = of.target.find('?');
-    auto path = of.target.substr(0, question);
-    const auto query = question == std::string::npos ? std::string() : of.target.substr(question);
-    if (!path.ends_with(ending)) path += added.substr(path.ends_with('/') ? 1 : 0);
-    of.target = path + query;
-    return of;
-}
 
 sink_options read_sink_options(const sdk::settings& given, const report_function& report) {
     sink_options out;
@@ -345,7 +204,9 @@ sink_options read_sink_options(const sdk::settings& given, const report_function
     out.auth = read_auth(given, report);
     out.client = read_client(given, report);
     out.client.request_ms = given.integer("timeout.request");
-    read_target(given, report, out);
+    out.has_unique_ids = given.has("records.version") ? given.integer("records.version") == 2
+                                                      : !given.began_earlier();
+    read_servers(given, report, out);
     read_headers(given, report, out);
     if (mode == "records") read_joined(given, out);
     if (mode == "bulk") read_bulk(given, report, out);

@@ -26,7 +26,10 @@ enum class tombstone : std::uint8_t { send, remove, skip, refuse };
 struct sink_options {
     std::string method;
     record_template target;  // the whole URL
-    url fixed_target;        // when it has no places
+    // At least one. Each has the path and query of `target`, if that has no placeholders.
+    std::vector<url> servers;
+    std::string path;            // of the URL as written
+    bool has_unique_ids = true;  // records.version 2
     std::vector<std::pair<std::string, record_template>> headers;
     std::string content_type;
     std::string idempotency_header;  // empty: none
@@ -40,15 +43,13 @@ struct sink_options {
     retry_policy retry;
     auth_options auth;
     client_options client;
+    // Settings that work but are probably not intended: the option and the reason.
+    std::vector<std::pair<std::string, std::string>> warnings;
 
     bool is_bulk() const { return body.kind == body_kind::bulk; }
 };
 
 // Every problem is reported; the options are of use only when there was none.
 sink_options read_sink_options(const sdk::settings& given, const report_function& report);
-
-// The URL that requests go to: in mode "bulk" /_bulk is added to a path that does not end with it,
-// in mode "loki" /loki/api/v1/push to one that does not end with /push.
-url request_target(url of, body_kind kind);
 
 }  // namespace weir::connectors::http

@@ -4,6 +4,7 @@
 #include "connectors/http/client_names.hpp"
 #include "connectors/http/json_reply.hpp"
 #include "connectors/http/json_text.hpp"
+#include "connectors/http/record_fields.hpp"
 #include "connectors/http/record_template.hpp"
 #include "connectors/http/retry_policy.hpp"
 #include "tests/fuzz/target.hpp"
@@ -12,6 +13,8 @@ namespace weir::fuzz {
 namespace {
 
 using namespace connectors::http;
+using connect::http::client::percent_decode;
+using connect::http::client::redirected;
 
 enum kind : std::uint8_t { bulk, token, retry_after, address, place, status, kinds };
 
@@ -32,7 +35,7 @@ void try_url(std::string_view text) {
 
 void try_template(std::string_view text) {
     const auto end = std::min(text.find('\n'), text.size());
-    const auto made = record_template::compile(text.substr(0, end));
+    const auto made = record_template::compile(with_field_places(text.substr(0, end)));
     if (!made) return require(!made.error().empty());
     const auto key = text.substr(end);
     weir_record record = {};
@@ -40,8 +43,12 @@ void try_template(std::string_view text) {
     record.key.of.data = key.data();
     record.key.count = static_cast<std::uint32_t>(key.size());
     record.topic = {key.data(), key.size()};
+    record.value = record.key;
     std::string out;
     require(made->expand(record, escape::header, out));
+    out.clear();
+    require(made->expand(record, escape::index, out));
+    require(made->is_constant() || (!out.empty() && out.size() <= 255));
     std::string encoded;
     percent_encode(key, encoded);
     require(percent_decode(encoded) == key && is_one_line(encoded));
@@ -100,6 +107,7 @@ std::vector<base::bytes> seeds() {
         add(address, each);
     add(place,
         "/{topic}/{partition}/{key}/{offset}/{ts:%Y-%m-%d %H:%M:%S %j %%}{{}}\nkey \xc3\xbc");
+    add(place, "{value.a.b:-x}{{ a }}%{[a][b]}{key.c}\n{\"a\":{\"b\":\"\\u00c9 /\"},\"c\":1}");
     add(status, "5xx");
     add(status, "200ms..30s");
     return made;

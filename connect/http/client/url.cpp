@@ -4,12 +4,11 @@
 #include <utility>
 
 #include "base/text/ascii.hpp"
+#include "base/text/percent.hpp"
 
 namespace weir::connect::http::client {
 
 namespace {
-
-using base::hex_value;
 
 bool is_unreserved(char letter) {
     return base::is_alphanumeric(letter) || letter == '-' || letter == '.' || letter == '_' ||
@@ -160,17 +159,7 @@ void percent_encode(std::string_view text, std::string& into) {
 
 std::string percent_decode(std::string_view text) {
     std::string out;
-    out.reserve(text.size());
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        const int high = text[at] == '%' && at + 2 < text.size() ? hex_value(text[at + 1]) : -1;
-        const int low = high >= 0 ? hex_value(text[at + 2]) : -1;
-        if (low < 0) {
-            out += text[at];
-        } else {
-            out += static_cast<char>(high * 16 + low);
-            at += 2;
-        }
-    }
+    (void)base::append_percent_decoded(out, text, base::url_part::path);
     return out;
 }
 

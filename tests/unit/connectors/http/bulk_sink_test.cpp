@@ -79,6 +79,7 @@ class bulk_index {
 
 written_settings settings_for(const stub_server& server, written_settings with = {}) {
     with.try_emplace("url", server.url());
+    with.try_emplace("id", "offset");
     with.try_emplace("retry.backoff", "5ms..20ms");
     return with;
 }
@@ -107,7 +108,7 @@ TEST(bulk_sink, tries_only_the_items_again_that_may_heal) {
     for (std::size_t number = 0; number < 50; ++number)
         EXPECT_EQ(results[number].status, number == 7 ? WEIR_BAD_RECORD : WEIR_OK) << number;
     EXPECT_EQ(sdk::view(results[7].reason),
-              "status 400, mapper_parsing_exception: item orders-0-7");
+              "status 400, mapper_parsing_exception: item orders-0-7; caused by inner: inner");
     EXPECT_EQ(server.requests().at(0).target, "/_bulk");
     EXPECT_EQ(server.requests().size(), 3U);
 }

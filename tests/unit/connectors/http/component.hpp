@@ -18,9 +18,16 @@ namespace weir::connectors::http {
 // Texts as they would be written; lists and maps with commas, map keys and values in turn.
 using written_settings = std::map<std::string, std::string>;
 
+// What the host adds to the settings.
+struct host_facts {
+    std::string_view cluster_id = "cluster";
+    bool began_earlier = false;
+};
+
 class component_settings {
   public:
-    component_settings(std::span<const sdk::option> table, const written_settings& written) {
+    component_settings(std::span<const sdk::option> table, const written_settings& written,
+                       const host_facts& facts = {}) {
         for (const auto& each : table) {
             const auto found = written.find(std::string(each.name));
             if (found != written.end()) {
@@ -32,6 +39,8 @@ class component_settings {
         std::ranges::sort(all_, {}, [](const weir_setting& of) { return sdk::view(of.name); });
         abi_ = {sizeof(weir_settings), static_cast<uint32_t>(all_.size()), all_.data(),
                 sdk::text("test"), sdk::text("")};
+        abi_.cluster_id = sdk::text(facts.cluster_id);
+        abi_.began_earlier = facts.began_earlier ? 1 : 0;
     }
     const weir_settings& abi() const { return abi_; }
 
@@ -107,18 +116,26 @@ class record_list {
 // What the host is told.
 struct told_host {
     std::vector<std::string> lines;
-    weir_host abi = {sizeof(weir_host), WEIR_ABI_VERSION, this,
+    std::string problem;
+    weir_host abi = {sizeof(weir_host),
+                     WEIR_ABI_VERSION,
+                     this,
                      [](void* context, uint32_t, weir_text line) {
                          static_cast<told_host*>(context)->lines.emplace_back(sdk::view(line));
                      },
-                     [](void*, const weir_metric*) {}};
+                     [](void*, const weir_metric*) {},
+                     nullptr,
+                     [](void* context, weir_text reason) {
+                         static_cast<told_host*>(context)->problem = sdk::view(reason);
+                     }};
 };
 
 template <class Sink>
 class sink_task {
   public:
-    sink_task(std::span<const sdk::option> table, const written_settings& written)
-        : settings_(table, written) {
+    sink_task(std::span<const sdk::option> table, const written_settings& written,
+              const host_facts& facts = {})
+        : settings_(table, written, facts) {
         error.size = sizeof(error);
         wish.size = sizeof(wish);
         status = functions.create(&host.abi, &settings_.abi(), &task_, &wish, &error);
@@ -129,6 +146,10 @@ class sink_task {
     sink_task(const sink_task&) = delete;
     sink_task& operator=(const sink_task&) = delete;
 
+    void open(std::string_view topic, std::uint32_t topic_id) {
+        const weir_partition partition = {sdk::text(topic), 0, topic_id, 0};
+        status = functions.open(task_, &partition, 1, &error);
+    }
     std::vector<weir_result> put(std::span<const weir_record> records) {
         std::vector<weir_result> results(records.size(), weir_result{WEIR_OK, 0, {}});
         status = functions.put(task_, records.data(), records.size(), results.data(), &error);

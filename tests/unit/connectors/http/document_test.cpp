@@ -33,7 +33,7 @@ json document_of(std::string_view value, bulk_operation operation) {
     shape.operation = operation;
     shape.index = record_template::literal("logs");
     std::string out;
-    EXPECT_TRUE(append_action(records.add("k", value), shape, out));
+    EXPECT_TRUE(append_action(records.add("k", value), shape, record_origins(""), out));
     return lines_of(out).at(1);
 }
 
@@ -156,11 +156,15 @@ TEST(loki_sink, pushes_lines_as_streams_of_their_labels) {
     EXPECT_EQ(got[0].target, "/loki/api/v1/push");
     EXPECT_EQ(got[0].headers.at("x-scope-orgid"), "a{b");
     EXPECT_EQ(got[0].headers.at("content-type"), "application/json");
-    EXPECT_EQ(parsed_json(got[0].body).dump(), parsed_json(R"({"streams":[
+    // The digits below the millisecond are the subject of loki_test.cpp.
+    auto body = got[0].body;
+    for (auto at = body.find("[\"1"); at != body.npos; at = body.find("[\"1", at + 1))
+        body.replace(at + 15, 6, "000000");
+    EXPECT_EQ(parsed_json(body).dump(), parsed_json(R"({"streams":[
         {"stream":{"job":"web","part":"0"},"values":[["1699999999999000000","first\t�"],
                                                      ["1700000000000000000","second \"line\""]]},
         {"stream":{"job":"web","part":"1"},"values":[["1700000000000000000","[1]"]]}]})")
-                                                   .dump());
+                                            .dump());
     task wrong(loki_option_table(), {{"url", server.url()}, {"labels", "a-b,x"}});
     EXPECT_EQ(wrong.status, WEIR_FATAL);
 }

@@ -16,6 +16,7 @@
 namespace weir::connectors::http {
 namespace {
 
+using connect::http::client::redirected;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -198,7 +199,7 @@ TEST(body, escapes_what_stands_in_json) {
     append_json_text("a\"b\\\n\x01 \xc3\xbc \xff", text);
     EXPECT_EQ(text, "a\\\"b\\\\\\u000a\\u0001 \xc3\xbc \xef\xbf\xbd");
     text.clear();
-    append_json_text("\xe2\x82-", text);
+    append_json_text_bytewise("\xe2\x82-", text);
     EXPECT_EQ(text, "\xef\xbf\xbd\xef\xbf\xbd-");
 }
 
@@ -209,10 +210,12 @@ TEST(body, names_other_records_by_another_key_of_idempotency) {
     const std::vector<std::uint32_t> all = {0, 1, 2, 3, 4};
     const std::vector<std::uint32_t> some = {0, 2, 4};
     const std::vector<std::uint32_t> others = {0, 1, 4};
-    EXPECT_EQ(idempotency_key(records.all, all), "orders-0-0-4");
-    EXPECT_THAT(idempotency_key(records.all, some), HasSubstr("orders-0-0-4-"));
-    EXPECT_NE(idempotency_key(records.all, some), idempotency_key(records.all, others));
-    EXPECT_EQ(idempotency_key(records.all, some), idempotency_key(records.all, some));
+    EXPECT_EQ(idempotency_key(records.all, all, nullptr), "orders-0-0-4");
+    EXPECT_THAT(idempotency_key(records.all, some, nullptr), HasSubstr("orders-0-0-4-"));
+    EXPECT_NE(idempotency_key(records.all, some, nullptr),
+              idempotency_key(records.all, others, nullptr));
+    EXPECT_EQ(idempotency_key(records.all, some, nullptr),
+              idempotency_key(records.all, some, nullptr));
 }
 
 TEST(json_reply, reads_the_results_of_items) {
@@ -226,7 +229,7 @@ TEST(json_reply, reads_the_results_of_items) {
         3);
     ASSERT_TRUE(mixed) << mixed.error();
     EXPECT_EQ(mixed->items[0].status, 201);
-    EXPECT_EQ(mixed->items[1].error, "t: r");
+    EXPECT_EQ(mixed->items[1].error, "t: r; caused by x: ");
     EXPECT_EQ(mixed->items[2].error, "plain");
     EXPECT_EQ(mixed->items[2].status, 429);
     for (const auto* wrong :
@@ -239,7 +242,7 @@ TEST(judge, leaves_no_secret_and_no_line_break_in_a_reason) {
     answer given;
     given.status = 403;
     given.body = "token\nabcdef is wrong, abcdef!";
-    auto text = judge(given, false, {}, 0).reason;
+    auto text = judge(given, {}, {}, 0).reason;
     const std::vector<std::string> secrets = {"abcdef", ""};
     scrub(text, secrets);
     EXPECT_EQ(text, "HTTP 403: token **** is wrong, ****!");

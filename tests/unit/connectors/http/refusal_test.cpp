@@ -86,12 +86,21 @@ TEST(refusal, is_of_the_bad_records_alone) {
 }
 
 TEST(refusal, is_of_the_whole_request_where_no_record_can_be_the_reason) {
-    picky_server picky(403, {5});
+    picky_server picky(451, {5});
     task sink(http_option_table(), {{"url", picky.server.url()}});
     auto records = numbered_records(100);
     for (const auto& each : sink.put(records.all))
         EXPECT_EQ(each.status, WEIR_BAD_RECORD);
     EXPECT_THAT(picky.server.requests(), SizeIs(1));
+}
+
+TEST(refusal, by_a_status_of_retry_never_is_of_the_bad_record_alone) {
+    picky_server picky(403, {5});
+    task sink(http_option_table(), {{"url", picky.server.url()}, {"retry.never", "403"}});
+    auto records = numbered_records(100);
+    const auto results = sink.put(records.all);
+    for (std::size_t number = 0; number < results.size(); ++number)
+        EXPECT_EQ(results[number].status, number == 5 ? WEIR_BAD_RECORD : WEIR_OK) << number;
 }
 
 TEST(refusal, after_tries_without_success_is_of_the_bad_record_alone) {

@@ -61,7 +61,7 @@ TEST(http_sink, sends_records_as_a_json_array_with_a_key_of_idempotency) {
     EXPECT_EQ(got[0].body,
               "[" + numbered("k0", 0) + "," + numbered("k1", 1) + "," + numbered("k2", 2) + "]");
     EXPECT_EQ(got[0].headers.at("content-type"), "application/json");
-    EXPECT_EQ(got[0].headers.at("idempotency-key"), "orders-0-0-2");
+    EXPECT_THAT(got[0].headers.at("idempotency-key"), testing::StartsWith("orders-0-0-2-"));
 }
 
 TEST(http_sink, keeps_order_within_a_key_and_loses_nothing_over_failures) {
@@ -229,14 +229,14 @@ TEST(http_sink, follows_redirects_of_the_same_host_only) {
     task moved(http_option_table(), fast({{"url", server.url() + "/a"}}));
     EXPECT_EQ(count_of(moved.put(records.all), WEIR_OK), 1U);
     EXPECT_EQ(server.requests().back().target, "/b");
-    task away(http_option_table(), fast({{"url", server.url() + "/c"}}));
+    task away(http_option_table(), fast({{"url", server.url() + "/c"}, {"retry.for", "0ms"}}));
     const auto results = away.put(records.all);
-    EXPECT_EQ(results[0].status, WEIR_BAD_RECORD);
+    EXPECT_EQ(results[0].status, WEIR_RETRY);
     EXPECT_EQ(std::string(sdk::view(results[0].reason)),
               "HTTP 308 (redirect to " + other.url() +
                   "/, which is not followed because it is on another port)");
     EXPECT_TRUE(other.requests().empty());
-    task turned(http_option_table(), fast({{"url", server.url() + "/d"}}));
+    task turned(http_option_table(), fast({{"url", server.url() + "/d"}, {"retry.for", "0ms"}}));
     EXPECT_THAT(std::string(sdk::view(turned.put(records.all)[0].reason)),
                 HasSubstr("HTTP 302 (redirect to " + server.url() + "/login, "));
 }
