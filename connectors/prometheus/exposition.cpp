@@ -6,6 +6,7 @@
 #include <cmath>
 #include <limits>
 #include <optional>
+#include <span>
 
 #include "base/text/ascii.hpp"
 
@@ -73,6 +74,8 @@ class reader {
     // What is wrong with the line; null for nothing.
     const char* take_line(std::string_view line);
     bool has_ended() const { return has_ended_; }
+    // Whether samples_max was exceeded.
+    bool is_over_limit() const { return is_over_limit_; }
 
   private:
     const char* take_comment(std::string_view line);
@@ -88,6 +91,7 @@ class reader {
     const exposition_limits& limits_;
     exposition& into_;
     bool has_ended_ = false;
+    bool is_over_limit_ = false;
 };
 
 // A backslash, a line feed and (in labels) a quote are escaped.
@@ -137,7 +141,8 @@ const char* reader::take_comment(std::string_view line) {
     if (name.empty()) return "invalid metric name";
     if (!line.empty() && !base::is_blank(line.front())) return "invalid metric name";
     skip_blanks(line);
-    if (into_.families.size() >= limits_.samples_max) return "too many metrics";
+    is_over_limit_ = into_.families.size() >= limits_.samples_max;
+    if (is_over_limit_) return "too many metrics";
     if (keyword == "HELP") {
         auto& of = family_named(name);
         of.help = unescaped(line, is_openmetrics_);
@@ -177,6 +182,9 @@ const char* reader::take_labels(std::string_view& line, sample& of) {
         line.remove_prefix(1);
         skip_blanks(line);
         if (const auto* wrong = take_text(line, each.value)) return wrong;
+        const auto earlier = std::span(into_.labels).last(of.label_count);
+        if (std::ranges::find(earlier, each.name, &label::name) != earlier.end())
+            return "duplicate label name";
         into_.labels.push_back(each);
         ++of.label_count;
         skip_blanks(line);
@@ -201,7 +209,8 @@ const char* reader::take_timestamp(std::string_view text, sample& of) {
 }
 
 const char* reader::take_sample(std::string_view line) {
-    if (into_.samples.size() == limits_.samples_max) return "too many samples";
+    is_over_limit_ = into_.samples.size() == limits_.samples_max;
+    if (is_over_limit_) return "too many samples";
     sample out;
     out.name = take_name(line);
     if (out.name.empty()) return "invalid metric name";
@@ -241,15 +250,24 @@ std::expected<void, std::string> parse_exposition(std::string_view text, bool is
     into.samples.clear();
     into.labels.clear();
     into.texts.clear();
+    into.invalid_lines = 0;
+    const bool skips = limits.skips_invalid_lines && !base::trim(text).starts_with('<');
     reader lines(is_openmetrics, limits, into);
     std::size_t number = 0;
     while (!text.empty() && !lines.has_ended()) {
         const auto end = std::min(text.find('\n'), text.size());
         ++number;
-        if (const auto* wrong = lines.take_line(text.substr(0, end)))
-            return std::unexpected("line " + std::to_string(number) + ": " + wrong);
+        const auto label_count = into.labels.size();
+        if (const auto* wrong = lines.take_line(text.substr(0, end))) {
+            const auto reason = [&] { return "line " + std::to_string(number) + ": " + wrong; };
+            if (!skips || lines.is_over_limit()) return std::unexpected(reason());
+            if (into.invalid_lines++ == 0) into.first_invalid_line = reason();
+            into.labels.resize(label_count);
+        }
         text.remove_prefix(std::min(end + 1, text.size()));
     }
+    if (into.invalid_lines > 0 && into.samples.empty())
+        return std::unexpected(into.first_invalid_line);
     if (is_openmetrics && !lines.has_ended())
         return std::unexpected("the response is truncated: # EOF is missing");
     return {};

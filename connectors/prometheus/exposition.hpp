@@ -1,8 +1,8 @@
 // exposition: what /metrics gives, as samples: Prometheus' text format 0.0.4 and OpenMetrics 1.0.
 // Pure. The samples view the text they were parsed from, but for labels with escapes in them.
 //
-// The format is read by lines; a line that is wrong makes the whole of it wrong, as Prometheus has
-// it. Samples and labels are bounded.
+// An invalid line either fails the whole text, as in Prometheus, or is skipped and counted. Samples
+// and labels are bounded.
 #pragma once
 
 #include <cstdint>
@@ -39,6 +39,8 @@ struct sample {
 struct exposition_limits {
     std::size_t samples_max = 1'000'000;
     std::size_t labels_max = 64;  // of a sample
+    // A text with invalid lines and no sample, or one that is HTML, fails all the same.
+    bool skips_invalid_lines = false;
 };
 
 // Of one scrape. Samples of a family stand together as they do in the text.
@@ -47,6 +49,8 @@ struct exposition {
     std::vector<sample> samples;
     std::vector<label> labels;
     std::deque<std::string> texts;  // what had escapes
+    std::size_t invalid_lines = 0;
+    std::string first_invalid_line;  // its number and what is wrong
 };
 
 // `is_openmetrics` by the content type: its timestamps are seconds, and its end is marked. The

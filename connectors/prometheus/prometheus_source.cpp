@@ -33,6 +33,12 @@ constexpr std::array own_options = {
                 .valid = "sample|family",
                 .text = "Whether a record holds one sample or one metric family. A family too "
                         "large for one record is split."},
+    sdk::option{
+        .name = "non_finite",
+        .initial = "null",
+        .valid = "null|number",
+        .text = "How NaN and infinite values are written. null: value is null and the field "
+                "non_finite names it; number: in value, which makes them strings in JSON."},
     sdk::option{.name = "body_max",
                 .type = WEIR_OPTION_BYTES,
                 .initial = "16MiB",
@@ -47,7 +53,7 @@ constexpr std::array own_options = {
                 .type = WEIR_OPTION_INTEGER,
                 .initial = "64",
                 .valid = "1..1000",
-                .text = "Maximum number of labels per sample; exceeding it fails the scrape."},
+                .text = "Maximum number of labels per sample; a sample with more is skipped."},
 };
 
 constexpr auto all_options = http::joined(own_options, http::access_option_table);
@@ -73,6 +79,12 @@ std::optional<std::string> problem_of_place(std::string_view text) {
 std::string instance_of(const http::url& of) {
     const bool is_ipv6 = of.host.find(':') != std::string::npos;
     return (is_ipv6 ? "[" + of.host + "]" : of.host) + ":" + of.port;
+}
+
+std::string invalid_lines_of(const exposition& parsed) {
+    if (parsed.invalid_lines == 0) return {};
+    return "skips " + std::to_string(parsed.invalid_lines) + " invalid line(s); " +
+           parsed.first_invalid_line;
 }
 
 }  // namespace
@@ -107,6 +119,8 @@ source_options read_options(const sdk::settings& given, const http::report_funct
     if (out.targets.size() > 10'000) report("targets", "must not list more than 10000 targets");
     out.interval_ms = std::max<std::int64_t>(given.integer("interval"), 1);
     out.by_family = given.text("per") == "family";
+    if (given.text("non_finite") == "number") out.non_finite = non_finite_style::number;
+    out.limits.skips_invalid_lines = true;
     const auto record_bytes = given.record_bytes_max();
     out.record_bytes_max = record_bytes == 0 ? record_bytes_assumed : record_bytes;
     out.limits.samples_max = static_cast<std::size_t>(given.integer("samples_max"));
@@ -151,7 +165,7 @@ prometheus_source::prometheus_source(const sdk::host& host, source_options optio
     : host_(host),
       options_(std::move(options)),
       client_(std::move(over)),
-      records_(options_.by_family, options_.record_bytes_max) {
+      records_(options_.by_family, options_.record_bytes_max, options_.non_finite) {
     for (const auto& each : options_.targets) {
         auto& made = targets_.emplace_back();
         made.name = each.shown();
@@ -212,7 +226,11 @@ void prometheus_source::take(const http::answer& given) {
     const bool is_up = target.problem.empty();
     if (before.empty() && !is_up) host_.warn(target.name + ": " + target.problem);
     if (!before.empty() && is_up) host_.info(target.name + " is up again");
-    if (before != target.problem) report_problems();
+    const auto invalid_before =
+        std::exchange(target.invalid, is_up ? invalid_lines_of(target.parsed) : "");
+    if (invalid_before.empty() && !target.invalid.empty())
+        host_.warn(target.name + ": " + target.invalid);
+    if (before != target.problem || invalid_before != target.invalid) report_problems();
     if (is_up) add_records(target, from);
     records_.add_up(is_up, from);
 }
@@ -222,6 +240,9 @@ void prometheus_source::report_problems() {
     std::size_t down = 0;
     for (const auto& each : targets_) {
         if (!each.problem.empty() && down++ == 0) first = each.name + ": " + each.problem;
+    }
+    for (const auto& each : targets_) {
+        if (first.empty() && !each.invalid.empty()) first = each.name + ": " + each.invalid;
     }
     host_.set_problem(down > 1 ? first + "; " + std::to_string(down) + " targets are down" : first);
 }

@@ -24,6 +24,7 @@ struct source_options {
     std::vector<http::url> targets;
     std::int64_t interval_ms = 15'000;
     bool by_family = false;
+    non_finite_style non_finite = non_finite_style::null;
     std::size_t record_bytes_max = 0;
     std::string authorization;
     exposition_limits limits;
@@ -55,6 +56,7 @@ class prometheus_source : public sdk::source {
         std::int64_t began_ms = 0;  // of the scrape under way, or of the last one
         bool is_scraping = false;
         std::string problem;       // of the last scrape; empty while the target is up
+        std::string invalid;       // the lines that the last scrape skipped; empty if none
         std::size_t left_out = 0;  // samples of the last scrape
         std::string body;
         exposition parsed;

@@ -1,6 +1,7 @@
 #include "connectors/prometheus/scrape_records.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/text/utf8.hpp"
 #include "connectors/http/json_text.hpp"
@@ -10,15 +11,18 @@ namespace weir::connectors::prometheus {
 namespace {
 
 constexpr std::size_t piece_values = 4096;
+// Allows for a target whose clock is a little ahead.
+constexpr std::int64_t ahead_ms_max = 60'000;
 
 // Without the half of a character at its end.
 std::string_view cut(std::string_view text, std::size_t bytes_max) {
     return text.size() <= bytes_max ? text : base::first_characters(text, bytes_max);
 }
 
-// In JSON: {"name":"","labels":{"":""},"value":-1.7976931348623157e+308,"timestamp":1700000000000},
+// In JSON: {"name":"","labels":{"":""},"value":-1.7976931348623157e+308,"timestamp":1700000000000,
+// "non_finite":null},
 std::size_t bytes_of(const exposition& of, const sample& each) {
-    constexpr std::size_t around = 96;
+    constexpr std::size_t around = 114;
     constexpr std::size_t around_label = 6;
     auto out = around + each.name.size();
     for (const auto& label : std::span(of.labels).subspan(each.label_first, each.label_count))
@@ -28,12 +32,14 @@ std::size_t bytes_of(const exposition& of, const sample& each) {
 
 }  // namespace
 
-scrape_records::scrape_records(bool by_family, std::size_t record_bytes_max)
+scrape_records::scrape_records(bool by_family, std::size_t record_bytes_max,
+                               non_finite_style non_finite)
     : by_family_(by_family),
+      has_non_finite_field_(non_finite == non_finite_style::null),
       record_bytes_max_(record_bytes_max),
       text_(sdk::plain_schema(WEIR_STRING)),
       optional_text_(sdk::plain_schema(WEIR_STRING, true)),
-      number_(sdk::plain_schema(WEIR_FLOAT64)),
+      number_(sdk::plain_schema(WEIR_FLOAT64, has_non_finite_field_)),
       time_(sdk::plain_schema(WEIR_INT64)),
       labels_(sdk::plain_schema(WEIR_MAP)) {
     time_.name = sdk::text("org.apache.kafka.connect.data.Timestamp");
@@ -46,6 +52,7 @@ scrape_records::scrape_records(bool by_family, std::size_t record_bytes_max)
     };
     point_fields_ = {field("name", text_), field("labels", labels_), field("value", number_),
                      field("timestamp", time_)};
+    if (has_non_finite_field_) point_fields_.push_back(field("non_finite", optional_text_));
     point_ = sdk::struct_schema(point_fields_, "weir.prometheus.Point");
     points_ = sdk::plain_schema(WEIR_ARRAY);
     points_.item = &point_;
@@ -58,6 +65,7 @@ scrape_records::scrape_records(bool by_family, std::size_t record_bytes_max)
         fields_ = {field("name", text_),   field("labels", labels_),      field("value", number_),
                    field("type", text_),   field("help", optional_text_), field("timestamp", time_),
                    field("target", text_), field("instance", text_)};
+        if (has_non_finite_field_) fields_.push_back(point_fields_.back());
     }
     record_ = sdk::struct_schema(fields_,
                                  by_family ? "weir.prometheus.Family" : "weir.prometheus.Sample");
@@ -100,6 +108,22 @@ weir_value scrape_records::labels_of(const exposition& of, const sample& each) {
     return sdk::map_value(pairs, &labels_);
 }
 
+// Sets the fields that samples and points share: name, labels, value and, at the end, non_finite.
+std::span<weir_value> scrape_records::sample_fields(const exposition& of, const sample& each,
+                                                    std::size_t count) {
+    const auto labels = labels_of(of, each);
+    const auto fields = take_values(values_, count);
+    fields[0] = sdk::string_value(each.name, &text_);
+    fields[1] = labels;
+    fields[2] = sdk::real_value(WEIR_FLOAT64, each.value, &number_);
+    if (!has_non_finite_field_) return fields;
+    const bool is_finite = std::isfinite(each.value);
+    const auto* name = std::isnan(each.value) ? "NaN" : each.value > 0 ? "+Inf" : "-Inf";
+    if (!is_finite) fields[2] = sdk::null_value(&number_);
+    fields.back() = optional_text(name, !is_finite);
+    return fields;
+}
+
 void scrape_records::add_record(std::string_view name, std::int64_t time_ms,
                                 std::span<const weir_value> fields) {
     auto out = sdk::make_record(sdk::struct_value(fields, &record_), time_ms);
@@ -110,17 +134,15 @@ void scrape_records::add_record(std::string_view name, std::int64_t time_ms,
 void scrape_records::add_sample(const exposition& of, const scrape_origin& from, const family& in,
                                 const sample& each) {
     const auto time_ms = each.has_timestamp ? each.timestamp_ms : from.time_ms;
-    const auto labels = labels_of(of, each);
-    const auto fields = take_values(values_, 8);
-    fields[0] = sdk::string_value(each.name, &text_);
-    fields[1] = labels;
-    fields[2] = sdk::real_value(WEIR_FLOAT64, each.value, &number_);
+    const auto fields = sample_fields(of, each, fields_.size());
     fields[3] = sdk::string_value(in.type, &text_);
     fields[4] = optional_text(cut(in.help, help_bytes_max), in.has_help);
     fields[5] = timestamp(time_ms);
     fields[6] = sdk::string_value(from.target, &text_);
     fields[7] = sdk::string_value(from.instance, &text_);
-    add_record(each.name, time_ms, fields);
+    // A topic rejects records from the future. The field keeps the sample's own time.
+    const bool is_plausible = time_ms >= 0 && time_ms <= from.time_ms + ahead_ms_max;
+    add_record(each.name, is_plausible ? time_ms : from.time_ms, fields);
 }
 
 void scrape_records::add_family(const exposition& of, const scrape_origin& from,
@@ -128,11 +150,7 @@ void scrape_records::add_family(const exposition& of, const scrape_origin& from,
     const auto points = take_values(values_, samples.size());
     for (std::size_t index = 0; index < samples.size(); ++index) {
         const auto& each = samples[index];
-        const auto labels = labels_of(of, each);
-        const auto fields = take_values(values_, 4);
-        fields[0] = sdk::string_value(each.name, &text_);
-        fields[1] = labels;
-        fields[2] = sdk::real_value(WEIR_FLOAT64, each.value, &number_);
+        const auto fields = sample_fields(of, each, point_fields_.size());
         fields[3] = timestamp(each.has_timestamp ? each.timestamp_ms : from.time_ms);
         points[index] = sdk::struct_value(fields, &point_);
     }

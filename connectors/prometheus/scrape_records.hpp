@@ -26,9 +26,17 @@ struct scrape_origin {
 
 inline constexpr std::size_t help_bytes_max = 16 * 1024;
 
+// How NaN and the infinities are written. JSON has no numbers for them, and an index rejects a
+// string in a field of numbers.
+enum class non_finite_style : std::uint8_t {
+    null,    // `value` is null, and the field `non_finite` names it
+    number,  // in `value`; there is no such field
+};
+
 class scrape_records {
   public:
-    scrape_records(bool by_family, std::size_t record_bytes_max);
+    scrape_records(bool by_family, std::size_t record_bytes_max,
+                   non_finite_style non_finite = non_finite_style::null);
     scrape_records(const scrape_records&) = delete;
     scrape_records& operator=(const scrape_records&) = delete;
 
@@ -49,10 +57,13 @@ class scrape_records {
                     const sample& each);
     void add_record(std::string_view name, std::int64_t time_ms,
                     std::span<const weir_value> fields);
+    std::span<weir_value> sample_fields(const exposition& of, const sample& each,
+                                        std::size_t count);
     weir_value timestamp(std::int64_t time_ms) const;
     weir_value optional_text(std::string_view text, bool is_there) const;
 
     bool by_family_;
+    bool has_non_finite_field_;
     std::size_t record_bytes_max_;
     // Schemas name each other by address.
     weir_schema text_ = {};

@@ -9,10 +9,12 @@ namespace {
 
 using namespace connectors::prometheus;
 
-void try_text(bool is_openmetrics, std::string_view text) {
+void try_text(std::uint8_t format, std::string_view text) {
+    const bool is_openmetrics = format % 2 == 1;
     exposition_limits limits;
     limits.samples_max = 100;
     limits.labels_max = 4;
+    limits.skips_invalid_lines = format % 4 >= 2;
     exposition out;
     const auto parsed = parse_exposition(text, is_openmetrics, limits, out);
     if (!parsed) return require(!parsed.error().empty());
@@ -42,6 +44,7 @@ std::vector<base::bytes> seeds() {
         "1395066363000\n"
         "# TYPE s histogram\ns_bucket{le=\"+Inf\"} 3\ns_sum 1e3\ns_count 3\nx NaN\ny -Inf -1\n");
     add(1, "# TYPE foo counter\nfoo_total 17.0 1520879607.789 # {t=\"a\"} 1\n# EOF\n");
+    add(2, "a 1\nb{c=\"d\",e} 2\nf 3\n");
     return made;
 }
 
@@ -49,8 +52,8 @@ std::vector<base::bytes> seeds() {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     weir::fuzz::input in(data, size);
-    const bool is_openmetrics = in.take_uint8() % 2 == 1;
+    const auto format = in.take_uint8();
     const auto text = in.take_rest();
-    weir::fuzz::try_text(is_openmetrics, weir::base::as_text(text));
+    weir::fuzz::try_text(format, weir::base::as_text(text));
     return 0;
 }

@@ -70,6 +70,23 @@ TEST(exposition, refuses_what_is_no_exposition_or_goes_beyond_the_bounds) {
     EXPECT_FALSE(parse("a{b=\"1\",c=\"2\"} 1", false, limits));
 }
 
+TEST(exposition, can_skip_invalid_lines) {
+    const exposition_limits skipping = {
+        .samples_max = 3, .labels_max = 2, .skips_invalid_lines = true};
+    for (const std::string wrong :
+         {"a", "a{b=\"c\",d} 1", "a{b=\"1\",b=\"2\"} 1", "a 1 1700000000000000000", "a 1,5",
+          "a{b=\"\",c=\"\",d=\"\"} 1", "# TYPE a", "a.b 1"}) {
+        const auto got = parse("first 1\n" + wrong + "\nlast{x=\"y\"} 2\n", false, skipping);
+        ASSERT_TRUE(got) << wrong;
+        EXPECT_EQ(got->samples.size(), 2U) << wrong;
+        EXPECT_EQ(got->labels.size(), 1U) << wrong;
+        EXPECT_EQ(got->invalid_lines, 1U);
+        EXPECT_THAT(got->first_invalid_line, HasSubstr("line 2"));
+    }
+    for (const auto* wrong : {"no samples here", "\n<html>\nError 500\n", "a 1\nb 1\nc 1\nd 1\n"})
+        EXPECT_FALSE(parse(wrong, false, skipping)) << wrong;
+}
+
 struct scraped {
     std::string name;
     std::map<std::string, std::string> labels;
@@ -229,6 +246,53 @@ TEST(scrape_records, of_a_large_family_have_a_part_of_its_samples_each) {
     EXPECT_EQ(samples,
               (std::map<std::string, std::uint32_t>{{"big", 1000}, {"small", 1}, {"gap", 2}}));
     EXPECT_GT(parts["big"], 10);
+}
+
+TEST(scrape_records, have_no_value_that_json_lacks) {
+    const auto parsed = parse("a NaN\na +Inf\na -Inf\na 1.5\n");
+    const auto shown = [](const weir_value& sample) {
+        const std::span fields(sample.of.items, sample.count);
+        EXPECT_NE(fields[2].kind == WEIR_NULL, fields.back().kind == WEIR_NULL);
+        return fields[2].kind == WEIR_NULL ? text_of(fields.back()) + " " : "finite";
+    };
+    for (const bool by_family : {false, true}) {
+        scrape_records records(by_family, 900'000);
+        records.add(*parsed, {"t", "i", 5});
+        std::string all;
+        for (std::size_t index = 0; index < 4; ++index) {
+            all += shown(by_family ? records.records()[0].value.of.items[3].of.items[index]
+                                   : records.records()[index].value);
+        }
+        EXPECT_EQ(all, "NaN +Inf -Inf finite");
+    }
+    scrape_records numbers(false, 900'000, non_finite_style::number);
+    numbers.add(*parsed, {"t", "i", 5});
+    EXPECT_EQ(numbers.records()[0].value.count, 8U);
+    EXPECT_TRUE(std::isnan(numbers.records()[0].value.of.items[2].of.real));
+}
+
+TEST(scrape_records, have_a_timestamp_that_a_topic_accepts) {
+    const auto parsed = parse("a 1 4102444800000\na 1 -5\na 1 900\n");
+    scrape_records records(false, 900'000);
+    records.add(*parsed, {"t", "i", 1000});
+    for (std::size_t index = 0; index < 3; ++index) {
+        const auto& record = records.records()[index];
+        EXPECT_EQ(record.timestamp_ms, index < 2 ? 1000 : 900);
+        EXPECT_EQ(record.value.of.items[5].of.integer, parsed->samples[index].timestamp_ms);
+    }
+}
+
+TEST(prometheus_source, reports_an_invalid_line_and_delivers_the_others) {
+    http::stub_server server(
+        [](const http::stub_request&) { return http::stub_reply{.body = "a 1\nb{ 2\nc 3\n"}; });
+    source_task source({{"targets", server.url()}, {"interval", "100ms"}});
+    // A scrape can time out on a busy machine.
+    auto got = source.until_up(1);
+    for (int tries = 0; tries < 300 && got.size() == 1; ++tries)
+        got = source.until_up(1);
+    ASSERT_EQ(got.size(), 3U);
+    EXPECT_EQ(got[2].value, 1);
+    EXPECT_THAT(source.host.problem, HasSubstr("line 2: invalid label name"));
 }
 
 TEST(prometheus_source, gives_a_family_with_its_samples) {
