@@ -12,6 +12,12 @@ weir_library(weir_sql
   network_address.cpp functions/network.cpp functions/json_build.cpp functions/json_cast.cpp
   functions/csv_line.cpp functions/line_reader.cpp functions/log_time.cpp functions/syslog.cpp
   functions/url.cpp functions/web_log.cpp
-  COLD binder.cpp call_binding.cpp coercion.cpp function_table.cpp parser.cpp resolution.cpp
-  syntax.cpp tree_reader.cpp
+  toast_placeholder.cpp functions/text_variants.cpp
+  result_rows.cpp row_steps.cpp subquery.cpp functions/rows.cpp
+  functions/like.cpp functions/text_format.cpp functions/time_making.cpp date_format_reader.cpp
+  interval_reader.cpp match_search.cpp moment_reader.cpp number_format.cpp time_tokens.cpp zone.cpp
+  COLD regex_syntax.cpp column_caveats.cpp member_sample.cpp name_suggestion.cpp record_columns.cpp
+  binder.cpp call_binding.cpp coercion.cpp function_table.cpp parser.cpp resolution.cpp
+  syntax.cpp tree_reader.cpp condition_binding.cpp expression.cpp from_scope.cpp named_arguments.cpp
+  parse_tree.cpp result_binding.cpp select_binding.cpp select_reader.cpp set_function.cpp tokens.cpp
   LINK weir_base weir_column_types weir_converters ${PG_QUERY_LIBRARY} weir_regex OpenSSL::Crypto)

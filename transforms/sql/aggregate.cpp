@@ -7,13 +7,27 @@
 #include <unordered_set>
 
 #include "transforms/sql/decimal.hpp"
+#include "transforms/sql/json_value.hpp"
 #include "transforms/sql/resolution.hpp"
+#include "transforms/sql/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
-constexpr std::array<std::string_view, 10> names = {
-    "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "string_agg", "array_agg"};
+constexpr std::array<std::string_view, 14> names = {"count",
+                                                    "sum",
+                                                    "avg",
+                                                    "min",
+                                                    "max",
+                                                    "bool_and",
+                                                    "bool_or",
+                                                    "every",
+                                                    "string_agg",
+                                                    "array_agg",
+                                                    "jsonb_agg",
+                                                    "json_agg",
+                                                    "jsonb_object_agg",
+                                                    "json_object_agg"};
 
 class count_of : public accumulator {
   public:
@@ -125,10 +139,11 @@ class truth : public accumulator {
 
 class joined_text : public accumulator {
   public:
-    bool add(call_context&, const datum& value, const datum& separator) override {
-        if (has_any_ && !separator.is_null) text_ += separator.text();
+    bool add(call_context& in, const datum& value, const datum& separator) override {
+        const auto before = has_any_ && !separator.is_null ? separator.text() : "";
+        if (!check_text_size(in, text_.size() + before.size() + value.size)) return false;
         has_any_ = true;
-        text_ += value.text();
+        text_.append(before).append(value.text());
         return true;
     }
     bool finish(call_context& in, datum& result) const override {
@@ -145,7 +160,8 @@ class joined_text : public accumulator {
 class collected : public accumulator {
   public:
     explicit collected(type of) : type_(of) {}
-    bool add(call_context&, const datum& value, const datum&) override {
+    bool add(call_context& in, const datum& value, const datum&) override {
+        if (!check_array_size(in, items_.size() + 1)) return false;
         items_.push_back(copy_datum(value, type_, memory_));
         return true;
     }
@@ -158,6 +174,38 @@ class collected : public accumulator {
     type type_;
     connect::data::arena memory_;
     std::vector<datum> items_;
+};
+
+// An array of the values, or an object of the values as names and the second arguments.
+class collected_json : public accumulator {
+  public:
+    explicit collected_json(const aggregate_call& of) : type_(of.argument), is_object_(of.second) {}
+    bool add(call_context& in, const datum& value, const datum& second) override {
+        if (is_object_ && value.is_null) return in.fail("field name must not be null");
+        if (!check_text_size(in, memory_.used_bytes())) return false;
+        json made;
+        if (!to_json(in, type_, value, made)) return false;
+        keep(made, in);
+        if (is_object_) keep(second.is_null ? connect::data::make_null() : *second.json, in);
+        return true;
+    }
+    bool finish(call_context& in, datum& result) const override {
+        result = null_datum();
+        if (items_.empty()) return true;
+        const auto made =
+            is_object_ ? json_object(items_, in.memory) : connect::data::make_array(items_);
+        return check_json_size(in, items_, 1) && give_json(in, made, result);
+    }
+
+  private:
+    void keep(const json& of, call_context& in) {
+        items_.push_back(connect::data::deep_copy(sorted_json(of, in.memory), memory_));
+    }
+
+    type type_;
+    bool is_object_;
+    connect::data::arena memory_;
+    std::vector<json> items_;
 };
 
 class distinct : public accumulator {
@@ -186,6 +234,7 @@ std::unique_ptr<accumulator> make_plain(const aggregate_call& of) {
     if (of.name == "bool_and" || of.name == "every") return std::make_unique<truth>(true);
     if (of.name == "string_agg") return std::make_unique<joined_text>();
     if (of.name == "array_agg") return std::make_unique<collected>(of.argument);
+    if (of.name.starts_with("json")) return std::make_unique<collected_json>(of);
     const bool is_average = of.name == "avg";
     const bool is_real = of.argument.id == type_id::float4 || of.argument.id == type_id::float8;
     if (is_real) return std::make_unique<real_sum>(is_average);
@@ -217,9 +266,18 @@ std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view na
     } else if (name == "string_agg") {
         if (!is_coercible(argument, text_type)) return wrong();
         out.argument = out.result = text_type;
+        out.second = text_type;
+    } else if (name.starts_with("json")) {
+        out.result = {type_id::jsonb};
+        out.takes_nulls = true;
+        if (!name.contains("object")) return out;
+        if (argument.is_array || argument.id == type_id::jsonb) return wrong();
+        out.argument = text_type;
+        out.second = out.result;
     } else if (name == "array_agg") {
         if (argument.is_array) return wrong();
         out.result = out.argument.array();
+        out.takes_nulls = true;
     } else if (name == "sum" || name == "avg") {
         // Values of records may have a fraction.
         if (argument.id == type_id::dynamic) out.argument = out.result = {type_id::numeric};

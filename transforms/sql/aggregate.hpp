@@ -3,6 +3,7 @@
 
 #include <expected>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,6 +18,8 @@ struct aggregate_call {
     std::string name;
     type argument;  // what its argument has to become; not of count(*)
     type result;
+    std::optional<type> second = {};  // of string_agg and jsonb_object_agg
+    bool takes_nulls = false;
     bool is_star = false;
     bool is_distinct = false;
 };
@@ -26,8 +29,8 @@ std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view na
 class accumulator {
   public:
     virtual ~accumulator() = default;
-    // False: `in` has the error. `separator` of string_agg.
-    virtual bool add(call_context& in, const datum& value, const datum& separator) = 0;
+    // False: `in` has the error.
+    virtual bool add(call_context& in, const datum& value, const datum& second) = 0;
     virtual bool finish(call_context& in, datum& result) const = 0;
 };
 std::unique_ptr<accumulator> make_accumulator(const aggregate_call& of);

@@ -6,34 +6,12 @@
 
 #include "base/text/nearest_name.hpp"
 #include "base/text/numbers.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/program.hpp"
 #include "transforms/sql/resolution.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
 using node = syntax_node;
-
-expression make(expression_kind kind, type of, int at) {
-    expression out;
-    out.kind = kind;
-    out.type = of;
-    out.at = at;
-    return out;
-}
-
-expression constant(type of, int at, const datum& value) {
-    auto out = make(expression_kind::constant, of, at);
-    out.constant = value;
-    return out;
-}
-
-expression over(expression_kind kind, type of, int at, std::vector<expression> arguments) {
-    auto out = make(kind, of, at);
-    out.arguments = std::move(arguments);
-    return out;
-}
 
 // Sizes in nodes. They are doubles because the expanded size can exceed every integer type.
 struct tree_size {
@@ -58,10 +36,6 @@ tree_size size_of(const node& of) {
     }
     if (is_between && of.text.ends_with("SYMMETRIC")) out.expanded *= 2;
     return out;
-}
-
-bool is_quoted_literal(const expression& of) {
-    return of.type == unknown_type && !of.constant.is_null;
 }
 
 }  // namespace
@@ -134,6 +108,14 @@ result<expression> binder::bind_node(const node& of) {
             return bind_case(of);
         case node_kind::cast:
             return bind_cast(of);
+        case node_kind::collate:
+            return bind_collate(of);
+        case node_kind::named_argument:
+            return bind(of.arguments.front());
+        case node_kind::scalar_select:
+        case node_kind::array_select:
+        case node_kind::exists:
+            return names_.bind_subquery(of, of.at);
         case node_kind::field: {
             auto value = bind(of.arguments.front());
             return value ? bind_member(std::move(*value), of.text, of.at) : value;
@@ -171,42 +153,46 @@ result<expression> binder::bind_as(const node& of, type wanted, std::string_view
 // ---- values ------------------------------------------------------------------------------------
 
 result<expression> binder::bind_constant(const node& of) {
-    if (of.kind == node_kind::null) return constant(unknown_type, of.at, null_datum());
+    if (of.kind == node_kind::null) return constant_expression(unknown_type, of.at, null_datum());
     if (of.kind == node_kind::boolean)
-        return constant(boolean_type, of.at, boolean_datum(of.text == "true"));
+        return constant_expression(boolean_type, of.at, boolean_datum(of.text == "true"));
     const auto kept = memory_.copy(of.text);
-    if (of.kind == node_kind::string) return constant(unknown_type, of.at, text_datum(kept));
+    if (of.kind == node_kind::string)
+        return constant_expression(unknown_type, of.at, text_datum(kept));
     if (const auto number = base::parse_number<std::int64_t>(of.text)) {
         const bool is_small = of.kind == node_kind::integer;
-        return constant({is_small ? type_id::int4 : type_id::int8}, of.at, integer_datum(*number));
+        return constant_expression({is_small ? type_id::int4 : type_id::int8}, of.at,
+                                   integer_datum(*number));
     }
-    return coerce(constant(unknown_type, of.at, text_datum(kept)), {type_id::numeric},
+    return coerce(constant_expression(unknown_type, of.at, text_datum(kept)), {type_id::numeric},
                   cast_context::written);
 }
 
-result<expression> binder::bind_column(const node& of) {
-    const auto found = names_.find(of.names, of.at);
+expression binder::text_constant(std::string_view text, int at) {
+    return constant_expression(text_type, at, text_datum(memory_.copy(text)));
+}
+
+result<expression> binder::bind_column(const node& of, bool prefers_row) {
+    auto found = prefers_row ? names_.find_row(of.names, of.at) : names_.find(of.names, of.at);
     if (!found) return std::unexpected(found.error());
-    auto out = make(expression_kind::column, found->type, of.at);
-    out.index = found->index;
-    for (auto index = found->names_used; index < of.names.size(); ++index) {
-        auto inner = bind_member(std::move(out), of.names[index], of.at);
-        if (!inner) return inner;
-        out = std::move(*inner);
-    }
+    result<expression> out =
+        std::move(found->value)
+            .value_or(expression{
+                .kind = expression_kind::column, .type = found->type, .index = found->index});
+    out->at = of.at;
+    for (auto index = found->names_used; out && index < of.names.size(); ++index)
+        out = bind_member(std::move(*out), of.names[index], of.at);
     return out;
 }
 
-// a.b of a JSON value: what is in it keeps being a value of the record.
+// a.* in an expression is the object itself.
 result<expression> binder::bind_member(expression of, const std::string& name, int at) {
     const bool is_json = of.type.id == type_id::dynamic || of.type.id == type_id::jsonb;
     if (of.type.is_array || !is_json)
         return refuse(
             at, fmt::format("a value of type {} has no field \"{}\"", name_of(of.type), name));
-    expressions arguments;
-    arguments.push_back(std::move(of));
-    arguments.push_back(constant(text_type, at, text_datum(memory_.copy(name))));
-    return bind_call_of("(member)", at, std::move(arguments), false);
+    if (name == "*") return of;
+    return bind_call_of("(member)", at, list_of(std::move(of), text_constant(name, at)));
 }
 
 result<expression> binder::bind_subscript(const node& of) {
@@ -222,185 +208,20 @@ result<expression> binder::bind_subscript(const node& of) {
     for (auto& each : std::span(*arguments).subspan(1)) {
         const bool is_number = category_of(each.type) == type_category::number;
         if (!is_number && !is_slice && !value.is_array) continue;
+        if (is_jsonb && !each.is_type_guessed && !is_coercible(each.type, {type_id::int4}))
+            return refuse(each.at,
+                          fmt::format("subscript type {} is not supported", name_of(each.type)));
         auto index = coerce(std::move(each), {type_id::int4}, cast_context::assignment);
+        // The container decides whether the subscript of a jsonb is an index or a key.
+        if (index && is_jsonb) index = coerce(std::move(*index), text_type, cast_context::written);
         if (!index) return index;
         each = std::move(*index);
     }
     const auto* name = is_slice         ? "(slice)"
                        : value.is_array ? "(element)"
-                       : is_jsonb       ? "->"
+                       : is_jsonb       ? "jsonb_extract_path"
                                         : "(subscript)";
-    return bind_call_of(name, of.at, std::move(*arguments), is_jsonb);
-}
-
-// ---- conditions --------------------------------------------------------------------------------
-
-result<expression> binder::bind_logic(const node& of) {
-    const auto kind = of.kind == node_kind::logic_and  ? expression_kind::logic_and
-                      : of.kind == node_kind::logic_or ? expression_kind::logic_or
-                                                       : expression_kind::logic_not;
-    const std::string_view names[] = {"AND", "OR", "NOT"};
-    const auto name = names[static_cast<std::size_t>(kind) -
-                            static_cast<std::size_t>(expression_kind::logic_and)];
-    expressions arguments;
-    for (const auto& each : of.arguments) {
-        auto made = bind_as(each, boolean_type, fmt::format("argument of {}", name));
-        if (!made) return made;
-        arguments.push_back(std::move(*made));
-    }
-    return folded(over(kind, boolean_type, of.at, std::move(arguments)));
-}
-
-// IS [NOT] NULL, TRUE, FALSE, UNKNOWN: each is made of IS NULL, IS TRUE and NOT.
-result<expression> binder::bind_truth(const node& of) {
-    const auto one = [&](expression_kind kind, expression argument) {
-        expressions arguments;
-        arguments.push_back(std::move(argument));
-        return folded(over(kind, boolean_type, of.at, std::move(arguments)));
-    };
-    if (of.kind == node_kind::negated) {
-        auto made = bind(of.arguments.front());
-        return made ? one(expression_kind::logic_not, std::move(*made)) : made;
-    }
-    const bool is_null = of.kind == node_kind::is_null;
-    auto value = is_null ? bind(of.arguments.front())
-                         : bind_as(of.arguments.front(), boolean_type,
-                                   fmt::format("argument of IS {}", of.text));
-    if (!value) return value;
-    if (is_null || of.text == "UNKNOWN") return one(expression_kind::is_null, std::move(*value));
-    if (of.text == "FALSE") value = one(expression_kind::logic_not, std::move(*value));
-    return one(expression_kind::is_true, std::move(*value));
-}
-
-// a BETWEEN x AND y is a >= x AND a <= y; SYMMETRIC has either order.
-result<expression> binder::bind_between(const node& of) {
-    const auto compare = [&](const char* sign, std::size_t with) {
-        node out;
-        out.kind = node_kind::operation;
-        out.at = of.at;
-        out.text = sign;
-        out.arguments = {of.arguments.at(0), of.arguments.at(with)};
-        return out;
-    };
-    const auto within = [&](std::size_t low, std::size_t high) {
-        node out;
-        out.kind = node_kind::logic_and;
-        out.at = of.at;
-        out.arguments = {compare(">=", low), compare("<=", high)};
-        return out;
-    };
-    auto whole = within(1, 2);
-    if (of.text.ends_with("SYMMETRIC")) {
-        node either;
-        either.kind = node_kind::logic_or;
-        either.at = of.at;
-        either.arguments = {std::move(whole), within(2, 1)};
-        whole = std::move(either);
-    }
-    if (!of.text.starts_with("NOT")) return bind(whole);
-    node negated;
-    negated.kind = node_kind::logic_not;
-    negated.at = of.at;
-    negated.arguments.push_back(std::move(whole));
-    return bind(negated);
-}
-
-result<expression> binder::bind_in_list(const node& of) {
-    auto arguments = bind_all(of.arguments);
-    if (!arguments) return std::unexpected(arguments.error());
-    const auto types = types_of(*arguments);
-    auto common = common_type(types);
-    const bool is_open = std::ranges::any_of(*arguments, &expression::has_open_type);
-    if (!common)
-        return refuse_types(
-            {of.at, "the items of IN are of types that cannot be compared with each other"},
-            common_type(open_types_of(*arguments)).has_value());
-    if (common->is_dynamic() && std::ranges::any_of(*arguments, is_quoted_literal))
-        common = text_type;
-    const type both[] = {*common, *common};
-    auto equal = resolve_call("=", both, true);
-    if (!equal) return refuse(of.at, equal.error());
-    for (std::size_t index = 0; index < arguments->size(); ++index) {
-        auto fitting = coerce(std::move((*arguments)[index]), equal->arguments.front(),
-                              cast_context::implicit);
-        if (!fitting) return refuse_types(fitting.error(), is_open);
-        (*arguments)[index] = std::move(*fitting);
-    }
-    auto out = over(expression_kind::in_list, boolean_type, of.at, std::move(*arguments));
-    out.function = equal->of;
-    out = folded(std::move(out));
-    if (of.text != "<>") return out;
-    expressions negated;
-    negated.push_back(std::move(out));
-    return folded(over(expression_kind::logic_not, boolean_type, of.at, std::move(negated)));
-}
-
-result<expression> binder::bind_any_of(const node& of) {
-    auto arguments = bind_all(of.arguments);
-    if (!arguments) return std::unexpected(arguments.error());
-    auto& value = (*arguments)[0];
-    auto& array = (*arguments)[1];
-    const bool is_open = value.is_type_guessed || array.is_type_guessed;
-    if (!array.type.is_array && !array.type.is_dynamic()) {
-        // A quoted array.
-        const auto item = common_type(std::span(&value.type, 1)).value_or(text_type);
-        const bool is_dynamic = item.id == type_id::dynamic;
-        auto made = coerce(std::move(array), (is_dynamic ? text_type : item).array(),
-                           cast_context::implicit);
-        if (!made)
-            return refuse_types({of.at, "op ANY/ALL needs an array on its right side"}, is_open);
-        array = std::move(*made);
-    }
-    const type both[] = {value.type, array.type.element()};
-    auto found = resolve_call(of.text == "!=" ? "<>" : of.text, both, true);
-    if (!found) return refuse_types({of.at, found.error()}, is_open);
-    if (found->arguments[1].is_array) return refuse(of.at, "nested arrays are not supported");
-    if (found->result != boolean_type)
-        return refuse(of.at, "op ANY/ALL needs an operator that gives a boolean");
-    auto left = coerce(std::move(value), found->arguments[0], cast_context::implicit);
-    if (!left) return left;
-    auto right = coerce(std::move(array), found->arguments[1].array(), cast_context::implicit);
-    if (!right) return right;
-    expressions both_sides;
-    both_sides.push_back(std::move(*left));
-    both_sides.push_back(std::move(*right));
-    auto out = over(expression_kind::any_of, boolean_type, of.at, std::move(both_sides));
-    out.function = found->of;
-    out.is_all = of.kind == node_kind::all_of;
-    return folded(std::move(out));
-}
-
-// IS DISTINCT FROM and NULLIF compare by =.
-result<expression> binder::bind_equality(const node& of) {
-    auto arguments = bind_all(of.arguments);
-    if (!arguments) return std::unexpected(arguments.error());
-    auto first = arguments->front();
-    auto equal = bind_call_of("=", of.at, *arguments, true);
-    if (!equal) return equal;
-    auto found = resolve_call("=", types_of(*arguments), true);
-    if (!found) return refuse(of.at, found.error());
-    expressions sides;
-    const bool is_null_if = of.kind == node_kind::null_if;
-    if (is_null_if) {
-        if (first.type == unknown_type) {
-            auto text = coerce(std::move(first), text_type, cast_context::implicit);
-            if (!text) return text;
-            first = std::move(*text);
-        }
-        sides.push_back(std::move(first));
-    }
-    for (std::size_t index = 0; index < arguments->size(); ++index) {
-        auto side =
-            coerce(std::move((*arguments)[index]), found->arguments[index], cast_context::implicit);
-        if (!side) return side;
-        sides.push_back(std::move(*side));
-    }
-    const auto type = is_null_if ? sides.front().type : boolean_type;
-    auto out = over(is_null_if ? expression_kind::null_if : expression_kind::is_distinct, type,
-                    of.at, std::move(sides));
-    out.is_type_guessed = is_null_if && out.arguments.front().has_open_type();
-    out.function = found->of;
-    return folded(std::move(out));
+    return bind_call_of(name, of.at, std::move(*arguments));
 }
 
 // ---- values of one type ------------------------------------------------------------------------
@@ -423,7 +244,7 @@ result<expression> binder::with_common_type(expression_kind kind, int at, expres
         if (!fitting) return refuse_types(fitting.error(), is_open);
         each = std::move(*fitting);
     }
-    auto out = over(kind, *common, at, std::move(of));
+    auto out = expression_over(kind, *common, at, std::move(of));
     out.is_type_guessed = is_open;
     return out;
 }
@@ -453,24 +274,19 @@ result<expression> binder::bind_case(const node& of) {
     std::size_t index = of.has_value ? 1 : 0;
     const auto end = of.arguments.size() - (of.has_else ? 1 : 0);
     for (; index < end; index += 2) {
-        node condition = of.arguments[index];
-        if (of.has_value) {
-            node equal;
-            equal.kind = node_kind::operation;
-            equal.at = condition.at;
-            equal.text = "=";
-            equal.arguments = {of.arguments.front(), std::move(condition)};
-            condition = std::move(equal);
-        }
-        auto when = bind_as(condition, boolean_type, "argument of CASE/WHEN");
+        const auto& condition = of.arguments[index];
+        auto when = of.has_value
+                        ? bind_comparison("=", of.arguments.front(), condition, condition.at)
+                        : bind_as(condition, boolean_type, "argument of CASE/WHEN");
         if (!when) return when;
         conditions.push_back(std::move(*when));
         auto then = bind(of.arguments[index + 1]);
         if (!then) return then;
         results.push_back(std::move(*then));
     }
-    auto otherwise = of.has_else ? bind(of.arguments.back())
-                                 : result<expression>(constant(unknown_type, of.at, null_datum()));
+    auto otherwise =
+        of.has_else ? bind(of.arguments.back())
+                    : result<expression>(constant_expression(unknown_type, of.at, null_datum()));
     if (!otherwise) return otherwise;
     results.push_back(std::move(*otherwise));
     auto out = with_common_type(expression_kind::case_when, of.at, std::move(results), "CASE");

@@ -6,6 +6,7 @@
 #include "transforms/sql/binder.hpp"
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/sql/parser.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/resolution.hpp"
 
@@ -45,21 +46,6 @@ bool reads_clock(const expression& of, const datum& value, connect::data::arena&
     return later && later->integer != value.integer;
 }
 
-// The unit in INTERVAL '5' MINUTE, which the grammar passes as a bit. Empty for any other cast.
-std::string_view written_unit(const syntax_node& cast, type to) {
-    const auto& count = cast.arguments.front();
-    if (to != type{type_id::interval} || cast.into.modifiers.size() != 1) return {};
-    if (count.kind != node_kind::string ||
-        count.text.find_first_not_of("-0123456789") != count.text.npos)
-        return {};
-    constexpr std::pair<int, std::string_view> units[] = {
-        {1, "month"}, {2, "year"}, {3, "day"}, {10, "hour"}, {11, "minute"}, {12, "second"}};
-    for (const auto& [bit, name] : units) {
-        if (cast.into.modifiers.front() == 1 << bit) return name;
-    }
-    return {};
-}
-
 }  // namespace
 
 expression binder::folded(expression of) {
@@ -70,10 +56,7 @@ expression binder::folded(expression of) {
     of.fails = std::ranges::any_of(of.arguments, &expression::fails);
     const bool is_strict = of.kind == expression_kind::call && of.function->is_strict;
     if (is_strict && !of.fails && std::ranges::any_of(of.arguments, is_null)) {
-        expression out;
-        out.type = of.type;
-        out.at = of.at;
-        return out;
+        return constant_expression(of.type, of.at, null_datum());
     }
     for (const auto& each : of.arguments) {
         if (!each.is_constant()) return of;
@@ -86,10 +69,8 @@ expression binder::folded(expression of) {
         return of;
     }
     if (reads_clock(of, *value, memory_)) return of;
-    expression out;
-    out.type = of.type;
-    out.at = of.at;
-    out.constant = *value;
+    auto out = constant_expression(of.type, of.at, *value);
+    out.members = of.members;
     return out;
 }
 
@@ -117,53 +98,107 @@ result<expression> binder::coerce(expression of, type to, cast_context context) 
     const auto value = program(made).run({}, {.memory = memory_});
     if (!value) return refuse(made.at, value.error());
     if (reads_clock(made, *value, memory_)) return made;
-    expression out;
-    out.type = to;
-    out.at = made.at;
-    out.constant = *value;
-    return out;
+    return constant_expression(to, made.at, *value);
 }
 
 result<expression> binder::bind_cast(const syntax_node& of) {
     const auto to = type_of(of.into);
     if (!to) return std::unexpected(to.error());
     const auto& argument = of.arguments.front();
-    if (const auto unit = written_unit(of, *to); !unit.empty()) {
-        auto literal = argument;
-        literal.text.append(" ").append(unit);
-        return bind_as(literal, *to, "INTERVAL");
-    }
     const bool is_empty_array = argument.kind == node_kind::array && argument.arguments.empty();
-    if (is_empty_array && to->is_array) {
-        expression out;
-        out.type = *to;
-        out.at = of.at;
-        out.constant = array_datum({});
-        return out;
-    }
+    if (is_empty_array && to->is_array) return constant_expression(*to, of.at, array_datum({}));
     auto value = bind(argument);
     if (!value) return value;
-    if (value->type.is_dynamic() && *to == type{type_id::jsonb})
-        value = folded(cast_to(std::move(*value), *to, functions_named("(document)").front().run));
-    auto out = coerce(std::move(*value), *to, cast_context::written);
-    if (out) out->is_type_guessed = false;
-    if (!out || of.into.modifiers.empty()) return out;
-    const auto* modifier = find_modifier(to->id, of.into.modifiers.size());
-    if (modifier == nullptr || to->is_array)
-        return refuse(of.into.at, fmt::format("type {} takes no such modifier", name_of(*to)));
-    expression call;
-    call.kind = expression_kind::call;
-    call.type = *to;
-    call.at = of.at;
-    call.function = modifier;
-    call.arguments.push_back(std::move(*out));
-    for (const auto each : of.into.modifiers) {
-        expression number;
-        number.type = {type_id::int4};
-        number.constant = integer_datum(each);
-        call.arguments.push_back(std::move(number));
+    if (value->is_row && *to != type{type_id::jsonb})
+        return refuse(argument.at, fmt::format("cannot cast a whole row to {}; use to_jsonb() "
+                                               "first, or write table.column",
+                                               name_of(*to)));
+    return of.is_try ? bind_try_cast(std::move(*value), of.into, false)
+                     : convert(std::move(*value), of.into);
+}
+
+result<expression> binder::convert(expression of, const written_type& into, bool is_input) {
+    const auto to = type_of(into);
+    if (!to) return std::unexpected(to.error());
+    const auto from = of.type;
+    const int at = of.at;
+    const auto number = [&](int value) {
+        return constant_expression({type_id::int4}, into.at, integer_datum(value));
+    };
+    const bool has_modifiers = !into.modifiers.empty();
+    result<expression> out = std::move(of);
+    if (from.is_dynamic() && *to == type{type_id::jsonb}) {
+        out = folded(cast_to(std::move(*out), *to, functions_named("(document)").front().run));
+    } else if (has_modifiers && is_input && *to == text_type) {
+        out = bind_call_of("(fitting text)", at,
+                           list_of(std::move(*out), number(into.modifiers.front())));
+    } else if (has_modifiers && from == unknown_type && *to == type{type_id::interval}) {
+        // In INTERVAL '5' MINUTE, the fields decide how the literal is read.
+        out = bind_call_of("(text to interval)", at,
+                           list_of(std::move(*out), number(into.modifiers.front())));
+        if (out && out->fails) return refuse(at, program(*out).run({}, {memory_}).error());
     }
+    if (out) out = coerce(std::move(*out), *to, cast_context::written);
+    if (!out) return out;
+    out->is_type_guessed = false;
+    out->type = collated_like(out->type, from);
+    if (!has_modifiers) return out;
+    const auto* modifier = find_modifier(to->id, into.modifiers.size());
+    if (modifier == nullptr || to->is_array)
+        return refuse(into.at, fmt::format("type {} takes no such modifier", name_of(*to)));
+    const auto is = out->type;
+    auto call = expression_over(expression_kind::call, is, at, list_of(std::move(*out)));
+    call.function = modifier;
+    std::ranges::transform(into.modifiers, std::back_inserter(call.arguments), number);
     return folded(std::move(call));
+}
+
+// Only the conversion may fail in silence: an error of the value itself remains an error. With
+// `is_test`, the result is whether the conversion succeeds.
+result<expression> binder::bind_try_cast(expression of, const written_type& into, bool is_test) {
+    if (of.type == unknown_type) of.type = text_type;
+    const int at = of.at;
+    auto conversion = convert({.kind = expression_kind::column,
+                               .type = of.type,
+                               .at = at,
+                               .is_type_guessed = of.is_type_guessed},
+                              into, is_test);
+    if (!conversion) return conversion;
+    if (is_test)
+        conversion = negation(expression_over(expression_kind::is_null, boolean_type, at,
+                                              list_of(std::move(*conversion))),
+                              at);
+    const auto is = conversion->type;
+    auto out = expression_over(expression_kind::attempt, is, at,
+                               list_of(std::move(of), std::move(*conversion)));
+    if (is_test) out.constant = boolean_datum(false);
+    return out;
+}
+
+// pg_input_is_valid(text, 'type')
+result<expression> binder::bind_input_test(const syntax_node& of) {
+    if (of.arguments.size() != 2 || of.arguments[1].kind != node_kind::string)
+        return refuse(of.at, "pg_input_is_valid takes a text and a type's name in quotes");
+    const auto& name = of.arguments[1];
+    auto cast = parse_expression("CAST(NULL AS " + name.text + ")");
+    if (!cast || cast->kind != node_kind::cast || cast->arguments[0].kind != node_kind::null)
+        return refuse(name.at, fmt::format("invalid type name \"{}\"", name.text));
+    cast->into.at = name.at;
+    auto text = bind_as(of.arguments[0], text_type, "argument of pg_input_is_valid");
+    return text ? bind_try_cast(std::move(*text), cast->into, true) : text;
+}
+
+// Text is always compared by its bytes. Saying so ends the warnings about a column's collation.
+result<expression> binder::bind_collate(const syntax_node& of) {
+    auto out = bind(of.arguments.front());
+    if (!out || out->type == unknown_type) return out;
+    if (out->type.is_dynamic()) return coerce(std::move(*out), text_type, cast_context::implicit);
+    if (category_of(out->type.element()) != type_category::text || out->type.id == type_id::label)
+        return refuse_types(
+            {of.at, fmt::format("collations are not supported by type {}", name_of(out->type))},
+            out->has_open_type());
+    out->type = {out->type.id, out->type.is_array};
+    return out;
 }
 
 }  // namespace weir::transforms::sql

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "transforms/sql/datum.hpp"
@@ -12,11 +13,14 @@
 
 namespace weir::transforms::sql {
 
+class derived_value;
+
 enum class expression_kind : std::uint8_t {
     constant,
     column,  // index: of the row
-    call,    // of `function`
-    cast,    // by `run`; null: the datum stays
+    derived,
+    call,  // of `function`
+    cast,  // by `run`; null: the datum stays
     logic_and,
     logic_or,
     logic_not,
@@ -28,7 +32,9 @@ enum class expression_kind : std::uint8_t {
     null_if,    // by `function`, which is =, over arguments 1 and 2; the result is argument 0
     any_of,     // by `function`: a value and an array; is_all: for all of them
     in_list,    // by `function`: a value and the items
-    array
+    array,
+    // Argument 1 over a row that holds only argument 0. If argument 1 fails, `constant`.
+    attempt
 };
 
 struct expression {
@@ -43,10 +49,28 @@ struct expression {
     bool fails = false;  // whatever the row is
     // The type follows from a guess about a dynamic value, as numeric does in `a - b`.
     bool is_type_guessed = false;
+    bool is_row = false;  // a whole row, written as the name of its table
     std::vector<expression> arguments;
+    std::shared_ptr<derived_value> derived;
+    std::span<const datum> members;  // all names that this object can have; empty: not known
 
     bool has_open_type() const { return is_type_guessed || type.id == type_id::dynamic; }
     bool is_constant() const { return kind == expression_kind::constant; }
+    // A constant text that is not null.
+    bool is_literal_text() const {
+        return is_constant() && !constant.is_null && (type == unknown_type || type == text_type);
+    }
 };
+
+expression constant_expression(type is, int at, const datum& value);
+expression derived_expression(type is, int at, std::shared_ptr<derived_value> value);
+expression expression_over(expression_kind kind, type is, int at,
+                           std::vector<expression> arguments);
+// An initializer list would copy the trees.
+std::vector<expression> list_of(expression&& only);
+std::vector<expression> list_of(expression&& first, expression&& second);
+
+// The columns of the row that they read, also through derived values; in order, each once.
+std::vector<std::uint32_t> columns_read(std::span<const expression> of);
 
 }  // namespace weir::transforms::sql

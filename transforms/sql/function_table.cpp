@@ -17,13 +17,15 @@ struct all_functions {
     std::array<std::array<const cast*, type_count>, type_count> casts = {};  // from, to
 
     all_functions() {
-        for (const auto table :
-             {logic_functions,      number_functions,    real_functions,     numeric_functions,
-              text_functions,       bytes_functions,     pattern_functions,  time_functions,
-              time_parts_functions, time_text_functions, json_functions,     array_functions,
-              json_build_functions, json_cast_functions, log_line_functions, csv_line_functions,
-              syslog_functions,     web_log_functions,   url_functions,      network_functions,
-              number_text_functions}) {
+        for (const auto table : {logic_functions,       text_variant_functions, number_functions,
+                                 real_functions,        numeric_functions,      text_functions,
+                                 bytes_functions,       pattern_functions,      time_functions,
+                                 time_parts_functions,  time_text_functions,    json_functions,
+                                 array_functions,       json_build_functions,   json_cast_functions,
+                                 log_line_functions,    csv_line_functions,     syslog_functions,
+                                 web_log_functions,     url_functions,          rows_functions,
+                                 network_functions,     number_text_functions,  like_functions,
+                                 text_format_functions, time_making_functions}) {
             const auto rows = table();
             by_name.insert(by_name.end(), rows.begin(), rows.end());
         }
@@ -32,9 +34,9 @@ struct all_functions {
             if (names.empty() || names.back() != each.name) names.push_back(each.name);
         }
         for (const auto table :
-             {logic_casts, number_casts, real_casts, numeric_casts, text_casts, bytes_casts,
-              pattern_casts, time_casts, time_parts_casts, time_text_casts, json_casts, array_casts,
-              network_casts, number_text_casts}) {
+             {logic_casts, text_variant_casts, number_casts, real_casts, numeric_casts, text_casts,
+              bytes_casts, pattern_casts, time_casts, time_parts_casts, time_text_casts, json_casts,
+              array_casts, network_casts, number_text_casts}) {
             for (const auto& each : table())
                 casts[std::to_underlying(each.from)][std::to_underlying(each.to)] = &each;
         }

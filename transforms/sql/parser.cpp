@@ -3,6 +3,7 @@
 #include <pg_query.h>
 
 #include <algorithm>
+#include <array>
 
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/tree_reader.hpp"
@@ -12,12 +13,13 @@ namespace {
 
 constexpr std::size_t text_size_max = 1 << 20;
 
-struct parsed_tree {
-    PgQueryParseResult of;
-    explicit parsed_tree(const std::string& text) : of(pg_query_parse(text.c_str())) {}
-    ~parsed_tree() { pg_query_free_parse_result(of); }
-    parsed_tree(const parsed_tree&) = delete;
-    parsed_tree& operator=(const parsed_tree&) = delete;
+template <auto Call, auto Free>
+struct library_result {
+    decltype(Call("")) of;
+    explicit library_result(const std::string& text) : of(Call(text.c_str())) {}
+    ~library_result() { Free(of); }
+    library_result(const library_result&) = delete;
+    library_result& operator=(const library_result&) = delete;
 };
 
 // Postgres counts characters from 1.
@@ -26,16 +28,91 @@ int byte_of(const std::string& text, int character) {
     return static_cast<int>(byte_of_character(text, static_cast<std::size_t>(character - 1)));
 }
 
+std::uint32_t take_varint(std::string_view& rest) {
+    std::uint64_t out = 0;
+    for (unsigned shift = 0; !rest.empty() && shift < 64; shift += 7) {
+        const auto byte = static_cast<unsigned char>(rest.front());
+        rest.remove_prefix(1);
+        out |= std::uint64_t{byte & 0x7fU} << shift;
+        if (byte < 0x80) break;
+    }
+    return static_cast<std::uint32_t>(out);
+}
+
+// `message` is a ScanToken of pg_query.proto, whose fields are all numbers.
+void add_token(std::string_view message, std::string_view text, std::vector<token>& into) {
+    enum field : std::uint8_t { start = 1, end = 2, code = 4, keyword = 5, count = 6 };
+    enum token_code : std::uint16_t {
+        name = 258,
+        unicode_name = 259,
+        first_constant = 260,
+        other_operator = 265,
+        last_constant = 267,
+        line_comment = 275,
+        block_comment = 276
+    };
+    std::array<std::uint32_t, count> fields = {};
+    while (!message.empty()) {
+        const auto number = take_varint(message) >> 3;
+        fields[number < count ? number : 0] = take_varint(message);
+    }
+    const auto is = fields[code];
+    if (is == line_comment || is == block_comment || fields[start] > text.size()) return;
+    token out{.at = static_cast<int>(fields[start]),
+              .text = text.substr(fields[start], fields[end] - fields[start])};
+    if (is >= first_constant && is <= last_constant && is != other_operator)
+        out.kind = token_kind::constant;
+    if (is == name || is == unicode_name) out.kind = token_kind::name;
+    if (fields[keyword] != 0) out.kind = token_kind::keyword;
+    into.push_back(out);
+}
+
+// Without comments.
+result<std::vector<token>> tokens_of(const std::string& text) {
+    constexpr std::uint32_t token_field = 2;
+    const library_result<pg_query_scan, pg_query_free_scan_result> scanned(text);
+    if (const auto* error = scanned.of.error)
+        return refuse(byte_of(text, error->cursorpos), error->message);
+    std::vector<token> out;
+    for (std::string_view rest(scanned.of.pbuf.data, scanned.of.pbuf.len); !rest.empty();) {
+        const auto field = take_varint(rest) >> 3;
+        const auto size = take_varint(rest);
+        if (field != token_field) continue;
+        const auto message = rest.substr(0, size);
+        add_token(message, text, out);
+        rest.remove_prefix(message.size());
+    }
+    return out;
+}
+
+result<std::vector<select_statement>> read_statements(const parsed_text& text) {
+    if (text.parts.empty()) return refuse(-1, "the statement is not valid UTF-8");
+    std::vector<select_statement> out;
+    for (const auto& each : text.parts.back()["stmts"].items()) {
+        const auto begin = static_cast<int>(each["stmt_location"].integer().value_or(0));
+        auto made = tree_reader(text, begin).statement(each["stmt"]);
+        if (!made) return std::unexpected(made.error());
+        out.push_back(std::move(*made));
+    }
+    return out;
+}
+
 }  // namespace
 
 result<std::vector<select_statement>> parse(const std::string& text) {
     if (text.size() > text_size_max) return refuse(-1, "the statement exceeds 1 MiB");
     if (const auto zero = text.find('\0'); zero != std::string::npos)
         return refuse(static_cast<int>(zero), "the statement contains U+0000");
-    const parsed_tree parsed(text);
-    if (parsed.of.error != nullptr)
-        return refuse(byte_of(text, parsed.of.error->cursorpos), parsed.of.error->message);
-    return read_tree(parsed.of.parse_tree, text);
+    const auto tokens = tokens_of(text);
+    if (!tokens) return std::unexpected(tokens.error());
+    if (const auto fits = check_nesting(*tokens); !fits) return std::unexpected(fits.error());
+    auto rewritten = text;
+    const auto try_casts = replace_try_casts(*tokens, rewritten);
+    const library_result<pg_query_parse, pg_query_free_parse_result> parsed(rewritten);
+    if (const auto* error = parsed.of.error)
+        return refuse(byte_of(text, error->cursorpos), error->message);
+    const auto parts = parse_in_parts(parsed.of.parse_tree);
+    return read_statements({text, *tokens, try_casts, parts});
 }
 
 result<syntax_node> parse_expression(const std::string& text) {

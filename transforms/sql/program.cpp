@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/decimal.hpp"
+#include "transforms/sql/derived_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -27,7 +28,7 @@ std::uint8_t orders_of(std::string_view name) {
 }  // namespace
 
 program::program(const expression& of) {
-    compile(of, 0);
+    compile_passed(of, 0);
 }
 
 program::step& program::add(step_kind kind, std::uint32_t into) {
@@ -51,6 +52,17 @@ void program::compile(const expression& of, std::uint32_t into) {
             return;
         case kind::column:
             add(step_kind::load_column, into).other = of.index;
+            steps_.back().is_strict = true;
+            return;
+        case kind::derived:
+            add(step_kind::load_derived, into).other = static_cast<std::uint32_t>(derived_.size());
+            derived_.push_back(of.derived);
+            return;
+        case kind::attempt:
+            return compile_attempt(of, into);
+        case kind::is_null:
+            compile_passed(of.arguments.front(), into);
+            add(step_kind::test_null, into);
             return;
         case kind::logic_and:
         case kind::logic_or:
@@ -63,6 +75,21 @@ void program::compile(const expression& of, std::uint32_t into) {
         default:
             if (!compile_shortcut(of, into)) compile_call(of, into);
     }
+}
+
+// For a value that nothing is computed from, so that it may be an unchanged one.
+void program::compile_passed(const expression& of, std::uint32_t into) {
+    compile(of, into);
+    if (of.kind == expression_kind::column) steps_.back().is_strict = false;
+}
+
+void program::compile_attempt(const expression& of, std::uint32_t into) {
+    compile(of.arguments[0], into);
+    auto& made = add(step_kind::attempt, into);
+    made.other = static_cast<std::uint32_t>(attempts_.size());
+    attempts_.emplace_back(of.arguments[1]);
+    made.constant = static_cast<std::uint32_t>(constants_.size());
+    constants_.push_back(of.constant);
 }
 
 // Most filters compare a dynamic value with a string or an integer. One step does that when the
@@ -104,9 +131,6 @@ void program::compile_call(const expression& of, std::uint32_t into) {
             return;
         case kind::logic_not:
             add(step_kind::negate, into);
-            return;
-        case kind::is_null:
-            add(step_kind::test_null, into);
             return;
         case kind::is_true:
             add(step_kind::test_true, into);
@@ -278,6 +302,14 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
     return true;
 }
 
+void program::attempt(const step& of, call_context& in) {
+    auto& slot = slots_[of.into];
+    if (slot.is_null) return;
+    slot = attempts_[of.other]
+               .run({&slot, 1}, {.memory = in.memory, .now_us = in.now_us})
+               .value_or(constants_[of.constant]);
+}
+
 [[gnu::always_inline]] inline bool program::try_shortcut(const step& of) {
     auto& slot = slots_[of.into];
     if (slot.is_null) return true;
@@ -328,6 +360,13 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
             break;
         case step_kind::load_column:
             into = row[of.other];
+            if (into.is_unchanged() && of.is_strict) [[unlikely]]
+                return in.fail(into.unchanged->error);
+            break;
+        case step_kind::load_derived:
+            return derived_[of.other]->load(row, in, into);
+        case step_kind::attempt:
+            attempt(of, in);
             break;
         case step_kind::copy:
             into = slots[of.other];
@@ -342,7 +381,7 @@ bool program::test_distinct(const step& of, call_context& in, datum* slots) {
             if (!into.is_null) into.integer = into.integer == 0 ? 1 : 0;
             break;
         case step_kind::test_null:
-            into = boolean_datum(into.is_null);
+            into = boolean_datum(into.is_null && !into.is_unchanged());
             break;
         case step_kind::test_true:
             into = boolean_datum(into.is_true());

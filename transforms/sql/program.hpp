@@ -33,6 +33,7 @@ class program {
     enum class step_kind : std::uint8_t {
         load_constant,
         load_column,
+        load_derived,
         copy,  // from slot `other`
         call,
         cast,
@@ -44,6 +45,7 @@ class program {
         logic_or,
         make_array,
         call_for_items,  // any_of
+        attempt,
         // From here on: to step `other`.
         jump,
         jump_if_false,
@@ -56,7 +58,7 @@ class program {
     };
     struct step {
         step_kind kind = step_kind::copy;
-        bool is_strict = false;
+        bool is_strict = false;  // of load_column: an unchanged value is an error
         bool is_all = false;
         std::uint8_t orders = 0;  // of a shortcut: bits for less, equal and greater that give true
         std::uint32_t count = 0;  // of arguments: slots from `into` on
@@ -64,10 +66,12 @@ class program {
         std::uint32_t other = 0;  // constant, column, slot, step, or what a call keeps
         call_function run = nullptr;
         std::uint32_t types = 0;     // of the arguments; then of the result
-        std::uint32_t constant = 0;  // of a shortcut
+        std::uint32_t constant = 0;  // of a shortcut or an attempt
     };
 
     void compile(const expression& of, std::uint32_t into);
+    void compile_passed(const expression& of, std::uint32_t into);
+    void compile_attempt(const expression& of, std::uint32_t into);
     void compile_call(const expression& of, std::uint32_t into);
     bool compile_shortcut(const expression& of, std::uint32_t into);
     void compile_choice(const expression& of, std::uint32_t into);
@@ -79,6 +83,7 @@ class program {
     bool call(const step& of, call_context& in, datum* slots);
     bool call_for_items(const step& of, call_context& in, datum* slots);
     bool test_distinct(const step& of, call_context& in, datum* slots);
+    void attempt(const step& of, call_context& in);
     bool try_shortcut(const step& of);
     bool is_taken(const step& jump);
     bool carry_out(const step& of, call_context& in, std::span<const datum> row);
@@ -88,6 +93,8 @@ class program {
     std::vector<type> types_;
     std::vector<datum> slots_;
     std::vector<std::unique_ptr<call_memory>> kept_;
+    std::vector<std::shared_ptr<derived_value>> derived_;
+    std::vector<program> attempts_;
 };
 
 }  // namespace weir::transforms::sql

@@ -13,21 +13,16 @@
 
 #include "transforms/sql/problem.hpp"
 #include "transforms/sql/record_row.hpp"
+#include "transforms/sql/result_column.hpp"
 #include "transforms/sql/syntax.hpp"
 
 namespace weir::transforms::sql {
 
 class query {
   public:
-    struct column {
-        std::string name;
-        type is;
-        bool is_all = false;  // *: all members of the record
-    };
+    using column = result_column;
     // Given a row, which lives for the call. False: no more are wanted.
     using row_function = std::function<bool(std::span<const datum>)>;
-    // What rows may take up in memory while they wait for the end.
-    static constexpr std::size_t bytes_max = std::size_t{1} << 30;
 
     // `now_us` is what now() gives.
     static result<std::unique_ptr<query>> prepare(select_statement of, std::int64_t now_us,

@@ -1,20 +1,25 @@
-// scope: what names in a statement may mean. Pure.
+// scope: what the names in an expression mean. Pure.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 
+#include "transforms/sql/expression.hpp"
 #include "transforms/sql/problem.hpp"
-#include "transforms/sql/type.hpp"
 
 namespace weir::transforms::sql {
+
+struct syntax_node;
 
 struct found_column {
     std::uint32_t index = 0;  // of the row that a program is given
     struct type type;
     // What is left of the name, a.b.c: members within a JSON value.
     std::size_t names_used = 1;
+    std::optional<expression> value = {};  // replaces `index` and `type`
+    bool is_outer = false;                 // it belongs to a select around this subquery
 };
 
 class scope {
@@ -22,6 +27,15 @@ class scope {
     virtual ~scope() = default;
     // The error says what there is instead.
     virtual result<found_column> find(std::span<const std::string> names, int at) = 0;
+    // The same where a whole row is expected, as in to_jsonb(users).
+    virtual result<found_column> find_row(std::span<const std::string> names, int at) {
+        return find(names, at);
+    }
+    virtual result<expression> bind_subquery(const syntax_node&, int at) {
+        return refuse(at, "a subquery is not supported");
+    }
+    // Sees the arguments of each function, operator and sort before they are converted.
+    virtual void note_call(std::string_view, std::span<const expression>) {}
 };
 
 }  // namespace weir::transforms::sql

@@ -7,13 +7,14 @@
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/json_value.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/sql/text_variants.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
 bool is_text_like(type_id id) {
     return id == type_id::text || id == type_id::unknown || id == type_id::bytea ||
-           id == type_id::uuid;
+           id == type_id::uuid || id == type_id::inet || id == type_id::cidr || is_text_variant(id);
 }
 bool is_json(type_id id) {
     return id == type_id::jsonb || id == type_id::dynamic;
@@ -80,7 +81,12 @@ void stored_value::set(const datum& of, type is) {
         text.copy(bytes, text.size());
         if (inner != nullptr) made[0] = *inner;
         made[0].of.data = bytes;
-        value_ = inner != nullptr ? json_datum(made[0]) : text_datum({bytes, text.size()});
+        value_ = of;
+        if (inner != nullptr) {
+            value_.json = made.get();
+        } else {
+            value_.data = bytes;
+        }
         small_ = std::move(made);
         return;
     }
@@ -98,10 +104,11 @@ void append_identity(const datum& of, type is, connect::data::arena& memory, std
             append_identity(each, is.element(), memory, to);
         return;
     }
+    if (is_text_variant(is.id)) return append_sized(variant_identity(of.text(), is.id), to);
     if (is_text_like(is.id)) return append_sized(of.text(), to);
     if (is_json(is.id)) {
         std::string text;
-        append_json(sorted_json(*of.json, memory), text);
+        append_json(sorted_json(*of.json, memory), text, json_blanks::canonical);
         return append_sized(text, to);
     }
     if (is.id == type_id::numeric)
@@ -129,6 +136,7 @@ int order_of(const datum& left, const datum& right, type is, connect::data::aren
         }
         return order(left.size, right.size);
     }
+    if (is_text_variant(is.id)) return order_of_variants(left, right, is.id);
     if (is_text_like(is.id)) return order(left.text(), right.text());
     if (is_json(is.id))
         return order_of_json(sorted_json(*left.json, memory), sorted_json(*right.json, memory),

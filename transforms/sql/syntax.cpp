@@ -1,15 +1,48 @@
 #include "transforms/sql/syntax.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace weir::transforms::sql {
+namespace {
+
+// Each query of WITH is searched once, however many references it has.
+using searched_selects = std::set<const select_statement*>;
+
+const select_origin* search_topic(const select_statement& of, searched_selects& searched) {
+    if (!searched.insert(&of).second) return nullptr;
+    for (const auto& each : of.from) {
+        if (each.function) continue;
+        if (const auto* found = each.select ? search_topic(*each.select, searched) : &each)
+            return found;
+    }
+    return nullptr;
+}
+
+bool search_output(const select_statement& of, std::string_view name, searched_selects& searched) {
+    if (!searched.insert(&of).second) return false;
+    for (const auto& output : of.outputs) {
+        if (output.name == name) return true;
+        const auto& names = output.value.names;
+        if (output.value.kind != node_kind::column || names.back() != "*") continue;
+        for (const auto& each : of.from) {
+            if (names.size() > 1 && names.front() != each.alias) continue;
+            if (std::ranges::count(each.columns, name) > 0) return true;
+            if (each.select && search_output(*each.select, name, searched)) return true;
+        }
+    }
+    return false;
+}
+
+}  // namespace
 
 bool is_same(const syntax_node& left, const syntax_node& right) {
     return left.kind == right.kind && left.text == right.text && left.names == right.names &&
            left.into.names == right.into.names && left.into.modifiers == right.into.modifiers &&
            left.into.is_array == right.into.is_array && left.is_star == right.is_star &&
            left.is_distinct == right.is_distinct && left.has_value == right.has_value &&
-           left.has_else == right.has_else &&
+           left.has_else == right.has_else && left.is_try == right.is_try &&
+           left.select == right.select &&
            std::ranges::equal(left.arguments, right.arguments, is_same);
 }
 
@@ -21,6 +54,7 @@ std::string name_of(const syntax_node& of) {
             return of.names.back() == "*" ? "*" : of.names.back();
         case node_kind::field:
             return of.text;
+        case node_kind::collate:
         case node_kind::subscript:
         case node_kind::slice:
             return name_of(of.arguments.front());
@@ -36,7 +70,12 @@ std::string name_of(const syntax_node& of) {
             return "least";
         case node_kind::null_if:
             return "nullif";
+        case node_kind::exists:
+            return "exists";
+        case node_kind::scalar_select:
+            return of.select->outputs.empty() ? none : output_name(of.select->outputs.front());
         case node_kind::array:
+        case node_kind::array_select:
             return "array";
         case node_kind::case_when: {
             const auto last = of.has_else ? name_of(of.arguments.back()) : none;
@@ -50,6 +89,26 @@ std::string name_of(const syntax_node& of) {
 std::string output_name(const select_output& of) {
     if (of.is_all) return "*";
     return of.name.empty() ? name_of(of.value) : of.name;
+}
+
+const select_origin* topic_of(const select_statement& of) {
+    searched_selects searched;
+    return search_topic(of, searched);
+}
+
+bool selects(const select_statement& of, std::string_view name) {
+    searched_selects searched;
+    return search_output(of, name, searched);
+}
+
+std::optional<written_clause> clause_over_rows(const select_statement& of) {
+    if (!of.group_by.empty()) return written_clause{"GROUP BY", of.group_by.front().at};
+    if (of.having) return written_clause{"HAVING", of.having->at};
+    if (!of.order_by.empty()) return written_clause{"ORDER BY", of.order_by.front().by.at};
+    if (of.limit) return written_clause{"LIMIT", of.limit->at};
+    if (of.offset) return written_clause{"OFFSET", of.offset->at};
+    if (of.is_distinct) return written_clause{"DISTINCT", of.at};
+    return std::nullopt;
 }
 
 }  // namespace weir::transforms::sql

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace weir::transforms::sql {
@@ -33,12 +34,17 @@ enum class node_kind : std::uint8_t {
     coalesce,
     greatest,
     least,
-    case_when,  // [value], when, then, ..., else: see has_value, has_else
-    cast,       // an argument, into
-    array,      // the items
-    subscript,  // a value and an index
-    slice,      // a value and two bounds; a bound that is not written is null
-    field       // a value; text: the field's name, or *
+    case_when,       // [value], when, then, ..., else: see has_value, has_else
+    cast,            // an argument, into
+    collate,         // an argument, with the collation "C"
+    array,           // the items
+    subscript,       // a value and an index
+    slice,           // a value and two bounds; a bound that is not written is null
+    field,           // a value; text: the field's name, or *
+    named_argument,  // text: the parameter; its value
+    scalar_select,   // select
+    array_select,    // select
+    exists           // select
 };
 
 struct written_type {
@@ -48,6 +54,8 @@ struct written_type {
     int at = -1;
 };
 
+struct select_statement;
+
 struct syntax_node {
     node_kind kind = node_kind::null;
     int at = -1;  // the byte of the statement where it begins
@@ -55,10 +63,12 @@ struct syntax_node {
     std::vector<std::string> names;
     std::vector<syntax_node> arguments;
     written_type into;
+    std::shared_ptr<const select_statement> select;
     bool has_value = false;  // CASE value WHEN ...
     bool has_else = false;
     bool is_star = false;      // count(*)
     bool is_distinct = false;  // count(DISTINCT ...)
+    bool is_try = false;       // TRY_CAST
 };
 
 // Whether they are written the same, wherever they stand.
@@ -81,14 +91,22 @@ struct select_order {
     std::optional<bool> nulls_first;
 };
 
-// FROM: a topic, or a function of what stands before it, such as unnest(...).
+inline constexpr std::size_t from_items_max = 64;
+
+// An item of FROM: a function such as unnest(...), a select, or else a topic.
 struct select_origin {
-    std::string name;                  // of the topic
-    std::string alias;                 // empty: none
-    std::vector<std::string> columns;  // names that the alias gives
+    std::string name;                        // of the topic
+    std::string alias;                       // empty: none
+    std::vector<std::string> columns;        // names that the alias gives
+    std::vector<written_type> column_types;  // AS x(a integer, b text)
     std::optional<syntax_node> function;
+    // A subquery, or a query of WITH, which all its references share.
+    std::shared_ptr<const select_statement> select;
+    // `select` sees the FROM items of the enclosing selects up to this level.
+    int outer_level = 0;
     bool has_ordinality = false;
-    bool is_outer = false;  // LEFT JOIN ... ON true
+    bool is_outer = false;  // LEFT JOIN
+    std::optional<syntax_node> on;
     int at = -1;
 };
 
@@ -104,6 +122,20 @@ struct select_statement {
     std::optional<syntax_node> offset;
     bool is_distinct = false;
     int at = 0;
+    int level = 0;         // 1 for a statement, and one more for each select that it is written in
+    std::size_t size = 0;  // about the number of its nodes, without those of inner selects
 };
+
+// The first topic in FROM, also within its selects; null if there is none.
+const select_origin* topic_of(const select_statement& of);
+// Whether the result has a column that is written AS `name`, also through a *.
+bool selects(const select_statement& of, std::string_view name);
+
+struct written_clause {
+    std::string_view name;
+    int at = -1;
+};
+// The first of GROUP BY, HAVING, ORDER BY, LIMIT, OFFSET and DISTINCT that the select has.
+std::optional<written_clause> clause_over_rows(const select_statement& of);
 
 }  // namespace weir::transforms::sql

@@ -11,19 +11,23 @@ namespace weir::transforms::sql {
 #define TABLE(name)                               \
     std::span<const function> name##_functions(); \
     std::span<const cast> name##_casts();
-TABLE(logic)        // boolean; comparisons of what is ordered by its number or bytes
-TABLE(number)       // integers
-TABLE(real)         // floating point
-TABLE(numeric)      // exact decimals
-TABLE(number_text)  // to_char for numbers
-TABLE(text)         // strings
-TABLE(bytes)        // bytea, uuid, hashes
-TABLE(pattern)      // LIKE, regular expressions
-TABLE(time)         // dates, times, intervals
-TABLE(time_parts)   // extract and the like
-TABLE(time_text)    // to_char and the like
-TABLE(network)      // inet, cidr
+TABLE(logic)         // boolean; comparisons of what is ordered by its number or bytes
+TABLE(number)        // integers
+TABLE(real)          // floating point
+TABLE(numeric)       // exact decimals
+TABLE(number_text)   // to_char for numbers
+TABLE(text)          // strings
+TABLE(bytes)         // bytea, uuid, hashes
+TABLE(pattern)       // regular expressions
+TABLE(time)          // dates, times, intervals
+TABLE(time_parts)    // extract and the like
+TABLE(time_text)     // to_char and the like
+TABLE(network)       // inet, cidr
+TABLE(text_variant)  // char(n), citext, enums
 TABLE(array)
+TABLE(like)         // LIKE, SIMILAR TO
+TABLE(text_format)  // ||, concat, format
+TABLE(time_making)  // make_date and the like; zones
 #undef TABLE
 std::span<const function> json_functions();        // reading jsonb and values of records
 std::span<const function> json_build_functions();  // building and changing jsonb
@@ -34,6 +38,7 @@ std::span<const function> csv_line_functions();
 std::span<const function> syslog_functions();
 std::span<const function> web_log_functions();  // nginx, Apache
 std::span<const function> url_functions();
+std::span<const function> rows_functions();  // whole rows; functions that return rows
 
 // Copies the text into the call's memory.
 inline bool give_text(call_context& in, std::string_view text, datum& result) {

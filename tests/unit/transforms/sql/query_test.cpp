@@ -5,8 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/parser.hpp"
+#include "tests/unit/transforms/sql/selected.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -18,14 +17,6 @@ const std::vector<std::string> orders = {
     R"({"id": 3, "state": "open", "amount": 0.25})", R"({"id": 4, "state": null, "amount": 7})",
     R"({"id": 5, "state": "paid", "amount": null})"};
 
-std::string cell(const datum& of, type is, connect::data::arena& memory) {
-    if (of.is_null) return "-";
-    call_context in{.memory = memory};
-    datum text = of;
-    if (is != text_type) (void)find_cast(is.id, type_id::text)->run(in, &of, text);
-    return std::string(text.text());
-}
-
 std::vector<std::string> rows_of(const std::string& text) {
     const auto parsed = parse(text);
     if (!parsed) return {"! " + parsed.error().text};
@@ -36,8 +27,8 @@ std::vector<std::string> rows_of(const std::string& text) {
     const auto give = [&](std::span<const datum> row) {
         std::string line;
         for (std::size_t index = 0; index < row.size(); ++index)
-            line +=
-                (index == 0 ? "" : " ") + cell(row[index], (*made)->columns()[index].is, memory);
+            line += (index == 0 ? "" : " ") +
+                    cell_text(row[index], (*made)->columns()[index].is, memory);
         out.push_back(std::move(line));
         return true;
     };
@@ -88,7 +79,7 @@ TEST(query, refuses_what_it_does_not_do) {
     EXPECT_THAT(rows_of("SELECT 1"),
                 ElementsAre("! FROM is missing: name a topic, FROM \"logs.raw\""));
     EXPECT_THAT(rows_of("SELECT id FROM orders JOIN more ON true"),
-                ElementsAre("! JOIN is not supported"));
+                ElementsAre("! JOIN is not supported: a statement reads one topic"));
     EXPECT_THAT(rows_of("DELETE FROM orders"),
                 ElementsAre("! DELETE is not supported: write SELECT"));
 }
@@ -104,6 +95,12 @@ TEST(query, knows_from_when_on_records_count) {
     EXPECT_EQ(from("_timestamp BETWEEN 'epoch' AND now()"), 0);
     EXPECT_EQ(from("_timestamp > now() OR id = 3"), std::nullopt);
     EXPECT_EQ(from("_timestamp < now()"), std::nullopt);
+    const auto through = [](const std::string& column) {
+        const auto sql = "SELECT 1 FROM (SELECT " + column + " FROM t) s WHERE _timestamp > now()";
+        return query::prepare(parse(sql)->front(), 5).value()->from_us();
+    };
+    EXPECT_EQ(through("*"), 5);
+    EXPECT_EQ(through("_timestamp + interval '1 day' AS _timestamp"), std::nullopt);
 }
 
 }  // namespace

@@ -1,0 +1,363 @@
+#include "transforms/sql/from_scope.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "base/text/numbers.hpp"
+#include "transforms/sql/binder.hpp"
+#include "transforms/sql/name_suggestion.hpp"
+
+namespace weir::transforms::sql {
+namespace {
+
+// No statement contains this character.
+constexpr char reference_mark = '\0';
+
+bool has_record(const from_table& of) {
+    return std::ranges::count(of.columns, column_kind::record, &table_column::kind) > 0;
+}
+
+result<found_column> found_value(result<expression> value, bool is_outer = false) {
+    if (!value) return std::unexpected(value.error());
+    return found_column{.value = std::move(*value), .is_outer = is_outer};
+}
+
+std::unexpected<problem> refuse_ambiguous(std::string_view name, int at) {
+    return refuse(at, fmt::format("column reference \"{}\" is ambiguous", name));
+}
+
+}  // namespace
+
+result<void> statement_state::grow(std::size_t nodes, int at) {
+    constexpr std::size_t size_max = 1'000'000;
+    size += nodes;
+    if (size <= size_max) return {};
+    return refuse(at, "the statement is too complex; use fewer subqueries and references to WITH");
+}
+
+std::optional<syntax_node> starred_object(const syntax_node& of) {
+    if (of.kind == node_kind::field && of.text == "*") return of.arguments.front();
+    if (of.kind != node_kind::column || of.names.size() < 2 || of.names.back() != "*")
+        return std::nullopt;
+    auto out = of;
+    out.names.pop_back();
+    return out;
+}
+
+// ---- tables ------------------------------------------------------------------------------------
+
+// A function may take the name of the topic, as in FROM items, unnest(items) AS items.
+result<void> from_scope::add_table(from_table table, int at) {
+    for (const auto& each : tables_) {
+        if (each.alias != table.alias || each.kind == table_kind::topic) continue;
+        return refuse(at, fmt::format("name \"{}\" is specified more than once", table.alias));
+    }
+    tables_.push_back(std::move(table));
+    return {};
+}
+
+const from_table* from_scope::table_named(std::string_view name) const {
+    for (const auto& each : std::views::reverse(tables_)) {
+        if (each.alias == name) return &each;
+    }
+    return outer == nullptr ? nullptr : outer->table_named(name);
+}
+
+// The columns of a call such as jsonb_each(x) in a select list.
+std::optional<std::vector<table_column>> from_scope::row_fields(const syntax_node& of) const {
+    const auto* known = of.kind == node_kind::column ? reference_of(of.names.front()) : nullptr;
+    if (known == nullptr || known->fields.size() < 2) return std::nullopt;
+    return known->fields;
+}
+
+std::optional<std::vector<table_column>> from_scope::star_columns(const syntax_node& of) const {
+    if (of.kind == node_kind::field && of.text == "*") return row_fields(of.arguments.front());
+    if (of.kind != node_kind::column || of.names.back() != "*" || of.names.size() > 2)
+        return std::nullopt;
+    tables_view tables = tables_;
+    if (of.names.size() == 2) {
+        const auto* table = table_named(of.names.front());
+        if (table == nullptr) return std::nullopt;
+        if (table->kind == table_kind::value) {
+            const auto is = table->columns.front().value.type;
+            if (is.is_dynamic() || is == type{type_id::jsonb}) return std::nullopt;
+        }
+        tables = {table, 1};
+    }
+    if (tables.empty()) return std::nullopt;
+    std::vector<table_column> out;
+    for (const auto& each : tables)
+        out.insert(out.end(), each.columns.begin(), each.columns.end());
+    return out;
+}
+
+syntax_node from_scope::reference_to(table_column column, int at,
+                                     std::vector<table_column> fields) {
+    syntax_node out{.kind = node_kind::column,
+                    .at = at,
+                    .names = {reference_mark + std::to_string(references_.size()), column.name}};
+    references_.push_back({std::move(column), std::move(fields)});
+    return out;
+}
+
+const from_scope::reference* from_scope::reference_of(std::string_view name) const {
+    if (!name.starts_with(reference_mark)) return nullptr;
+    return &references_.at(*base::parse_number<std::size_t>(name.substr(1)));
+}
+
+table_column from_scope::computed_column(const expression& value) {
+    const auto place = make_computed_value(value);
+    steps.into.steps.back().computed.push_back(place);
+    auto out = derived_expression(value.type, value.at, place);
+    out.is_type_guessed = value.is_type_guessed;
+    out.is_row = value.is_row;
+    out.members = value.members;
+    return {.value = std::move(out), .owner = &steps, .level = steps.last_level()};
+}
+
+result<std::vector<table_column>> from_scope::record_columns(int at) {
+    std::vector<table_column> out;
+    if (const auto& schema = state.row.schema()) {
+        for (const auto& each : schema->columns)
+            out.push_back({.name = each.name, .is_from_star = true});
+    } else {
+        out.push_back({.kind = column_kind::members, .name = std::string(all_columns)});
+    }
+    for (auto& each : out) {
+        auto found = find_in_record({&each.name, 1}, at);
+        if (!found) return std::unexpected(found.error());
+        each.value = std::move(*found->value);
+    }
+    return out;
+}
+
+// Of columns with one name the last counts, and named columns replace members.
+result<expression> from_scope::whole_row(const from_table& table, int at) {
+    const bool is_scalar = table.kind == table_kind::function && table.columns.size() == 1;
+    if (table.kind == table_kind::value || is_scalar) return *use(table.columns.front()).value;
+    std::vector<table_column> columns;
+    for (const auto& each : table.columns) {
+        auto more = each.kind == column_kind::record ? record_columns(at) : std::vector{each};
+        if (!more) return std::unexpected(more.error());
+        columns.insert(columns.end(), more->begin(), more->end());
+        if (auto fits = state.grow(more->size(), at); !fits) return std::unexpected(fits.error());
+    }
+    if (table.kind == table_kind::topic && !state.row.schema()) return columns.front().value;
+    no_names none;
+    binder with(none, state.constants);
+    std::vector<expression> pairs;
+    std::vector<datum> names;
+    for (const auto kind : {column_kind::members, column_kind::value}) {
+        for (const auto& each : columns) {
+            if (each.kind != kind) continue;
+            pairs.push_back(with.text_constant(each.name, at));
+            if (kind == column_kind::members) pairs.back().constant = null_datum();
+            if (kind == column_kind::value) names.push_back(pairs.back().constant);
+            pairs.push_back(*use(each).value);
+        }
+    }
+    auto out = with.bind_call_of("(row)", at, std::move(pairs));
+    if (out && table.number) {
+        auto is_absent = expression_over(expression_kind::is_null, boolean_type, at,
+                                         list_of(*use(*table.number).value));
+        const auto is = out->type;
+        auto choices = list_of(std::move(is_absent), constant_expression(is, at, null_datum()));
+        choices.push_back(std::move(*out));
+        out = expression_over(expression_kind::case_when, is, at, std::move(choices));
+    }
+    if (!out || names.size() < columns.size()) return out;
+    const auto kept = state.constants.take_array<datum>(names.size());
+    std::ranges::copy(names, kept.begin());
+    out->members = kept;
+    return out;
+}
+
+// ---- names -------------------------------------------------------------------------------------
+
+result<found_column> from_scope::find(names_view names, int at) {
+    return find_name(names, at, false);
+}
+
+result<found_column> from_scope::find_row(names_view names, int at) {
+    return find_name(names, at, true);
+}
+
+void from_scope::note_call(std::string_view name, std::span<const expression> arguments) {
+    state.row.note_call(name, arguments);
+}
+
+found_column from_scope::use(const table_column& column) {
+    for (auto* each = &steps; each != column.owner && each->outer != nullptr; each = each->outer)
+        each->reads.push_back(column.value);
+    if (const auto& derived = column.value.derived; derived && derived->name.empty())
+        derived->name = column.name;
+    if (auto* owner = column.owner)
+        owner->level_needed = std::max(owner->level_needed, column.level);
+    return {.value = column.value, .is_outer = column.owner != &steps && steps.outer != nullptr};
+}
+
+result<found_column> from_scope::find_name(names_view names, int at, bool prefers_row) {
+    const auto& name = names.front();
+    if (name == "*") return refuse(at, "* is allowed only as an item of the select list");
+    if (const auto* known = reference_of(name)) {
+        auto out = use(known->column);
+        out.names_used = 2;
+        return out;
+    }
+    const auto* table = table_named(name);
+    if (table != nullptr && names.size() > 1) return find_qualified(*table, names, at);
+    for (auto* each = this; each != nullptr; each = each->outer) {
+        if (auto found = find_known(each->tables_, names, at)) return std::move(*found);
+    }
+    // In SELECT error FROM error, a record without that member must not become the column's value.
+    const bool may_be_member = table != nullptr && table->kind == table_kind::topic &&
+                               !table->has_alias && !state.row.schema();
+    if (table != nullptr && (prefers_row || !may_be_member)) return find_table_row(*table, at);
+    std::vector<std::string_view> known;
+    bool sees_record = false;
+    for (auto* each = this; each != nullptr; each = each->outer) {
+        if (auto found = find_open(each->tables_, names, at)) return std::move(*found);
+        add_names(each->tables_, known);
+        for (const auto& other : each->tables_) {
+            if (names.size() > 1) known.push_back(other.alias);
+            sees_record = sees_record || has_record(other);
+        }
+    }
+    const bool lacks_lateral = !sees_record && state.has_topic && known.empty();
+    return refuse(at, fmt::format("column \"{}\" does not exist; {}", name,
+                                  lacks_lateral ? "a subquery in FROM needs LATERAL to read the "
+                                                  "items before it"
+                                                : name_suggestion(name, known)));
+}
+
+result<found_column> from_scope::find_qualified(const from_table& table, names_view names, int at) {
+    const auto rest = names.subspan(1);
+    lookup found;
+    if (rest.front() == "*") {
+        found = found_value(whole_row(table, at));
+        if (*found) (*found)->value->is_row = !(*found)->value->derived;
+    }
+    if (!found) found = find_known({&table, 1}, rest, at);
+    if (!found && table.kind == table_kind::value) return use(table.columns.front());
+    if (!found) found = find_open({&table, 1}, rest, at);
+    if (found && *found) ++(*found)->names_used;
+    if (found) return std::move(*found);
+    std::vector<std::string_view> known;
+    add_names({&table, 1}, known);
+    return refuse(at, fmt::format("column \"{}\" does not exist in \"{}\"; {}", rest.front(),
+                                  table.alias, name_suggestion(rest.front(), known)));
+}
+
+// As in Postgres, a column comes before a table of the same name. Without a schema, only each
+// record can tell whether there is such a column.
+result<found_column> from_scope::find_table_row(const from_table& table, int at) {
+    auto row = whole_row(table, at);
+    if (!row) return std::unexpected(row.error());
+    if (has_record(table) && !state.row.schema()) {
+        no_names none;
+        auto member = binder(none, state.constants)
+                          .bind_member(record_columns(at)->front().value, table.alias, at);
+        const auto is = member->type;
+        row = expression_over(expression_kind::coalesce, is, at,
+                              list_of(std::move(*member), std::move(*row)));
+    }
+    const bool is_value = row->derived != nullptr;
+    row->is_row = !is_value;
+    return found_value(std::move(row), is_value && use(table.columns.front()).is_outer);
+}
+
+from_scope::lookup from_scope::find_known(tables_view tables, names_view names, int at) {
+    const auto& name = names.front();
+    const table_column* found = nullptr;
+    bool is_in_schema = false;
+    bool replaces_schema = false;
+    for (const auto& table : tables) {
+        const table_column* best = nullptr;
+        for (const auto& each : table.columns) {
+            if (each.kind != column_kind::value || each.name != name) continue;
+            if (best != nullptr && each.is_from_star == best->is_from_star)
+                return refuse_ambiguous(name, at);
+            if (best == nullptr || !each.is_from_star) best = &each;
+        }
+        if (best == nullptr) {
+            is_in_schema = is_in_schema || (has_record(table) && schema_has(name));
+            continue;
+        }
+        if (found != nullptr) return refuse_ambiguous(name, at);
+        found = best;
+        // FROM orders, unnest(tags) AS tags
+        replaces_schema = table.kind != table_kind::select && best->is_written;
+    }
+    if (found != nullptr && is_in_schema && !replaces_schema) return refuse_ambiguous(name, at);
+    if (found != nullptr) return use(*found);
+    return is_in_schema ? lookup(find_in_record(names, at)) : std::nullopt;
+}
+
+from_scope::lookup from_scope::find_open(tables_view tables, names_view names, int at) {
+    const auto& name = names.front();
+    from_table merged;
+    bool sees_record = false;
+    for (const auto& table : tables) {
+        for (const auto& each : table.columns) {
+            sees_record = sees_record || each.kind == column_kind::record;
+            const bool may_have =
+                each.kind == column_kind::record
+                    ? !state.row.schema()
+                    : each.kind == column_kind::members && may_have_member(each.value, name);
+            if (may_have) merged.columns.push_back(each);
+        }
+    }
+    const auto objects =
+        std::ranges::count(merged.columns, column_kind::members, &table_column::kind);
+    if (sees_record && (objects == 0 || name.starts_with('_'))) {
+        auto found = find_in_record(names, at);
+        // With a schema, the caller's error also suggests the names of the other tables.
+        const bool is_final =
+            found ? objects == 0 || state.row.member_name(found->value->index).empty()
+                  : !state.row.schema() || name.starts_with('_');
+        if (is_final) return found;
+    }
+    if (objects == 0) return std::nullopt;
+    auto object = merged.columns.size() == 1 ? use(merged.columns.front())
+                                             : found_value(whole_row(merged, at));
+    if (object) object->names_used = 0;
+    return object;
+}
+
+result<found_column> from_scope::find_in_record(names_view names, int at) {
+    std::vector<std::string> qualified = {state.row.alias()};
+    qualified.insert(qualified.end(), names.begin(), names.end());
+    const auto found = state.row.find(qualified, at);
+    if (!found) return std::unexpected(found.error());
+    if (found->index >= columns_max)
+        return refuse(at, fmt::format("the statement reads more than {} columns", columns_max));
+    auto out = use({.value = {.kind = expression_kind::column,
+                              .type = found->type,
+                              .at = at,
+                              .index = found->index}});
+    out.names_used = found->names_used - 1;
+    return out;
+}
+
+bool from_scope::schema_has(std::string_view name) const {
+    const auto& schema = state.row.schema();
+    return schema &&
+           std::ranges::count(schema->columns, name, &connect::data::typed_column::name) > 0;
+}
+
+void from_scope::add_names(tables_view tables, std::vector<std::string_view>& into) const {
+    for (const auto& table : tables) {
+        for (const auto& each : table.columns) {
+            if (each.kind == column_kind::value) into.push_back(each.name);
+            if (each.kind == column_kind::members)
+                std::ranges::copy(member_names(each.value), std::back_inserter(into));
+            if (each.kind != column_kind::record || !state.row.schema()) continue;
+            for (const auto& typed : state.row.schema()->columns)
+                into.push_back(typed.name);
+        }
+    }
+}
+
+}  // namespace weir::transforms::sql

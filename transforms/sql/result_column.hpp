@@ -1,0 +1,17 @@
+// result_column: a column of the result of a select.
+#pragma once
+
+#include <string>
+
+#include "transforms/sql/type.hpp"
+
+namespace weir::transforms::sql {
+
+struct result_column {
+    std::string name;
+    type is;
+    bool is_all = false;  // *: all members of the record
+    bool is_type_guessed = false;
+};
+
+}  // namespace weir::transforms::sql

@@ -1,0 +1,112 @@
+#include "transforms/sql/tokens.hpp"
+
+#include <algorithm>
+
+#include "base/text/ascii.hpp"
+
+namespace weir::transforms::sql {
+namespace {
+
+// The estimate counts up to five tokens for a level, and tree_reader allows 500 levels.
+constexpr int estimated_depth_max = 2500;
+
+// After a dot or AS, every keyword is a name.
+bool is_label(std::span<const token> tokens, std::size_t index) {
+    return index > 0 && (tokens[index - 1].is(".") || tokens[index - 1].is("as"));
+}
+
+// An upper bound of the depth of one statement's tree. Each sign or keyword may add a level to its
+// list item; brackets and CASE contain lists of their own.
+class depth_estimate {
+  public:
+    void add(const token& next, const token& previous, bool is_name) {
+        if (is_name) return;
+        // Parentheses that only repeat add no node.
+        const bool repeats = (next.is("(") || next.is(")")) && previous.is(next.text);
+        if (next.is(")") || next.is("]")) {
+            while (open_.back().is_case)
+                close();
+            if (open_.size() > 1) close();
+        } else if (next.is("end") && open_.back().is_case) {
+            close();
+        } else if (next.is("and") && open_.back().betweens > 0) {
+            --open_.back().betweens;
+        } else if (next.is(",") || next.is("and") || next.is("or") || next.is("when")) {
+            open_.back() = {.deepest_item = open_.back().depth(1), .is_case = open_.back().is_case};
+            return;
+        }
+        if (!repeats) ++open_.back().operators;
+        if (next.is("between")) ++open_.back().betweens;
+        if (next.is("(") || next.is("[") || next.is("case"))
+            open_.push_back({.is_case = next.is("case")});
+        // These form chains across the lists between them.
+        if (next.is("union") || next.is("intersect") || next.is("except") || next.is("join"))
+            ++joins_;
+    }
+
+    int finish() {
+        while (open_.size() > 1)
+            close();
+        return open_.front().depth(0) + joins_;
+    }
+
+  private:
+    struct bracket {
+        int deepest_item = 0;  // of those that have ended, with a level for the list
+        int operators = 0;     // of the current item
+        int deepest_inner = 0;
+        int betweens = 0;  // that still lack their AND
+        bool is_case = false;
+
+        int depth(int list) const {
+            return std::max(deepest_item, operators + deepest_inner + list);
+        }
+    };
+
+    void close() {
+        const int inner = open_.back().depth(open_.back().deepest_item > 0 ? 1 : 0);
+        open_.pop_back();
+        open_.back().deepest_inner = std::max(open_.back().deepest_inner, inner);
+    }
+
+    std::vector<bracket> open_ = std::vector<bracket>(1);
+    int joins_ = 0;
+};
+
+}  // namespace
+
+bool token::is(std::string_view word) const {
+    return kind != token_kind::constant &&
+           std::ranges::equal(text, word, {}, [](char each) { return base::lower(each); });
+}
+
+result<void> check_nesting(std::span<const token> tokens) {
+    for (std::size_t index = 0; index < tokens.size(); ++index) {
+        const auto& first = tokens[index];
+        depth_estimate estimate;
+        for (const token* previous = &first; index < tokens.size(); previous = &tokens[index++]) {
+            const auto& each = tokens[index];
+            if (each.is(";")) break;
+            const bool is_name = each.kind == token_kind::keyword ? is_label(tokens, index)
+                                                                  : each.kind != token_kind::sign;
+            estimate.add(each, *previous, is_name);
+        }
+        if (estimate.finish() > estimated_depth_max)
+            return refuse(first.at, "the expression is nested too deep");
+    }
+    return {};
+}
+
+std::vector<int> replace_try_casts(std::span<const token> tokens, std::string& text) {
+    constexpr std::string_view written = "try_cast";
+    std::vector<int> out;
+    for (std::size_t index = 0; index + 1 < tokens.size(); ++index) {
+        const auto& each = tokens[index];
+        if (!each.is(written) || !tokens[index + 1].is("(") || is_label(tokens, index)) continue;
+        text.replace(static_cast<std::size_t>(each.at), written.size(), "CAST    ");
+        out.push_back(each.at);
+    }
+    return out;
+}
+
+}  // namespace weir::transforms::sql
