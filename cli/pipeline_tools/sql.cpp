@@ -27,6 +27,7 @@
 namespace weir::cli::pipeline_tools {
 namespace {
 
+using connect::data::stream_input;
 using connect::kafka::message;
 using std::chrono::steady_clock;
 using transforms::sql::query;
@@ -35,6 +36,7 @@ struct sql_options {
     broker_choice broker;
     std::string text;
     std::string format = "table";
+    std::string input = "auto";
     bool csv = false;
     bool json = false;
     bool keeps_formulas = false;
@@ -52,6 +54,8 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         {"query", &into.text, "The query, or - to read it from standard input", "QUERY"},
         bootstrap_option(into.broker),
         file_option(into.broker),
+        {"--input", &into.input, "What the values of the topic are; auto decides for each record",
+         "auto|debezium|json|text", "auto"},
         {"--format", &into.format, "Output format, where json is one object per line",
          "table|csv|json", "table"},
         {"--csv", &into.csv, "Same as --format csv"},
@@ -189,8 +193,10 @@ int sql_run::finish() {
         to_.put(fmt::format("({} row{})\n", rows_.count(), rows_.count() == 1 ? "" : "s"));
     to_.flush();
     if (!failure_ && records_ > 0) {
-        for (const auto& each : query_.row().missing())
-            fmt::print(stderr, "weir sql: {}\n", escaped(each.text));
+        const auto& row = query_.row();
+        for (const auto& problems : {row.warnings(), row.missing(), row.missing_members()})
+            for (const auto& each : problems)
+                fmt::print(stderr, "weir sql: {}\n", escaped(each.text));
     }
     if (skipped_ > 0) fmt::print(stderr, "weir sql: {} records were skipped\n", skipped_);
     return failure_ ? fail("sql", *failure_) : exit_ok;
@@ -233,13 +239,14 @@ std::expected<void, std::string> begin_at(topic_reader& reader, std::int64_t fro
 }
 
 // The column types that the topic's newest row declares. Several topics have none in common.
-text_result<transforms::sql::schema_pointer> latest_schema(read_plan plan) {
+text_result<transforms::sql::schema_pointer> latest_schema(read_plan plan, stream_input input) {
     if (base::is_glob(plan.topics.front())) return nullptr;
     plan.number = 16;
     connect::data::arena memory;
     const auto sample = sample_topics(std::move(plan), memory);
     if (!sample) return std::unexpected(sample.error());
     transforms::sql::value_decoder decoder;
+    decoder.set_input(input);
     for (const auto& each : *sample) {
         if (const auto& record = decoder.decode(each, memory); record.row != nullptr)
             return record.schema;
@@ -269,16 +276,17 @@ int run_sql(const arguments& given) {
     if (parsed->size() != 1) return refuse({.at = -1, .text = "one query at a time"});
     const auto now_us = base::wall_us();
     const auto& statement = parsed->front();
-    auto asked = query::prepare(statement, now_us);
+    const auto input = connect::data::stream_input_named(options.input).value_or(stream_input{});
+    auto asked = query::prepare(statement, now_us, {.input = input});
     if (!asked && !asked.error().depends_on_columns) return refuse(asked.error());
     auto cluster = cluster_of(options.broker);
     if (!cluster) return exit_usage;
     read_plan plan{.cluster = std::move(*cluster),
-                   .topics = {statement.from.front().name},
+                   .topics = {topic_of(statement)->name},
                    .to_end = !options.follow};
-    const auto schema = latest_schema(plan);
+    const auto schema = latest_schema(plan, input);
     if (!schema) return fail("sql", schema.error());
-    if (*schema) asked = query::prepare(statement, now_us, {.schema = *schema});
+    if (*schema) asked = query::prepare(statement, now_us, {.schema = *schema, .input = input});
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
         return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});

@@ -36,7 +36,6 @@ type = "file"
 paths = ["{directory}/app.log"]
 topic = "lines"
 compact = true
-smt = [{ type = "ValueToKey", fields = ["n"] }, { type = "ExtractField$Key", field = "n" }]
 """
 
 
@@ -116,8 +115,8 @@ def compacts_and_keeps_records_of_the_future(node):
         wait_for(lambda: query(node, "SELECT n FROM kept WHERE _timestamp <= now()") == ["1", "2"],
                  30, "a record without a key and from the future has stopped nothing")
         wait_for(lambda: query(node, "SELECT count(*) FROM lines") == ["1"], 30, "the line")
-        for topic in ("kept", "lines"):
-            assert setting(node, topic, "cleanup.policy") == "compact"
+        assert setting(node, "kept", "cleanup.policy") == "compact"
+        assert setting(node, "lines", "retention.ms") == "-1"
         assert "such records get the current time" in pipeline.log()
         wait_for(lambda: "--topic expiring --add-config cleanup.policy=compact" in pipeline.log(),
                  30, "the warning for an existing topic")
