@@ -33,12 +33,12 @@ constexpr std::array own_options = {
                 .valid = "sample|family",
                 .text = "Whether a record holds one sample or one metric family. A family too "
                         "large for one record is split."},
-    sdk::option{
-        .name = "non_finite",
-        .initial = "null",
-        .valid = "null|number",
-        .text = "How NaN and infinite values are written. null: value is null and the field "
-                "non_finite names it; number: in value, which makes them strings in JSON."},
+    sdk::option{.name = "non_finite",
+                .initial = "null",
+                .valid = "null|number",
+                .text =
+                    "How NaN and infinite values are written. null: value is null and the field "
+                    "non_finite names it; number: in value, which makes them strings in JSON."},
     sdk::option{.name = "body_max",
                 .type = WEIR_OPTION_BYTES,
                 .initial = "16MiB",

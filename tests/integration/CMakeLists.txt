@@ -44,7 +44,9 @@ weir_integration_tests(postgres
 weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
+weir_integration_tests("pipeline;postgres;full_only" opensearch)
 weir_integration_tests(sql sql transform transform_postgres)
+weir_integration_tests("sql;full_only" captured_types)
 weir_integration_tests(pipeline pipeline_loss)
 weir_integration_tests(sql sql_output)
 weir_integration_tests(docs docs examples dashboards restore)

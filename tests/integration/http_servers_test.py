@@ -88,7 +88,8 @@ class Loki:
         return Reply(204)
 
     def take(self, stream, values):
-        assert stream == {"job": "app", "topic": "logs.app"}, stream
+        level = {"level": "warn"} if values[0][1] == LINES[1] else {}
+        assert stream == {"job": "app", "topic": "logs.app", **level}, stream
         assert values == sorted(values, key=lambda each: int(each[0])), "out of order"
         for time, line in values:
             assert re.fullmatch(r"1\d{18}", time), time
@@ -152,7 +153,9 @@ def main():
         one_bad_record_is_alone(pipeline, hook)
         lines_are_documents(index)
         wait_for(lambda: loki.wrong or len(loki.lines) == len(LINES), 30, "Loki has all lines")
-        assert not loki.wrong and loki.lines == LINES, (loki.wrong, loki.lines)
+        assert not loki.wrong and LINES[1] in loki.lines, (loki.wrong, loki.lines)
+        loki.lines.remove(LINES[1])  # the only line of its stream
+        assert loki.lines == LINES[:1] + LINES[2:], loki.lines
         pipeline.stop()
 
 
