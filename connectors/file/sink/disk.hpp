@@ -7,25 +7,30 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "connect/sdk/outcome.hpp"
 
 namespace weir::connectors::file::sink {
 
-// Why a call failed. `heals`: no space, too many files: the same call may succeed later.
+// Why a call failed. `heals`: the same call may succeed later, as with a full or read-only disk.
 struct failure {
     std::string reason;
     bool heals = false;
     bool is_locked = false;      // by another task
-    bool is_taken_over = false;  // only a new task can get the lock back
+    bool needs_restart = false;  // a new task can continue from the committed offsets
 };
 template <class T = void>
 using result = std::expected<T, failure>;
 
 // As the host takes it.
 inline sdk::outcome outcome_of(const failure& from) {
-    if (from.is_taken_over) return sdk::restart(from.reason);
+    if (from.needs_restart) return sdk::restart(from.reason);
     return from.heals ? sdk::retry(from.reason) : sdk::fatal(from.reason);
+}
+
+inline std::unexpected<failure> restart_for(std::string reason) {
+    return std::unexpected(failure{.reason = std::move(reason), .needs_restart = true});
 }
 
 // A file open for writing at its end. Its destructor closes it, and does nothing else.

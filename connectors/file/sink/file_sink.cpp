@@ -4,13 +4,16 @@
 #include <chrono>
 #include <utility>
 
+#include "base/json/escape.hpp"
 #include "base/time/clock.hpp"
+#include "connectors/file/sink/appended_file.hpp"
 #include "connectors/file/sink/written_path.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
 
 constexpr std::int64_t report_every_ms = 1000;
+constexpr std::size_t logged_names_max = 100;
 
 std::string_view key_of(const weir_record& record) {
     const bool text = record.key.kind == WEIR_BYTES || record.key.kind == WEIR_STRING ||
@@ -47,6 +50,7 @@ struct file_sink::partition {
     bool has_begun = false;                  // a record was there
     std::unique_ptr<partition_files> files;  // with {offset}
     std::unordered_map<std::string, std::unique_ptr<slot>> slots;
+    std::vector<std::string> next_columns;  // of the CSV file that begins with the next record
 };
 
 sdk::outcome file_sink::create(const sdk::host& host, const sdk::settings& settings,
@@ -284,52 +288,16 @@ result<> file_sink::make_room() {
     return {};
 }
 
-result<std::unique_ptr<writable>> file_sink::open_appended(const std::string& path,
-                                                           bool& has_header) {
-    constexpr std::size_t piece_bytes = std::size_t{1} << 20;
-    auto opened = disk_->open(path, {.empty = false, .exclusive = true});
-    if (!opened && opened.error().is_locked) {
-        opened.error().reason +=
-            "; if its process is frozen, end it: only a path with {offset} is taken over";
-    }
-    if (!opened) return opened;
-    auto& at = **opened;
-    // A crash may have torn the last row. CSV has to be read from its beginning, since a line break
-    // may be within quotes; else from as far back as a row ends.
-    const bool all = options_.rows.format == row_format::csv;
-    std::uint64_t back = all ? at.size_bytes() : piece_bytes;
-    std::uint64_t end = 0;
-    while (at.size_bytes() > 0) {
-        const auto from = at.size_bytes() - std::min(back, at.size_bytes());
-        row_end_finder finder(options_.rows);
-        for (auto next = from; next < at.size_bytes();) {
-            const auto piece = disk_->read(path, next, piece_bytes);
-            if (!piece) return std::unexpected(piece.error());
-            if (piece->empty()) break;
-            finder.take(*piece);
-            next += piece->size();
-        }
-        end = finder.end() == 0 ? 0 : from + finder.end();
-        if (end > 0 || from == 0) break;
-        back *= 2;
-    }
-    if (end < at.size_bytes()) {
-        host_.warn(path + ": removed an incomplete row from the end of the file");
-        if (const auto cut = at.cut(end); !cut) return std::unexpected(cut.error());
-    }
-    has_header = end > 0;
-    return opened;
-}
-
 result<> file_sink::begin(slot& of, const weir_record& first) {
     if (const auto done = make_room(); !done) return done;
-    bool has_header = false;
-    auto opened = of.owner != nullptr
-                      ? of.owner->files->begin({first.offset, of.name})
-                      : open_appended(options_.path.directory() + of.name, has_header);
+    auto opened = of.owner != nullptr ? of.owner->files->begin({first.offset, of.name})
+                                      : open_appended(*disk_, options_.path.directory() + of.name,
+                                                      options_.rows, host_);
     if (!opened) return std::unexpected(opened.error());
+    const bool has_header = (*opened)->size_bytes() > 0;
     of.file = std::make_unique<output_file>(std::move(*opened), options_.packing, options_.rows);
     if (has_header) of.file->rows().skip_header();
+    if (of.owner != nullptr) of.file->rows().set_columns(std::exchange(of.owner->next_columns, {}));
     of.range = {first.offset, first.offset, time_of(first), of.name};
     of.begun_ms = now_ms_;
     of.touched_ms = now_ms_;
@@ -358,6 +326,7 @@ result<> file_sink::finish(slot& of) {
     const auto written = of.file->finish(options_.sync);
     bytes_count_ += of.file->written_bytes() - before;
     if (!written) return written;
+    report_left_out(of);
     left_out_count_ += of.file->rows().left_out();
     if (of.owner != nullptr) {
         auto& files = *of.owner->files;
@@ -424,15 +393,38 @@ result<> file_sink::take(const weir_record& record, weir_result& answer) {
         bytes_count_ += into.file->written_bytes() - before;
     }
     const auto reason = into.file->append(record.value);
+    if (!reason.empty()) return take_without_row(record, reason, answer);
     of.taken = record.offset + 1;
-    if (!reason.empty()) {
-        refuse(of, record, std::string(reason), answer);
-        return {};
-    }
     into.range.last = record.offset;
     into.touched_ms = now_ms_;
     const bool large = into.owner != nullptr && into.file->size_bytes() >= options_.roll_size_bytes;
     return large ? finish(into) : result<>{};
+}
+
+result<> file_sink::take_without_row(const weir_record& record, std::string_view reason,
+                                     weir_result& answer) {
+    auto& of = *at_partition_;
+    const auto& rows = at_slot_->file->rows();
+    if (rows.last_refusal() == row_writer::refusal::extra_field) {
+        auto columns = rows.wider_columns();
+        if (const auto done = finish(*at_slot_); !done) return done;
+        of.next_columns = std::move(columns);
+        return take(record, answer);
+    }
+    of.taken = record.offset + 1;
+    if (rows.last_refusal() == row_writer::refusal::bad)
+        refuse(of, record, std::string(reason), answer);
+    return {};
+}
+
+void file_sink::report_left_out(slot& of) {
+    for (const auto& name : of.file->rows().take_left_out_names()) {
+        if (left_out_names_.size() >= logged_names_max || !left_out_names_.insert(name).second)
+            continue;
+        std::string line = "the field ";
+        base::json::append_quoted(line, name);
+        host_.warn(line + " is omitted from the CSV rows, because columns does not list it");
+    }
 }
 
 sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir_result> results) {
@@ -465,6 +457,8 @@ result<> file_sink::sync_appended() {
         const auto before = each->file->written_bytes();
         const auto done = each->file->finish(options_.sync);
         bytes_count_ += each->file->written_bytes() - before;
+        // The next put() tries again, and so reports the problem even if no record comes.
+        each->due = each->due || !done;
         if (!done) return done;
     }
     return {};
@@ -495,6 +489,8 @@ sdk::outcome file_sink::flush() {
 
 void file_sink::report() {
     reported_ms_ = now_ms_;
+    for (auto* each : open_)
+        report_left_out(*each);
     host_.gauge("weir_file_sink_files_open", "Files that are being written.",
                 static_cast<double>(open_.size()));
     host_.counter("weir_file_sink_files_finished_total",

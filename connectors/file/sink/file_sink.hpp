@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <unordered_map>
@@ -62,7 +63,9 @@ class file_sink final : public sdk::sink {
     result<> take(const weir_record& record, weir_result& answer);
     result<bool> is_finished_already(const weir_record& record);
     result<> begin(slot& of, const weir_record& first);
-    result<std::unique_ptr<writable>> open_appended(const std::string& path, bool& has_header);
+    result<> take_without_row(const weir_record& record, std::string_view reason,
+                              weir_result& answer);
+    void report_left_out(slot& of);
     result<> make_room();
     result<> finish(slot& of);
     result<> finish_due(bool all);
@@ -90,8 +93,9 @@ class file_sink final : public sdk::sink {
 
     // Records that put() has refused, for when the same call is made again.
     std::vector<refused> refused_;
-    bool again_ = false;     // the call before ended early
-    bool is_again_ = false;  // this call is the same one
+    std::set<std::string> left_out_names_;  // that were logged
+    bool again_ = false;                    // the call before ended early
+    bool is_again_ = false;                 // this call is the same one
     std::int64_t now_ms_ = 0;
     std::uint64_t uses_ = 0;
     std::uint64_t finished_count_ = 0;

@@ -87,6 +87,8 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
         wrong.emplace_back("csv.separator",
                            "must be one character other than a quote or a line break");
     out.rows.header = from.boolean("csv.header");
+    const auto* const escape = "csv.escape_formulas";
+    out.rows.escapes_formulas = from.has(escape) ? from.boolean(escape) : !from.began_earlier();
     const auto at_least_one = [&from, &wrong](const char* name) {
         const auto number = from.integer(name);
         if (number < 1) wrong.emplace_back(name, "must be at least 1");

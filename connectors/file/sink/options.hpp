@@ -15,7 +15,7 @@
 
 namespace weir::connectors::file::sink {
 
-inline constexpr std::array<sdk::option, 14> option_table = {{
+inline constexpr std::array<sdk::option, 15> option_table = {{
     {.name = "path",
      .required = true,
      .text = "Path of the output files; may contain {topic}, {partition}, {offset}, {key} and "
@@ -40,12 +40,17 @@ inline constexpr std::array<sdk::option, 14> option_table = {{
      .text = "Text written after each record in the raw format."},
     {.name = "columns",
      .type = WEIR_OPTION_LIST,
-     .text = "CSV columns. Default: the fields of the first record in each file."},
+     .text = "CSV columns; other fields are omitted with a warning. Default: the fields of a "
+             "file's first record. A record with another field begins a new file."},
     {.name = "csv.separator", .initial = ",", .text = "Character that separates CSV fields."},
     {.name = "csv.header",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",
      .text = "Whether each CSV file begins with a row of column names."},
+    {.name = "csv.escape_formulas",
+     .type = WEIR_OPTION_BOOLEAN,
+     .text = "Whether an apostrophe is put before text that a spreadsheet would evaluate. Default: "
+             "true, or false for a sink that an earlier release began."},
     {.name = "roll.size",
      .type = WEIR_OPTION_BYTES,
      .initial = "128MiB",

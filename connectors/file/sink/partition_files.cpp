@@ -237,6 +237,7 @@ result<std::unique_ptr<writable>> partition_files::begin(const begun_file& file)
 result<> partition_files::finish(const finished_file& given) {
     auto file = given;
     const auto from = progress_of(given.bucket, given.first);
+    const auto missing = [&] { return restart_for(from + " was removed or cannot be reached"); };
     // Of the call before, if that failed half-way; other files may have been finished since.
     const auto recent = std::min(finished_.size(), options_.open_max + 1);
     const auto known =
@@ -247,6 +248,7 @@ result<> partition_files::finish(const finished_file& given) {
     if (known != finished_.rbegin() + static_cast<std::ptrdiff_t>(recent)) {
         file = *known;
     } else {
+        if (!disk_.exists(from)) return missing();
         // With the line the file counts as whole, so it has to be found, under this name or its
         // own, even after a power failure.
         if (const auto done = options_.sync ? disk_.sync_name(from) : result<>{}; !done)
@@ -269,6 +271,7 @@ result<> partition_files::finish(const finished_file& given) {
     if (const auto held = lock_.check(); !held) return held;
     // The call before may have come as far as that.
     const bool is_hidden = disk_.exists(from);
+    if (!is_hidden && !disk_.exists(place_of(file))) return missing();
     const auto done =
         is_hidden ? disk_.rename(from, place_of(file)) : disk_.sync_name(place_of(file));
     if (!done) return done;

@@ -74,8 +74,7 @@ result<> partition_lock::check() {
     if (!found) return std::unexpected(found.error());
     // The file is missing if the user has deleted the output directory.
     if (*found == token_ || !disk_.exists(stem_ + ".lock")) return {};
-    return std::unexpected(
-        failure{.reason = stem_ + ".lock was taken over by another task", .is_taken_over = true});
+    return restart_for(stem_ + ".lock was taken over by another task");
 }
 
 }  // namespace weir::connectors::file::sink

@@ -7,7 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
+#include <utility>
 #include <vector>
 
 #include "connectors/file/sink/disk.hpp"
@@ -16,13 +16,29 @@ namespace weir::connectors::file::sink {
 namespace {
 
 bool heals(int code) {
-    return code == ENOSPC || code == EDQUOT || code == EFBIG || code == EMFILE || code == ENFILE ||
-           code == ENOMEM || code == EWOULDBLOCK;
+    const bool is_short = code == ENOSPC || code == EDQUOT || code == EFBIG || code == EMFILE ||
+                          code == ENFILE || code == ENOMEM || code == EWOULDBLOCK;
+    const bool is_closed = code == EROFS || code == EACCES || code == EPERM;
+    return is_short || is_closed || code == ENOENT || code == ENOTDIR;
 }
 
+bool is_bad_name(int code) {
+    return code == EISDIR || code == ENAMETOOLONG || code == EINVAL || code == EILSEQ;
+}
+
+// Other errors, such as EIO and ESTALE, may pass too, but the open files stay unusable.
 std::unexpected<failure> failed(std::string_view what, const std::string& path, int code) {
     return std::unexpected(
-        failure{std::string(what) + " " + path + ": " + std::strerror(code), heals(code)});
+        failure{.reason = std::string(what) + " " + path + ": " + std::strerror(code),
+                .heals = heals(code),
+                .needs_restart = !heals(code) && !is_bad_name(code)});
+}
+
+// For a call that needs what was written before. Waiting does not bring back a deleted file.
+std::unexpected<failure> failed_on_written(std::string_view what, const std::string& path,
+                                           int code) {
+    auto out = failed(what, path, code);
+    return code == ENOENT ? restart_for(std::move(out.error().reason)) : out;
 }
 
 // Calls again what a signal has interrupted.
@@ -62,7 +78,7 @@ std::string parent_of(const std::string& path) {
 
 result<> sync_directory(const std::string& path) {
     const auto at = open_file(path, O_RDONLY | O_DIRECTORY);
-    if (at.number() < 0) return failed("cannot open directory", path, errno);
+    if (at.number() < 0) return failed_on_written("cannot open directory", path, errno);
     if (::fsync(at.number()) != 0 && errno != EINVAL)
         return failed("cannot sync directory", path, errno);
     return {};
@@ -70,7 +86,8 @@ result<> sync_directory(const std::string& path) {
 
 result<> make_directories(const std::string& path) {
     std::vector<std::string> missing;
-    for (auto at = path; !std::filesystem::exists(at); at = parent_of(at))
+    auto at = path;
+    for (; at != "." && at != "/" && ::access(at.c_str(), F_OK) != 0; at = parent_of(at))
         missing.push_back(at);
     for (auto each = missing.rbegin(); each != missing.rend(); ++each) {
         if (::mkdir(each->c_str(), 0755) != 0 && errno != EEXIST)
@@ -86,6 +103,8 @@ class posix_file final : public writable {
         : at_(std::move(at)), path_(std::move(path)), size_(size), sync_(sync) {}
 
     result<> append(std::string_view data) override {
+        if (counts_links_ && has_no_name())
+            return restart_for(path_ + " was deleted while it was written");
         std::uint64_t done = 0;
         while (done < data.size()) {
             const auto rest = data.substr(done);
@@ -95,7 +114,7 @@ class posix_file final : public writable {
             });
             if (wrote <= 0) {
                 const int code = wrote < 0 ? errno : ENOSPC;
-                if (const auto back = cut(size_); !back) return back;
+                if (const auto back = done > 0 ? cut(size_) : result<>{}; !back) return back;
                 return failed("cannot write", path_, code);
             }
             done += static_cast<std::uint64_t>(wrote);
@@ -103,27 +122,32 @@ class posix_file final : public writable {
         size_ += done;
         return {};
     }
-    // After a sync that failed nobody knows what is on the medium: that does not heal.
+    // After a sync that failed nobody knows what is on the medium, so it is written again.
     result<> sync() override {
         if (!sync_) return {};
         if (uninterrupted([&] { return ::fdatasync(at_.number()); }) == 0) return {};
-        return std::unexpected(failure{"cannot sync " + path_ + ": " + std::strerror(errno)});
+        return restart_for("cannot sync " + path_ + ": " + std::strerror(errno));
     }
     std::uint64_t size_bytes() const override { return size_; }
     result<> cut(std::uint64_t size_bytes) override {
         const auto size = static_cast<off_t>(size_bytes);
         if (uninterrupted([&] { return ::ftruncate(at_.number(), size); }) != 0)
-            return std::unexpected(
-                failure{"cannot truncate " + path_ + ": " + std::strerror(errno)});
+            return restart_for("cannot truncate " + path_ + ": " + std::strerror(errno));
         size_ = size_bytes;
         return {};
     }
 
   private:
+    bool has_no_name() const {
+        struct stat facts = {};
+        return ::fstat(at_.number(), &facts) == 0 && facts.st_nlink == 0;
+    }
+
     descriptor at_;
     std::string path_;
     std::uint64_t size_;
     bool sync_;
+    const bool counts_links_ = !has_no_name();  // some file systems always report none
 };
 
 class posix_disk final : public disk {
@@ -162,7 +186,8 @@ class posix_disk final : public disk {
         return sync_ ? sync_directory(parent_of(path)) : result<>{};
     }
     result<> rename(const std::string& from, const std::string& to) override {
-        if (::rename(from.c_str(), to.c_str()) != 0) return failed("cannot rename", from, errno);
+        if (::rename(from.c_str(), to.c_str()) != 0)
+            return failed_on_written("cannot rename", from, errno);
         return sync_name(to);
     }
     result<> remove(const std::string& path) override {

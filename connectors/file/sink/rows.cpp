@@ -2,25 +2,21 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "base/text/csv.hpp"
 #include "connect/sdk/outcome.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
 
-// An empty text is quoted, so that it differs from null.
-void append_quoted(std::string& out, std::string_view text, char separator) {
-    const char special[] = {separator, '"', '\r', '\n', '\0'};  // ends with a zero
-    const bool bare = !text.empty() && text.find_first_of(special) == text.npos;
-    if (bare) {
-        out += text;
-        return;
-    }
-    out += '"';
-    for (const auto letter : text) {
-        if (letter == '"') out += '"';
-        out += letter;
-    }
-    out += '"';
+constexpr std::size_t left_out_names_max = 20;
+// Records whose names never repeat must not widen the files without end.
+constexpr std::size_t carried_columns_max = 1000;
+
+bool is_blank_text(const weir_value& value) {
+    const bool text =
+        value.kind == WEIR_BYTES || value.kind == WEIR_STRING || value.kind == WEIR_JSON;
+    return text && base::trim({value.of.data, value.count}).empty();
 }
 
 }  // namespace
@@ -85,7 +81,7 @@ void row_writer::append_cell(std::string& out, std::string_view name, std::size_
         append_text(cell_, *found->value);
     else
         append_json_text(cell_, found->json);
-    append_quoted(out, cell_, options_->separator);
+    base::append_csv_cell(out, cell_, {options_->separator, options_->escapes_formulas});
 }
 
 void row_writer::append_header(std::string& out) {
@@ -93,26 +89,59 @@ void row_writer::append_header(std::string& out) {
     if (!options_->header) return;
     for (std::size_t index = 0; index < columns_.size(); ++index) {
         if (index > 0) out += options_->separator;
-        append_quoted(out, columns_[index], options_->separator);
+        base::append_csv_cell(out, columns_[index],
+                              {options_->separator, options_->escapes_formulas});
     }
     out += "\r\n";
 }
 
+bool row_writer::has_column(std::size_t field_index) const {
+    const auto name = fields_[field_index].name;
+    return (field_index < columns_.size() && columns_[field_index] == name) ||
+           std::ranges::find(columns_, name) != columns_.end();
+}
+
+void row_writer::leave_out(std::string_view name) {
+    ++left_out_;
+    if (left_out_names_.size() < left_out_names_max &&
+        std::ranges::find(left_out_names_, name) == left_out_names_.end())
+        left_out_names_.emplace_back(name);
+}
+
+std::vector<std::string> row_writer::take_left_out_names() {
+    const auto taken = std::exchange(taken_names_, left_out_names_.size());
+    return {left_out_names_.begin() + static_cast<std::ptrdiff_t>(taken), left_out_names_.end()};
+}
+
+std::vector<std::string> row_writer::wider_columns() const {
+    if (columns_.size() > carried_columns_max) return {};
+    auto out = columns_;
+    for (std::size_t index = 0; index < fields_.size(); ++index) {
+        if (!has_column(index)) out.emplace_back(fields_[index].name);
+    }
+    return out;
+}
+
 std::string_view row_writer::append_csv(std::string& out, const weir_value& value) {
-    const bool is_null = value.kind == WEIR_NULL;
-    if (is_null)
+    if (value.kind == WEIR_NULL) {
         fields_.clear();
-    else if (!read_fields(value))
+    } else if (!read_fields(value)) {
+        refusal_ = is_blank_text(value) ? refusal::empty : refusal::bad;
         return "a CSV row needs a value with fields: a struct, a map or a JSON object";
+    }
+    if (columns_.empty()) columns_ = options_->columns;
+    if (columns_.empty()) columns_ = wider_columns();
     if (columns_.empty()) {
-        columns_ = options_->columns;
-        if (columns_.empty()) {
-            if (fields_.empty())
-                return "cannot determine the CSV columns: the first record of the file has no "
-                       "fields";
-            for (const auto& each : fields_)
-                columns_.emplace_back(each.name);
+        refusal_ = refusal::empty;
+        return "cannot determine the CSV columns: the first record of the file has no fields";
+    }
+    for (std::size_t index = 0; index < fields_.size(); ++index) {
+        if (has_column(index)) continue;
+        if (options_->columns.empty()) {
+            refusal_ = refusal::extra_field;
+            return "the record has a field that is not a column of the file";
         }
+        leave_out(fields_[index].name);
     }
     if (!has_header_) append_header(out);
     for (std::size_t index = 0; index < columns_.size(); ++index) {
@@ -120,12 +149,6 @@ std::string_view row_writer::append_csv(std::string& out, const weir_value& valu
         append_cell(out, columns_[index], index);
     }
     out += "\r\n";
-    for (std::size_t index = 0; index < fields_.size(); ++index) {
-        const bool in_place = index < columns_.size() && columns_[index] == fields_[index].name;
-        const bool left_out =
-            !in_place && std::ranges::find(columns_, fields_[index].name) == columns_.end();
-        if (left_out) ++left_out_;
-    }
     return {};
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "connect/abi/plugin.h"
@@ -20,6 +21,7 @@ struct row_options {
     std::vector<std::string> columns;  // csv; empty: the fields of a file's first record
     char separator = ',';
     bool header = true;
+    bool escapes_formulas = false;
 };
 
 // Writes the rows of one file.
@@ -38,6 +40,19 @@ class row_writer {
     void skip_header() { has_header_ = true; }
     // Fields that no column has; their number grows with each row.
     std::uint64_t left_out() const { return left_out_; }
+    // The names of such fields that were not returned before; only the first few.
+    std::vector<std::string> take_left_out_names();
+
+    // Why the last record had no row.
+    enum class refusal : std::uint8_t {
+        bad,
+        empty,       // it has no data that could be lost
+        extra_field  // it fits a file with wider_columns()
+    };
+    refusal last_refusal() const { return refusal_; }
+    std::vector<std::string> wider_columns() const;
+    // Before the first row, if the options have no columns.
+    void set_columns(std::vector<std::string> columns) { columns_ = std::move(columns); }
 
   private:
     static std::string_view append_json_line(std::string& out, const weir_value& value);
@@ -46,6 +61,8 @@ class row_writer {
     bool read_fields(const weir_value& value);
     void append_cell(std::string& out, std::string_view name, std::size_t hint);
     void append_header(std::string& out);
+    bool has_column(std::size_t field_index) const;
+    void leave_out(std::string_view name);
 
     struct field {
         std::string_view name;
@@ -58,6 +75,9 @@ class row_writer {
     std::vector<json_field> parsed_;  // what they view
     std::string cell_;
     std::uint64_t left_out_ = 0;
+    std::vector<std::string> left_out_names_;
+    std::size_t taken_names_ = 0;
+    refusal refusal_ = refusal::bad;
     bool has_header_ = false;
 };
 

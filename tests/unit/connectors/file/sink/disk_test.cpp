@@ -137,6 +137,66 @@ TEST_F(machine_disk, whether_a_directory_can_be_written_to_is_known_without_maki
     std::filesystem::permissions(place_, std::filesystem::perms::owner_all);
 }
 
+TEST_F(machine_disk, an_extra_csv_field_begins_another_file_and_empty_values_stop_nothing) {
+    auto options = options_for(place_.string() + "/{partition}-{offset}.csv");
+    options.rows.format = row_format::csv;
+    file_sink task(sdk::host(), std::move(options), make_posix_disk(false), [] { return 0L; });
+    std::vector<sample> samples;
+    for (const auto* json : {"{}", R"({"a":1})", " ", R"({"b":2})", R"({"a":3})", "4"})
+        samples.push_back({.offset = std::ssize(samples), .json = json});
+    std::vector<weir_record> records;
+    records.reserve(samples.size());
+    for (const auto& each : samples)
+        records.push_back(each.record());
+    EXPECT_EQ(put(task, records).statuses,
+              (std::vector<std::uint32_t>{0, 0, 0, 0, 0, WEIR_BAD_RECORD}));
+    EXPECT_TRUE(task.flush().is_ok());
+    EXPECT_EQ(read("0-0.csv"), "a\r\n1\r\n");
+    EXPECT_EQ(read("0-3.csv"), "a,b\r\n,2\r\n3,\r\n");
+}
+
+TEST_F(machine_disk, a_directory_that_cannot_be_reached_is_waited_for) {
+    std::filesystem::create_directories(place_);
+    std::filesystem::create_directory_symlink("volume", place_ / "out");
+    auto task = start("out/all.jsonl", compression::none);
+    EXPECT_EQ(take(*task, 3, 10).outcome.status, WEIR_RETRY);
+    std::ofstream(place_ / "volume") << "x";
+    EXPECT_EQ(take(*task, 3, 10).outcome.status, WEIR_RETRY);
+    std::filesystem::remove(place_ / "volume");
+    std::filesystem::create_directories(place_ / "volume");
+    EXPECT_TRUE(take(*task, 3, 10).outcome.is_ok());
+    EXPECT_EQ(committable(*task, "t", 0, 3), 3);
+    EXPECT_EQ(read("out/all.jsonl"), lines(3, 10));
+}
+
+TEST_F(machine_disk, records_of_a_deleted_file_are_not_committed) {
+    for (const auto* path : {"all.jsonl", "{partition}-{offset}.jsonl"}) {
+        auto task = start(path, compression::none);
+        EXPECT_TRUE(take(*task, 3, 10).outcome.is_ok());
+        std::filesystem::remove_all(place_);
+        std::filesystem::create_directories(place_);
+        EXPECT_EQ(task->flush().status, WEIR_RESTART) << path;
+    }
+}
+
+TEST_F(machine_disk, a_full_disk_at_a_commit_is_reported_by_the_next_put) {
+    rlimit before = {};
+    ASSERT_EQ(::getrlimit(RLIMIT_FSIZE, &before), 0);
+    const auto handler = std::signal(SIGXFSZ, SIG_IGN);
+    auto task = start("all.jsonl", compression::none);
+    EXPECT_TRUE(take(*task, 3, 10).outcome.is_ok());
+    const rlimit none = {0, before.rlim_max};
+    ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &none), 0);
+    const auto committed = task->committable({});
+    const auto idle = take(*task, 0, 0).outcome;
+    ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &before), 0);
+    std::signal(SIGXFSZ, handler);
+    EXPECT_EQ(committed.status, WEIR_RETRY);
+    EXPECT_EQ(idle.status, WEIR_RETRY);
+    EXPECT_TRUE(take(*task, 0, 0).outcome.is_ok());
+    EXPECT_EQ(read("all.jsonl"), lines(3, 10));
+}
+
 TEST_F(machine_disk, a_place_that_is_no_file_is_said) {
     std::filesystem::create_directories(place_ / "all.jsonl");
     auto task = start("all.jsonl", compression::none);

@@ -82,6 +82,25 @@ TEST(rows, csv_takes_columns_separator_and_header_from_the_options) {
     EXPECT_EQ(writer.left_out(), 2U);
 }
 
+TEST(rows, csv_names_each_field_that_is_left_out_once) {
+    auto options = csv_options();
+    options.columns = {"a"};
+    row_writer writer(options);
+    std::string out;
+    EXPECT_EQ(writer.append(out, json(R"({"a":1,"b":2})")), "");
+    EXPECT_EQ(writer.take_left_out_names(), std::vector<std::string>{"b"});
+    EXPECT_EQ(writer.append(out, json(R"({"c":1,"b":2})")), "");
+    EXPECT_EQ(writer.take_left_out_names(), std::vector<std::string>{"c"});
+}
+
+TEST(rows, csv_guards_formulas_but_not_numbers) {
+    const auto* const record = R"json({"=a":"=1+1","b":-1.5e3,"c":"-7","d":"@f(1,2)"})json";
+    auto options = csv_options();
+    EXPECT_EQ(csv(options, {record}), "=a,b,c,d\r\n=1+1,-1.5e3,-7,\"@f(1,2)\"\r\n");
+    options.escapes_formulas = true;
+    EXPECT_EQ(csv(options, {record}), "'=a,b,c,d\r\n'=1+1,-1.5e3,-7,\"'@f(1,2)\"\r\n");
+}
+
 TEST(rows, csv_needs_values_with_fields) {
     const auto options = csv_options();
     row_writer writer(options);
