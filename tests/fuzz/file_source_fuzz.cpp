@@ -8,6 +8,7 @@
 #include "connectors/file/source/join.hpp"
 #include "connectors/file/source/position.hpp"
 #include "connectors/file/source/split.hpp"
+#include "connectors/file/source/unfinished.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
@@ -30,6 +31,7 @@ void check_lines(input& in) {
     const std::size_t most = 1 + in.take_uint8();
     const auto step = std::size_t{1} + in.take_uint8();
     const auto text = text_of(in.take_rest());
+    require((half_line_of(text) == half_line::none) == text.empty());
     joiner join({most, 1 + most % 7});
     split_state state;
     std::size_t end = 0;
@@ -79,6 +81,7 @@ std::vector<base::bytes> seeds() {
     position at;
     at.id = "0123";
     at.path = at.log = "logs/app.log";
+    at.target = "/pods/0.log";
     at.offset = 300;
     at.tail_length = 256;
     at.head_length = 300;

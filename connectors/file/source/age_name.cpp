@@ -143,4 +143,27 @@ age_name age_name_of(std::string_view path, std::string_view log) {
     return digits_in(rest);
 }
 
+age_name age_name_of(std::string_view path, std::string_view log, std::string_view target) {
+    if (path == log || target.empty()) return age_name_of(path, log);
+    const auto name = without_compression(name_of(path));
+    const auto original = name_of(target);
+    if (name == original) return {};
+    const bool is_derived = name.starts_with(original.substr(0, original.rfind('.')));
+    return age_name_of(path, is_derived ? target : log);
+}
+
+std::optional<dated_name> dated_name_of(std::string_view name) {
+    name = without_compression(name);
+    for (const auto end : {name.size(), std::min(name.rfind('.'), name.size())}) {
+        for (std::size_t cut = 0; cut < end; ++cut) {
+            const auto text = name.substr(cut, end - cut);
+            const auto age = read_age(text);
+            if (!age || age->style != naming::date) continue;
+            auto kind = std::string(name.substr(0, cut)).append(kind_of_age(text));
+            return dated_name{kind.append(name.substr(end)), {age->date, age->counter}};
+        }
+    }
+    return std::nullopt;
+}
+
 }  // namespace weir::connectors::file

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace weir::connectors::file {
 
@@ -26,6 +27,16 @@ struct age_name {
 };
 
 age_name age_name_of(std::string_view path, std::string_view log);
+
+// For a file that may be named after the target of the log's link. `target` may be empty.
+age_name age_name_of(std::string_view path, std::string_view log, std::string_view target);
+
+// A name with a date, such as app-20260101.log. All dates give the same `kind`.
+struct dated_name {
+    std::string kind;
+    std::pair<std::uint64_t, std::uint64_t> age;  // date and counter
+};
+std::optional<dated_name> dated_name_of(std::string_view name);
 
 // What a rotation puts into a name: ".3", "-20260101", "-2026-01-01T10-00-00.000". Nothing: it is
 // no counter and no date.

@@ -109,7 +109,7 @@ bool batch::add_with_fields(std::string_view line, std::uint64_t offset, const l
     const bool is_object = json_ && json_->read(line);
     auto time = from.time_ms;
     if (time < 0 && is_object) time = json_->time_ms().value_or(-1);
-    into.timestamp_ms = time > now_ms_ + ahead_ms_max ? -1 : time;
+    into.timestamp_ms = time < 0 || time > now_ms_ + ahead_ms_max ? -1 : time;
     if (into.timestamp_ms >= 0) oldest_ms_ = std::min(oldest_ms_, into.timestamp_ms);
     if (place_ == field_place::headers) {
         into.value = text_of(line);

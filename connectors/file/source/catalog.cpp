@@ -13,13 +13,6 @@ constexpr int depth_max = 64;
 
 }  // namespace
 
-struct catalog::walk_state {
-    const std::function<void(catalog_entry&)>& grown;
-    // What was listed in this scan: paths of subdirectories of each directory.
-    std::map<std::string, std::vector<std::pair<std::string, bool>>> listed;
-    std::map<std::string, file_facts> files;
-};
-
 catalog::catalog(const settings_of_source& settings, sdk::host host)
     : settings_(settings), host_(host), own_(settings.own_files), rules_(settings.rotated) {
     for (const auto& each : settings.paths)
@@ -55,6 +48,10 @@ bool catalog::is_globbed(const std::string& path) const {
 }
 
 bool catalog::is_young(const std::string& log, const file_facts& facts) const {
+    if (hops_.contains(log)) {
+        const auto mark = since_.find(std::string(link_targets_mark));
+        if (mark != since_.end() && facts.modified_ns < mark->second) return false;
+    }
     return std::ranges::any_of(globs_, [&](const glob& each) {
         const auto mark = since_.find(each.pattern());
         return mark != since_.end() && each.matches(log) && facts.modified_ns >= mark->second;
@@ -70,7 +67,8 @@ bool catalog::is_wanted(const catalog_entry& entry) const {
     return !entry.log.empty() && is_young(entry.log, entry.facts);
 }
 
-family catalog::family_of(const std::string& path) const {
+// A rotated file of a link's target has the target as its log here.
+family catalog::named_family_of(const std::string& path) const {
     const bool globbed = is_globbed(path);
     return rules_.family_of(path, logs_, [&](const std::string& log) {
         return !globbed && is_globbed(log) && !is_excluded(log);
@@ -82,14 +80,25 @@ void catalog::classify(const std::string& path, catalog_entry& entry) {
     entry.guesses.clear();
     entry.globbed = entry.wanted = entry.is_other = false;
     if (is_excluded(path)) return;
-    const bool globbed = is_globbed(path);
-    auto found = family_of(path);
-    if (!globbed && found.log.empty() && found.guesses.empty()) return;
-    if (is_own(path, entry.facts.link)) return;
-    entry.globbed = globbed;
-    entry.guesses = std::move(found.guesses);
-    entry.log = found.log.empty() && globbed ? path : found.log;
+    entry.globbed = is_globbed(path);
+    classify_linked(path, named_family_of(path), entry);
+    if (entry.log.empty() && entry.guesses.empty()) return;
+    if (is_own(path, entry.facts.link)) {
+        entry.log.clear();
+        entry.guesses.clear();
+        entry.globbed = false;
+    }
     entry.wanted = is_wanted(entry);
+}
+
+void catalog::classify_again(const std::string& path, catalog_entry& entry) {
+    if (!entry.foreign.empty()) return;
+    const bool is_other = entry.is_other;
+    const bool was_ignored = entry.log.empty() && entry.guesses.empty();
+    classify(path, entry);
+    entry.is_other = is_other;
+    if (was_ignored) learn_format(path, entry);
+    changed_ = true;
 }
 
 const std::string& catalog::real_directory(const std::string& path) {
@@ -193,15 +202,17 @@ void catalog::put(const std::string& path, const file_facts& facts,
             changed_ = true;
         }
     }
-    if (fresh || other || (small && resized)) {
-        std::string ignored;
-        const bool asked = !entry.log.empty() || !entry.guesses.empty() || !entry.foreign.empty();
-        const auto open = asked && facts.size > 0 ? open_file(path, ignored) : descriptor();
-        const auto format = open.is_open() ? format_of_file(open, path) : format_of({}, path);
-        entry.as = format.as;
-        entry.foreign = format.foreign;
-        if (!entry.foreign.empty()) leave_out(path, entry);
-    }
+    if (fresh || other || (small && resized)) learn_format(path, entry);
+}
+
+void catalog::learn_format(const std::string& path, catalog_entry& entry) {
+    std::string ignored;
+    const bool asked = !entry.log.empty() || !entry.guesses.empty() || !entry.foreign.empty();
+    const auto open = asked && entry.facts.size > 0 ? open_file(path, ignored) : descriptor();
+    const auto format = open.is_open() ? format_of_file(open, path) : format_of({}, path);
+    entry.as = format.as;
+    entry.foreign = format.foreign;
+    if (!entry.foreign.empty()) leave_out(path, entry);
 }
 
 bool catalog::watch_directory(const std::string& directory) {
@@ -219,14 +230,18 @@ void catalog::watch_above(const std::string& missing) {
     while (above != "." && above != "/") {
         above = directory_of(above);
         const auto facts = facts_of(above);
-        if (facts && facts->directory && watch_directory(above)) return;
+        const int number = facts && facts->directory ? watch_.watch(above, true) : -1;
+        if (number < 0) continue;
+        // The directory may be listed under another name, which its notices must keep.
+        watched_.try_emplace(number, above);
+        return;
     }
 }
 
 // The files of one directory; once in a scan.
 void catalog::list(const std::string& directory, walk_state& state) {
     if (state.listed.contains(directory)) return;
-    auto& below = state.listed[directory];
+    state.listed.try_emplace(directory);
     // Watched before it is listed: what comes in between is reported.
     const bool watched = watch_directory(directory);
     std::string why;
@@ -242,22 +257,35 @@ void catalog::list(const std::string& directory, walk_state& state) {
         told_once("cannot watch " + directory +
                   " (check fs.inotify.max_user_watches); changes are detected only at each rescan");
     }
-    for (const auto& name : *names) {
-        auto path = join_path(directory, name);
-        const auto facts = facts_of(path);
-        if (!facts && refused_.contains(directory)) continue;
-        if (!facts) {
-            why = refusal_of(path);
-            if (why.empty()) continue;
-            told_once(why);
-            refused_.insert(directory);
-            watch_above(directory);
-        } else if (facts->directory) {
-            below.emplace_back(std::move(path), facts->link);
-        } else if (facts->regular) {
-            state.files.emplace(std::move(path), *facts);
-        }
+    for (const auto& name : *names)
+        list_entry(directory, join_path(directory, name), state);
+}
+
+void catalog::list_entry(const std::string& directory, std::string path, walk_state& state) {
+    const auto facts = facts_of(path);
+    const bool is_link = facts ? facts->link && facts->regular : link_target(path).has_value();
+    if (is_link && is_globbed(path) && !is_excluded(path)) state.links.insert(path);
+    if (!facts) {
+        const auto why = refused_.contains(directory) ? std::string() : refusal_of(path);
+        if (why.empty()) return;
+        told_once(why);
+        if (state.links.contains(path)) problem_ = why;
+        if (is_link) return;
+        refused_.insert(directory);
+        watch_above(directory);
+    } else if (facts->directory) {
+        state.listed[directory].emplace_back(std::move(path), facts->link);
+    } else if (facts->regular) {
+        state.files.emplace(std::move(path), *facts);
+    } else {
+        skip_special(path);
     }
+}
+
+void catalog::skip_special(const std::string& path) {
+    if (is_globbed(path) && !is_excluded(path))
+        told_once(path +
+                  " is skipped: it is a pipe, socket or device; only regular files are read");
 }
 
 void catalog::walk(const std::string& directory, const glob& by, bool through_link, int depth,
@@ -273,7 +301,8 @@ void catalog::walk(const std::string& directory, const glob& by, bool through_li
     }
 }
 
-void catalog::scan(const std::function<void(catalog_entry&)>& grown) {
+void catalog::scan(const std::function<void(catalog_entry&)>& grown,
+                   const std::set<linked_log>& known) {
     scan_wanted_ = false;
     // A directory may have been exchanged for another one of its name: watch it again.
     watch_of_.clear();
@@ -282,7 +311,7 @@ void catalog::scan(const std::function<void(catalog_entry&)>& grown) {
     refused_.clear();
     problem_.clear();
     own_.resolve();
-    walk_state state{.grown = grown, .listed = {}, .files = {}};
+    walk_state state;
     for (const auto& each : globs_) {
         const auto root = each.root();
         const auto facts = facts_of(root);
@@ -297,6 +326,7 @@ void catalog::scan(const std::function<void(catalog_entry&)>& grown) {
             watch_above(root);
         }
     }
+    const bool is_relinked = find_targets(known, state);
     // Logs first: they tell of which log the others are.
     for (const auto& [path, facts] : state.files) {
         if (is_globbed(path) && !is_excluded(path)) logs_.add(path);
@@ -311,6 +341,7 @@ void catalog::scan(const std::function<void(catalog_entry&)>& grown) {
         put(path, facts, grown);
     for (auto at = entries_.begin(); at != entries_.end();) {
         if (state.files.contains(at->first)) {
+            if (is_relinked) classify_again(at->first, at->second);
             ++at;
             continue;
         }
@@ -325,6 +356,8 @@ void catalog::refresh(const std::string& path, const std::function<void(catalog_
         scan_wanted_ = true;
         return;
     }
+    if (is_new_link(path, facts)) scan_wanted_ = true;
+    if (facts && !facts->regular) skip_special(path);
     if (facts && facts->regular) {
         if (is_globbed(path) && !is_excluded(path)) logs_.add(path);
         put(path, *facts, grown);
@@ -350,6 +383,14 @@ void catalog::drain(const std::function<void(catalog_entry&)>& grown) {
         const auto directory = watched_.find(what.watch);
         if (directory == watched_.end()) return;
         const auto path = join_path(directory->second, what.name);
+        if (!what.modified && hops_.contains(path)) scan_wanted_ = true;
+        // A link's target is read under the name of the link.
+        const auto* link = what.modified ? link_to(path) : nullptr;
+        auto* linked = link == nullptr ? nullptr : find(link->log);
+        if (linked != nullptr && linked->owner != nullptr) {
+            grown(*linked);
+            return;
+        }
         auto* entry = find(path);
         const bool read = entry != nullptr && entry->owner != nullptr;
         // It may be readable now.

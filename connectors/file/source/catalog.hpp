@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -25,6 +26,7 @@ struct tracked;
 struct catalog_entry {
     file_facts facts;
     std::string log;
+    std::string target;                 // see position::target
     std::vector<family_guess> guesses;  // logs that it may be a generation of
     bool is_other = false;              // it was there before any of its kind was one
     encoding as = encoding::plain;
@@ -34,6 +36,18 @@ struct catalog_entry {
     tracked* owner = nullptr;  // who reads it
     int link_watch = -1;       // of what a symbolic link leads to
 };
+
+// A log that is read through a symbolic link.
+struct linked_log {
+    std::string log;
+    std::string target;      // absolute, without links
+    bool is_former = false;  // the link is gone, or leads elsewhere now
+
+    auto operator<=>(const linked_log&) const = default;
+};
+
+// The pattern of the watch mark that stores since when rotated files of link targets are read.
+constexpr std::string_view link_targets_mark = "(link targets)";
 
 class catalog {
   public:
@@ -49,8 +63,14 @@ class catalog {
     // A log that may not be there at the moment.
     void add_log(const std::string& path) { logs_.add(path); }
 
+    // The log whose link leads to the file at `path` now, or null.
+    const linked_log* link_to(const std::string& path) const;
+    // By the path at which the target is listed.
+    const std::map<std::string, linked_log>& targets() const { return targets_; }
+
     // Lists everything again. `grown` is called for entries with an owner whose file changed.
-    void scan(const std::function<void(catalog_entry&)>& grown);
+    // `known`: the targets that positions have.
+    void scan(const std::function<void(catalog_entry&)>& grown, const std::set<linked_log>& known);
     // Says which of the written paths have no file, and why.
     void report_missing();
     // Takes the notices that have come in.
@@ -75,15 +95,26 @@ class catalog {
     watcher& watch() { return watch_; }
 
   private:
-    struct walk_state;
+    struct walk_state {
+        // What was listed in this scan: paths of subdirectories of each directory.
+        std::map<std::string, std::vector<std::pair<std::string, bool>>> listed;
+        std::map<std::string, file_facts> files;
+        std::set<std::string> links;                   // that match a pattern; some lead nowhere
+        std::map<std::string, std::string> spellings;  // of listed directories, by real path
+    };
     void walk(const std::string& directory, const glob& by, bool through_link, int depth,
               walk_state& state);
     void list(const std::string& directory, walk_state& state);
+    void list_entry(const std::string& directory, std::string path, walk_state& state);
+    void skip_special(const std::string& path);
+    family named_family_of(const std::string& path) const;
     bool watch_directory(const std::string& directory);
     void watch_above(const std::string& missing);
     void put(const std::string& path, const file_facts& facts,
              const std::function<void(catalog_entry&)>& grown);
     void classify(const std::string& path, catalog_entry& entry);
+    void classify_again(const std::string& path, catalog_entry& entry);
+    void learn_format(const std::string& path, catalog_entry& entry);
     void drop(const std::string& path, catalog_entry& entry);
     bool is_own(const std::string& path, bool link);
     bool tell_own(const std::string& path, std::string_view writer);
@@ -93,6 +124,16 @@ class catalog {
     bool is_excluded(const std::string& path) const;
     bool is_wanted(const catalog_entry& entry) const;
     void told_once(const std::string& line);
+
+    // catalog_links.cpp
+    bool find_targets(const std::set<linked_log>& known, walk_state& state);
+    std::string list_beside(const std::string& real, walk_state& state);
+    void follow_link(const std::string& link, walk_state& state);
+    bool is_new_link(const std::string& path, const std::optional<file_facts>& facts);
+    family linked_family(const std::string& path, family named) const;
+    const linked_log* later_dated_target(const std::string& path) const;
+    std::string target_of(const std::string& log);
+    void classify_linked(const std::string& path, const family& named, catalog_entry& entry);
 
     const settings_of_source& settings_;
     sdk::host host_;
@@ -109,7 +150,11 @@ class catalog {
     watcher watch_;
     std::unordered_map<int, std::string> watched_;  // directories
     std::unordered_map<std::string, int> watch_of_;
-    std::unordered_map<int, std::string> links_;  // paths of symbolic links
+    std::unordered_map<int, std::string> links_;    // paths of symbolic links
+    std::map<std::string, linked_log> targets_;     // by the path at which the target is listed
+    std::map<std::string, std::string> target_of_;  // real paths, by link
+    std::map<std::string, std::string> dated_;      // listed paths, by dated_name::kind
+    std::unordered_set<std::string> hops_;          // links and all that they lead through
     std::unordered_set<std::string> told_;
     bool watch_failed_ = false;
     bool changed_ = false;

@@ -22,6 +22,7 @@ struct container_limits {
     std::size_t lines_max = 1000;
     std::size_t distance_max = 3 * 1024 * 1024;  // from the first byte of an event to its last
     std::int64_t silence_ms_max = 1000;          // of a stream while the other one goes on
+    std::int64_t partial_silence_ms_max = 0;     // the same within a line, if that is longer
 };
 
 // What is given: a line, or lines with a line break between them.
@@ -46,6 +47,10 @@ class container_joiner {
     }
 
     bool pending() const { return streams_[0].active || streams_[1].active; }
+    bool pending(std::size_t stream) const { return streams_[stream].active; }
+    bool has_partial() const { return streams_[0].partial || streams_[1].partial; }
+    // The end of the last line that joined an event of the stream.
+    std::size_t end(std::size_t stream) const { return streams_[stream].end; }
     // Up to where a stream was given; `taken`: where the next line begins.
     std::size_t given(std::size_t stream, std::size_t taken) const {
         const auto& of = streams_[stream];
@@ -60,17 +65,22 @@ class container_joiner {
     bool add(const line_span& span, const container_line& line, Starts&& starts, Event&& event) {
         auto& here = streams_[line.stream];
         if (span.begin < here.given) return true;
-        if (!give_silent(streams_[1 - line.stream], line, event)) return false;
+        if (!give_silent(streams_[1 - line.stream], span, line, event)) return false;
         if (here.skips) {
             here.skips = line.partial;
             return true;
         }
-        const bool goes_on = here.active && here.partial;
-        const bool begins = !goes_on && starts(line);
-        const bool full = !goes_on && here.active && !fits(here, span, line);
-        if (here.active && (begins || full) && !give(here, event)) return false;
+        if (here.active && !continues(here, span, line, starts) && !give(here, event)) return false;
         if (!here.active) begin(here, span, line);
-        return append(here, span, line, goes_on, event);
+        return append(here, span, line, event);
+    }
+    // As add(), but ignores a line that would begin an event.
+    template <class Starts, class Event>
+    bool extend(const line_span& span, const container_line& line, Starts&& starts, Event&& event) {
+        auto& here = streams_[line.stream];
+        if (!here.active) return true;
+        if (!continues(here, span, line, starts)) return give(here, event);
+        return append(here, span, line, event);
     }
     // Gives what is pending.
     template <class Event>
@@ -93,6 +103,7 @@ class container_joiner {
     struct stream {
         container_event event;
         std::size_t given = 0;
+        std::size_t end = 0;
         std::size_t bytes = 0;
         std::size_t lines = 0;
         std::string_view time;  // of its last line
@@ -104,6 +115,13 @@ class container_joiner {
     std::array<stream*, 2> in_order() {
         const bool second = streams_[1].event.span.begin < streams_[0].event.span.begin;
         return {&streams_[second ? 1 : 0], &streams_[second ? 0 : 1]};
+    }
+    template <class Starts>
+    bool continues(const stream& here, const line_span& span, const container_line& line,
+                   Starts&& starts) const {
+        // A line without a time is broken, so it is no part of another line.
+        if (here.partial) return !line.time.empty();
+        return !starts(line) && fits(here, span, line);
     }
     bool fits(const stream& here, const line_span& span, const container_line& line) const {
         return here.lines < limits_.lines_max &&
@@ -123,8 +141,8 @@ class container_joiner {
     }
 
     template <class Event>
-    bool append(stream& here, const line_span& span, const container_line& line, bool goes_on,
-                Event&& event) {
+    bool append(stream& here, const line_span& span, const container_line& line, Event&& event) {
+        const bool goes_on = here.partial;
         const auto parts = here.event.parts.size();
         const auto room = limits_.text_bytes_max - std::min(here.bytes, limits_.text_bytes_max);
         const bool cut = line.text.size() > room || !is_near(here, span);
@@ -140,8 +158,10 @@ class container_joiner {
                 return false;
             }
             here.skips = line.partial;
+            here.end = span.next;
             return true;
         }
+        here.end = span.next;
         here.bytes += line.text.size() + (goes_on || here.lines == 0 ? 0 : 1);
         here.lines += goes_on ? 0 : 1;
         here.partial = line.partial;
@@ -157,12 +177,15 @@ class container_joiner {
     }
     // A stream that says nothing more must not hold up the position of the file.
     template <class Event>
-    bool give_silent(stream& other, const container_line& line, Event&& event) {
+    bool give_silent(stream& other, const line_span& span, const container_line& line,
+                     Event&& event) {
         if (!other.active) return true;
         const auto last = rfc3339_ms(other.time);
         const auto now = rfc3339_ms(line.time);
-        const bool silent = last && now && *now - *last > limits_.silence_ms_max;
-        return !silent || give(other, event);
+        const auto silence_ms_max =
+            std::max(limits_.silence_ms_max, other.partial ? limits_.partial_silence_ms_max : 0);
+        const bool silent = last && now && *now - *last > silence_ms_max;
+        return (!silent && is_near(other, span)) || give(other, event);
     }
 
     container_limits limits_;

@@ -310,7 +310,8 @@ file_format format_of_file(const descriptor& open, const std::string& path) {
     if (found.as == encoding::plain) return found;
     // An archive that is compressed as a whole: app.tar.gz.
     inflated_file inside(found.as);
-    const auto within = format_of(view(inside.read(open, 0, begin.data(), begin.size())), {});
+    const auto content = view(inside.read(open, 0, begin.data(), begin.size()));
+    const auto within = format_of(content, without_compression(path));
     return within.foreign.empty() ? found : within;
 }
 

@@ -84,6 +84,12 @@ std::string real_path(const std::string& path) {
     return error ? path : found.string();
 }
 
+std::optional<std::string> link_target(const std::string& path) {
+    std::error_code error;
+    const auto found = std::filesystem::read_symlink(path, error);
+    return error ? std::nullopt : std::optional(found.string());
+}
+
 std::optional<std::vector<std::string>> list_directory(const std::string& path, std::string& why) {
     const std::unique_ptr<DIR, int (*)(DIR*)> from(::opendir(path.c_str()), ::closedir);
     if (!from) {
@@ -117,6 +123,14 @@ std::int64_t read_at(const descriptor& from, std::uint64_t offset, char* into, s
         break;
     }
     return static_cast<std::int64_t>(done);
+}
+
+std::uint64_t next_data(const descriptor& from, std::uint64_t offset) {
+    // The size is taken first, so that lines appended after the search are not skipped.
+    const auto facts = facts_of(from);
+    const auto found = ::lseek(from.number(), static_cast<off_t>(offset), SEEK_DATA);
+    if (found >= 0) return static_cast<std::uint64_t>(found);
+    return errno == ENXIO && facts ? facts->size : offset;
 }
 
 std::string path_of(const descriptor& open) {

@@ -58,6 +58,9 @@ std::string refusal_of(const std::string& path);
 // Absolute and without links, as far as the path exists.
 std::string real_path(const std::string& path);
 
+// What a symbolic link contains. Nothing: the path is not a link.
+std::optional<std::string> link_target(const std::string& path);
+
 // Names, without "." and "..". Nothing: it cannot be read; `why` says what is wrong.
 std::optional<std::vector<std::string>> list_directory(const std::string& path, std::string& why);
 
@@ -66,6 +69,9 @@ descriptor open_file(const std::string& path, std::string& why);
 
 // Bytes read at an offset: fewer than wanted only at the end of the file; -1: it cannot be read.
 std::int64_t read_at(const descriptor& from, std::uint64_t offset, char* into, std::size_t size);
+
+// The end of the hole at `offset` of a sparse file; `offset` if there is none.
+std::uint64_t next_data(const descriptor& from, std::uint64_t offset);
 
 // The path by which an open file is there although it has no name any more.
 std::string path_of(const descriptor& open);

@@ -78,16 +78,16 @@ sdk::outcome file_source::poll(std::chrono::milliseconds timeout, sdk::source_ba
     batch_.clear(base::wall_ms());
     while (true) {
         tracker_.look(now);
-        while (tracker_.has_work()) {
+        // Bounded, so that a file without records cannot hide changes, the deadline or a stop.
+        const auto read_max = tracker_.lines().bytes + batch::bytes_max;
+        while (tracker_.has_work() && batch_.empty() && tracker_.lines().bytes < read_max) {
             // Lines that were skipped take room, too.
-            if (batch_.empty()) batch_.clear(base::wall_ms());
-            const auto before = batch_.count();
+            batch_.clear(base::wall_ms());
             tracker_.read(now);
-            if (batch_.is_full() || batch_.count() > before) break;
         }
         if (!batch_.empty() || tracker_.has_positions() || stop_ || now >= deadline) break;
-        if (tracker_.has_work()) continue;
-        tracker_.watch().wait(std::min(deadline, tracker_.next_due(now)) - now);
+        if (!tracker_.has_work())
+            tracker_.watch().wait(std::min(deadline, tracker_.next_due(now)) - now);
         now = steady_now();
     }
     warn_of_old_records();
@@ -135,6 +135,9 @@ void file_source::show(steady_time now) {
                   as_real(lines.lines));
     host_.counter("weir_file_source_long_lines_total", "Lines longer than max_line_bytes.",
                   as_real(lines.long_lines));
+    host_.counter("weir_file_source_split_lines_total",
+                  "Lines that were delivered before their end was written.",
+                  as_real(lines.split_lines));
     host_.counter("weir_file_source_skipped_bytes_total",
                   "Bytes skipped in lines that were too long.", as_real(lines.skipped_bytes));
     host_.counter("weir_file_source_rotations_total", "Files that were renamed.",

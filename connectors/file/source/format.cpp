@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "connectors/file/source/glob.hpp"
+
 namespace weir::connectors::file {
 namespace {
 
@@ -74,6 +76,15 @@ bool is_text(std::string_view begin) {
     });
 }
 
+// These binary files have no mark, and are found beside the logs in /var/log.
+bool is_login_database(std::string_view begin, std::string_view path) {
+    constexpr std::array names = {"lastlog"sv, "faillog"sv, "tallylog"sv,
+                                  "wtmp"sv,    "btmp"sv,    "utmp"sv};
+    const auto name = name_of(path);
+    const auto stem = name.substr(0, name.find_first_of(".-"));
+    return std::ranges::find(names, stem) != names.end() && begin.contains("\0\0"sv);
+}
+
 }  // namespace
 
 file_format format_of(std::string_view begin, std::string_view path) {
@@ -89,6 +100,7 @@ file_format format_of(std::string_view begin, std::string_view path) {
         if (!path.ends_with(each.ending)) continue;
         if (each.mark.empty() ? !is_text(begin) : may_become(each, begin)) return each.is;
     }
+    if (is_login_database(begin, path)) return {.foreign = "a binary login database"};
     return {};
 }
 

@@ -21,7 +21,7 @@ generations::generations(std::span<const known_position> known, std::span<const 
     for (std::size_t at = 0; at < files_.size(); ++at) {
         const auto& file = files_[at];
         files_by_place_.emplace(place_of(file.file), at);
-        file_names_.push_back(age_name_of(file.path, file.log));
+        file_names_.push_back(age_name_of(file.path, file.log, file.target));
         paths_.insert(file.path);
         auto& log = logs_[file.log];
         if (!file.unnamed) log.files.push_back(at);
@@ -29,7 +29,8 @@ generations::generations(std::span<const known_position> known, std::span<const 
     }
     for (std::size_t each = 0; each < known_.size(); ++each) {
         known_by_place_.emplace(place_of(known_[each].at.file), each);
-        known_names_.push_back(age_name_of(known_[each].at.path, known_[each].at.log));
+        const auto& at = known_[each].at;
+        known_names_.push_back(age_name_of(at.path, at.log, at.target));
         auto& log = logs_[known_[each].at.log];
         log.positions.push_back(each);
         log.copied = log.copied || known_[each].at.copied;

@@ -26,15 +26,23 @@ class joiner {
     // complete. False when `event` said so: then the line was not taken.
     template <class Event>
     bool add(const line_span& line, bool starts, Event&& event) {
-        if (pending() && (starts || line.cut || is_full(line))) {
+        if (pending() && (starts || !has_room_for(line))) {
             if (!flush(event)) return false;
         }
         if (line.cut) return event(line);
+        append(line);
+        return true;
+    }
+    // Whether the pending event can take the line.
+    bool has_room_for(const line_span& line) const {
+        return !line.cut && lines_ < limits_.event_lines_max &&
+               line.end - span_.begin <= limits_.event_bytes_max;
+    }
+    void append(const line_span& line) {
         if (!pending()) span_ = line;
         span_.end = line.end;
         span_.next = line.next;
         ++lines_;
-        return true;
     }
     // Gives what is pending.
     template <class Event>
@@ -46,11 +54,6 @@ class joiner {
     }
 
   private:
-    bool is_full(const line_span& line) const {
-        return lines_ >= limits_.event_lines_max ||
-               line.end - span_.begin > limits_.event_bytes_max;
-    }
-
     join_limits limits_;
     line_span span_;
     std::size_t lines_ = 0;

@@ -19,11 +19,12 @@ struct seen_file {
     std::uint64_t size = 0;
     std::int64_t modified_ns = 0;
     encoding as = encoding::plain;
-    bool current = false;  // it is at its log's own path
-    bool wanted = false;   // is read when no position knows it
-    bool unnamed = false;  // it is there as an open descriptor only
-    bool suspect = false;  // nothing but its content says that it is of this log
-    bool silent = false;   // not written for so long that no copy is being made of it, or in it
+    bool current = false;     // it is at its log's own path
+    bool wanted = false;      // is read when no position knows it
+    bool unnamed = false;     // it is there as an open descriptor only
+    bool suspect = false;     // nothing but its content says that it is of this log
+    bool silent = false;      // not written for so long that no copy is being made of it, or in it
+    std::string target = {};  // see position::target
 };
 
 struct known_position {

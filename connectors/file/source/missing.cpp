@@ -16,7 +16,7 @@ bool is_directory(const std::string& path) {
     return facts && facts->directory;
 }
 
-// Calls use(path, is it a directory) for what is below the root and may be of the pattern, until it
+// Calls use(path, facts) for what is below the root and may be of the pattern, until it
 // returns true.
 template <class Use>
 bool any_below(const glob& pattern, const Use& use) {
@@ -31,7 +31,7 @@ bool any_below(const glob& pattern, const Use& use) {
             const auto path = join_path(above, name);
             const auto facts = facts_of(path);
             if (!facts) continue;
-            if (use(path, facts->directory)) return true;
+            if (use(path, *facts)) return true;
             if (facts->directory && !facts->link && pattern.depth() != 0 &&
                 pattern.may_match_below(path))
                 directories.push_back(path);
@@ -43,8 +43,8 @@ bool any_below(const glob& pattern, const Use& use) {
 }  // namespace
 
 bool has_file(const glob& pattern) {
-    return any_below(pattern, [&](const std::string& path, bool directory) {
-        return !directory && pattern.matches(path);
+    return any_below(pattern, [&](const std::string& path, const file_facts& facts) {
+        return facts.regular && pattern.matches(path);
     });
 }
 
@@ -66,11 +66,14 @@ std::string why_missing(std::span<const glob> patterns) {
     if (!is_directory(root)) return root + " is a file, not a directory";
     std::string why;
     if (!list_directory(root, why)) return why;
-    const bool only_directories =
-        first.depth() >= 0 && any_below(first, [&](const std::string& path, bool directory) {
-            return directory && first.matches(path);
-        });
-    if (only_directories) return "only directories match; write " + text + "/*";
+    const auto matches = [&](bool directory) {
+        return first.depth() >= 0 &&
+               any_below(first, [&](const std::string& path, const file_facts& facts) {
+                   return facts.directory == directory && first.matches(path);
+               });
+    };
+    if (matches(true)) return "only directories match; write " + text + "/*";
+    if (matches(false)) return "only pipes, sockets or devices match, and those are not read";
     return "no file name matches";
 }
 

@@ -49,6 +49,12 @@ constexpr option table[] = {
      .valid = "cut|dead_letter|skip",
      .text = "How to handle a line over max_line_bytes. cut: truncate it; dead_letter: report a "
              "bad record with path and offset; skip: drop and count it."},
+    {.name = "line_wait",
+     .type = WEIR_OPTION_DURATION,
+     .initial = "5s",
+     .valid = "0..86400000",
+     .text = "Time without new data after which a last line without a line end is delivered. 0s "
+             "waits until the line ends or the file is rotated."},
     {.name = "encoding",
      .initial = "utf-8",
      .text = "Character encoding of files without a byte order mark, such as utf-16le or "
@@ -143,6 +149,7 @@ settings_of_source read_settings(const sdk::settings& from) {
     out.long_lines = policy == "skip"          ? long_line::skip
                      : policy == "dead_letter" ? long_line::dead_letter
                                                : long_line::cut;
+    out.line_wait = from.duration("line_wait");
     out.encoding = from.text("encoding");
     if (out.encoding.empty()) out.encoding = "utf-8";
     const auto format = from.text("format");

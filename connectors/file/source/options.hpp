@@ -37,7 +37,8 @@ struct settings_of_source {
     std::chrono::milliseconds ignore_older{0};  // 0: none is too old
     std::size_t line_bytes_max = 0;
     long_line long_lines = long_line::cut;
-    std::string start_pattern;  // empty: a line is a record
+    std::chrono::milliseconds line_wait{0};  // 0: wait for the line end
+    std::string start_pattern;               // empty: a line is a record
     std::chrono::milliseconds join_timeout{0};
     std::size_t join_lines_max = 0;
     field_place place = field_place::none;

@@ -131,6 +131,7 @@ std::string offset_of(const position& from) {
     auto out = json::value::object();
     set_name(out, "path", from.path);
     set_name(out, "log", from.log);
+    if (!from.target.empty()) set_name(out, "target", from.target);
     out.set("position", from.offset);
     out.set("device", from.file.device);
     out.set("inode", std::to_string(from.file.inode));
@@ -167,6 +168,7 @@ std::optional<position> decode_position(std::string_view partition, std::string_
     out.id = *id;
     out.path = *path;
     out.log = name_at(*from, "log").value_or(*path);
+    out.target = name_at(*from, "target").value_or("");
     out.offset = *at;
     out.file.device = number_or_zero(*from, "device");
     out.file.inode = number_or_zero(*from, "inode");

@@ -43,6 +43,7 @@ struct position {
     std::string id;
     std::string path;
     std::string log;
+    std::string target;  // the real path that `log` led to through links; empty without links
     identity file;
     encoding as = encoding::plain;
     std::uint64_t offset = 0;  // of the uncompressed content; "position" in JSON
@@ -56,7 +57,8 @@ struct position {
     std::uint64_t generation = 0;
     bool inside = false;
     // Of a container's log: where its streams, stdout and stderr, were given up to, if that is
-    // beyond `offset`; and whether parts of a line that was too long are skipped there.
+    // beyond `offset` (of other logs the first one: the end of an event that began in the previous
+    // generation); and whether parts of a line that was too long are skipped there.
     std::array<std::uint64_t, 2> given = {};
     std::array<bool, 2> skips = {};
     bool gone = false;    // its content was nowhere when it was looked for

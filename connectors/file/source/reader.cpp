@@ -5,7 +5,7 @@
 #include "base/json/escape.hpp"
 #include "base/text/utf8.hpp"
 #include "connectors/file/source/content_hash.hpp"
-#include "connectors/file/source/join.hpp"
+#include "connectors/file/source/segment.hpp"
 
 namespace weir::connectors::file {
 namespace {
@@ -13,90 +13,29 @@ namespace {
 constexpr std::size_t read_bytes = 512 * 1024;
 // After so many bytes of one file others have their turn.
 constexpr std::size_t slice_bytes = 2 * 1024 * 1024;
-// What a container runtime may write around a part of a line, escapes included.
-constexpr std::size_t around_bytes_max = 128 * 1024;
-constexpr std::size_t mark_bytes = 4;
+
+// An event and the line that may be too much for it.
+std::size_t joined_bytes_max(const settings_of_source& settings) {
+    return 2 * settings.line_bytes_max + 4 * around_bytes_max;
+}
 
 }  // namespace
-
-// The bytes of the file from `offset` on, in the batch's buffer.
-struct reader::segment {
-    char* data = nullptr;
-    std::size_t filled = 0;
-    std::uint64_t offset = 0;
-    split_state lines;
-    joiner events;
-    bool joined = false;
-    const text_encoding* text = nullptr;
-    container_form form = container_form::none;
-    std::optional<container_joiner> containers;
-
-    std::string_view view() const { return {data, filled}; }
-    // Before it everything is delivered.
-    std::size_t done() const {
-        if (containers)
-            return std::min(containers->given(0, lines.taken), containers->given(1, lines.taken));
-        return joined && events.pending() ? events.begin() : lines.taken;
-    }
-    bool has_pending() const {
-        return containers ? containers->pending() : joined && events.pending();
-    }
-};
 
 reader::reader(const settings_of_source& settings, batch& into) : settings_(settings), into_(into) {
     if (!settings.start_pattern.empty()) starts_.emplace(settings.start_pattern);
 }
 
-std::int64_t reader::fill(tracked& file, segment& at) {
+// False if the file cannot be read.
+bool reader::fill(tracked& file, segment& at) {
     const auto wanted = std::min(into_.room_size() - at.filled, read_bytes);
     auto* into = at.data + at.filled;
     const auto from = at.offset + at.filled;
-    const auto got = file.inflated ? file.inflated->read(file.open, from, into, wanted)
-                                   : read_at(file.open, from, into, wanted);
-    if (got <= 0) return got;
+    const auto got = file.read(from, into, wanted);
+    if (got < 0) return false;
+    at.ended = static_cast<std::size_t>(got) < wanted;
     at.filled += static_cast<std::size_t>(got);
     counts_.bytes += static_cast<std::uint64_t>(got);
-    return got;
-}
-
-// The encoding of a file is that of its byte order mark, which is no text; else the option's. Its
-// first bytes are looked at while nothing of it is delivered, and once after a restart.
-void reader::know_text(tracked& file, std::string_view first_bytes) {
-    const auto mark = mark_of(first_bytes);
-    const std::string name(mark.encoding.empty() ? settings_.encoding : mark.encoding);
-    file.text = &encodings_.try_emplace(name, name).first->second;
-}
-
-void reader::remember_text(tracked& file) {
-    char first[mark_bytes];
-    const auto got = file.inflated ? file.inflated->read(file.open, 0, first, mark_bytes)
-                                   : read_at(file.open, 0, first, mark_bytes);
-    know_text(file, {first, static_cast<std::size_t>(std::max<std::int64_t>(got, 0))});
-}
-
-// Whether a container runtime writes the file: by the first whole line that is read of it.
-void reader::know_form(tracked& file, segment& at) {
-    if (!file.form && !at.lines.inside) {
-        const auto rest = at.view().substr(at.lines.taken);
-        const auto end = rest.find('\n');
-        if (end == rest.npos) return;
-        const auto form = at.text->is_utf8() ? form_of(rest.substr(0, end)) : container_form::none;
-        const bool known =
-            form == container_form::docker ? settings_.formats.docker : settings_.formats.cri;
-        file.form = known ? form : container_form::none;
-    }
-    at.form = file.form.value_or(container_form::none);
-    if (at.form == container_form::none || at.containers) return;
-    const auto place = [&](std::size_t stream) {
-        const auto given = file.at.given[stream];
-        return given > at.offset ? static_cast<std::size_t>(given - at.offset) : 0;
-    };
-    at.containers.emplace(
-        container_limits{.text_bytes_max = settings_.line_bytes_max,
-                         .lines_max = settings_.join_lines_max,
-                         .distance_max = 2 * settings_.line_bytes_max + 2 * around_bytes_max,
-                         .silence_ms_max = settings_.join_timeout.count()},
-        std::array{place(0), place(1)}, file.at.skips);
+    return true;
 }
 
 // As UTF-8. What is not in the buffer lives until the next call.
@@ -141,6 +80,14 @@ bool reader::give(segment& at, const line_span& span) {
 
 bool reader::begins(const segment& at, std::string_view line) {
     return starts_->matches(text_of(at, line));
+}
+
+bool reader::begins(const container_line& line) {
+    if (!starts_) return true;
+    if (!line.before.starts_with('{')) return starts_->matches(line.text);
+    scratch_.clear();
+    base::json::append_unescaped(scratch_, line.text);
+    return starts_->matches(scratch_);
 }
 
 // False when the batch is full.
@@ -196,19 +143,14 @@ bool reader::give_event(segment& at, const container_event& event) {
         from = {.stream = stream_names[first.stream],
                 .time_ms = rfc3339_ms(first.time).value_or(-1)};
     }
+    if (!event.whole && !event.cut) ++counts_.split_lines;
     return give_text(text, offset, event.cut, from);
 }
 
 bool reader::deliver_container(segment& at, bool last) {
     auto& joined = *at.containers;
     const auto event = [&](const container_event& each) { return give_event(at, each); };
-    const auto starts = [&](const container_line& line) {
-        if (!starts_) return true;
-        if (!line.before.starts_with('{')) return starts_->matches(line.text);
-        scratch_.clear();
-        base::json::append_unescaped(scratch_, line.text);
-        return starts_->matches(scratch_);
-    };
+    const auto starts = [&](const container_line& line) { return begins(line); };
     const auto longest = settings_.line_bytes_max + around_bytes_max;
     return split(at.view(), last, longest, at.lines, [&](const line_span& span) {
         const auto raw = at.view().substr(span.begin, span.end - span.begin);
@@ -235,15 +177,6 @@ bool reader::flush(segment& at) {
     return !at.joined || at.events.flush([&](const line_span& span) { return give(at, span); });
 }
 
-void reader::skip_hole(tracked& file, segment& at) {
-    const auto zeros = std::min(at.view().find_first_not_of('\0', at.lines.taken), at.filled);
-    if (!file.in_hole) file.in_hole = zeros - at.lines.taken >= file.hole_bytes_min;
-    if (file.in_hole) at.lines.taken = zeros;
-    if (zeros == at.filled) return;
-    file.hole_bytes_min = 0;
-    file.in_hole = false;
-}
-
 // Moves the position to what was delivered, with what it will be known by.
 void reader::finish(tracked& file, segment& at) {
     const auto done = at.done();
@@ -257,8 +190,13 @@ void reader::finish(tracked& file, segment& at) {
             file.at.skips[each] = at.containers->skips(each);
         }
     }
-    file.rest = at.filled - done;
-    file.rest_is_lines = at.has_pending();
+    file.rest.bytes = at.filled - done;
+    file.rest.has_lines = at.has_pending();
+    file.rest.has_partial = at.containers && at.containers->has_partial();
+    const auto half = at.view().substr(at.lines.taken);
+    const bool is_wide = at.text->ends() != line_ends::bytes;
+    file.rest.half = is_wide && !half.empty() ? half_line::plain : half_line_of(half);
+    if (at.continues_line && file.at.offset != before) ++counts_.split_lines;
     counts_.skipped_bytes += at.lines.skipped;
     if (file.at.offset != before) {
         const auto bytes = at.view();
@@ -277,6 +215,7 @@ void reader::finish(tracked& file, segment& at) {
     }
     // What is given may be behind what is done: a stream that is ahead of the other one.
     into_.keep(at.containers ? at.lines.taken : file.at.offset != before ? done : 0);
+    if (file.at.offset != before) into_.keep(at.borrowed);
     // Inflated bytes are given again from what was given back; the tail must be among them.
     if (file.inflated && done >= file.at.tail_length) {
         const auto begin = done - file.at.tail_length;
@@ -284,68 +223,60 @@ void reader::finish(tracked& file, segment& at) {
     }
 }
 
-read_result reader::read(tracked& file, unfinished rest) {
+// At the end of the file. False when the batch is full.
+bool reader::flush_rest(tracked& file, segment& at, unfinished rest,
+                        std::span<tracked* const> next) {
+    if (rest == unfinished::wait || !at.has_pending()) return true;
+    if (rest == unfinished::give_events || rest == unfinished::give_all) return flush(at);
+    return join_next(file, at, next, rest == unfinished::give_joined);
+}
+
+read_result reader::read_segment(tracked& file, segment& at, unfinished rest,
+                                 std::span<tracked* const> next) {
+    while (true) {
+        know_form(file, at);
+        // These lines ended an event of the previous generation.
+        if (at.joined && !at.containers && file.at.given[0] > at.offset + at.lines.taken)
+            at.lines.taken = std::min<std::uint64_t>(file.at.given[0] - at.offset, at.filled);
+        // What has just come is not silent.
+        if (at.offset + at.filled > file.read_to) rest = unfinished::wait;
+        if (!deliver(at, at.ended && rest == unfinished::give_all)) return read_result::full;
+        if (at.ended)
+            return flush_rest(file, at, rest, next) ? read_result::at_end : read_result::full;
+        if (at.filled == into_.room_size()) {
+            // An event that no batch could hold would stop the file for ever.
+            if (at.filled - at.done() > joined_bytes_max(settings_)) flush(at);
+            return read_result::full;
+        }
+        if (at.done() >= slice_bytes) return read_result::slice;
+        if (!fill(file, at)) return read_result::failed;
+        skip_hole(file, at);
+    }
+}
+
+read_result reader::read(tracked& file, unfinished rest, std::span<tracked* const> next) {
     segment at{.data = into_.room(),
                .offset = file.at.offset - file.at.tail_length,
                .events = joiner({settings_.line_bytes_max, settings_.join_lines_max}),
                .joined = starts_.has_value()};
     at.lines.taken = at.lines.scanned = file.at.tail_length;
     at.lines.inside = file.at.inside;
-    // An event and the line that may be too much for it.
     const bool joins =
         at.joined || file.form.value_or(container_form::none) != container_form::none;
-    const auto needed = (joins ? 2 : 1) * settings_.line_bytes_max + 4 * around_bytes_max;
+    const auto needed = joined_bytes_max(settings_) - (joins ? 0 : settings_.line_bytes_max);
     if (into_.is_full() || into_.room_size() < needed) return read_result::full;
     into_.begin_file(file.at.path);
     if (file.text == nullptr && file.at.offset > 0) remember_text(file);
-    bool first = true;
-    while (true) {
-        const auto room = std::min(into_.room_size() - at.filled, read_bytes);
-        const auto got = fill(file, at);
-        if (got < 0) {
-            if (!first) finish(file, at);
-            return read_result::failed;
-        }
-        if (first) {
-            const auto tail = at.view().substr(0, file.at.tail_length);
-            const bool known = tail.size() == file.at.tail_length &&
-                               (tail.empty() || content_hash(tail) == file.at.tail_hash);
-            if (!known) return read_result::truncated;
-        }
-        if (file.hole_bytes_min > 0) skip_hole(file, at);
-        if (first && file.at.offset == 0) {
-            const auto begin = at.view().substr(at.lines.taken, mark_bytes);
-            know_text(file, begin);
-            at.lines.taken += mark_of(begin).size;
-        }
-        at.text = file.text;
-        // Who begins at the end of a file has looked for a byte, not for a character.
-        const bool is_wide = at.text->ends() != line_ends::bytes;
-        if (first && is_wide && (at.offset + at.lines.taken) % 2 == 1 && at.lines.taken < at.filled)
-            ++at.lines.taken;
-        first = false;
-        know_form(file, at);
-        const bool ended = static_cast<std::size_t>(got) < room;
-        // What has just come is not silent.
-        if (at.offset + at.filled > file.read_to) rest = unfinished::wait;
-        if (!deliver(at, ended && rest == unfinished::give_all)) {
-            finish(file, at);
-            return read_result::full;
-        }
-        if (ended) {
-            const bool given = rest == unfinished::wait || flush(at);
-            finish(file, at);
-            return given ? read_result::at_end : read_result::full;
-        }
-        if (at.filled == into_.room_size()) {
-            finish(file, at);
-            return read_result::full;
-        }
-        if (at.lines.taken >= slice_bytes) {
-            finish(file, at);
-            return read_result::slice;
-        }
-    }
+    if (!fill(file, at)) return read_result::failed;
+    const auto tail = at.view().substr(0, file.at.tail_length);
+    const bool known = tail.size() == file.at.tail_length &&
+                       (tail.empty() || content_hash(tail) == file.at.tail_hash);
+    if (!known) return read_result::truncated;
+    find_first_line(file, at);
+    const auto result = read_segment(file, at, rest, next);
+    finish(file, at);
+    if (result != read_result::at_end) jump_hole(file, at);
+    return result;
 }
 
 }  // namespace weir::connectors::file

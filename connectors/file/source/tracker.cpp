@@ -64,6 +64,7 @@ void tracker::adopt(const std::vector<position>& positions, const std::vector<wa
         sort_into_log(*made);
         files_[each.id] = std::move(made);
     }
+    adopt_link_mark(positions);
     const auto now = file_clock_ns();
     for (const auto& pattern : settings_.paths) {
         if (catalog_.has_mark(pattern)) continue;
@@ -112,7 +113,7 @@ void tracker::look(steady_time now) {
     };
     catalog_.drain(grown);
     if (catalog_.is_scan_wanted() || now >= next_scan_) {
-        catalog_.scan(grown);
+        scan(grown);
         next_scan_ = now + (catalog_.notices_work() ? settings_.rescan
                                                     : std::min<std::chrono::milliseconds>(
                                                           settings_.rescan, poll_interval));
@@ -147,7 +148,8 @@ std::vector<seen_file> tracker::list_files(std::vector<catalog_entry*>& entries)
             .as = entry.as,
             .current = path == entry.log,
             .wanted = entry.wanted,
-            .silent = std::max(entry.facts.modified_ns, entry.facts.changed_ns) <= silent_since};
+            .silent = std::max(entry.facts.modified_ns, entry.facts.changed_ns) <= silent_since,
+            .target = entry.target};
         entry.owner = nullptr;
         const auto [at, fresh] =
             places.try_emplace({seen.file.device, seen.file.inode}, out.size());
@@ -194,6 +196,7 @@ void tracker::look_at_current() {
 
 void tracker::decide(steady_time now) {
     look_at_current();
+    if (catalog_.is_scan_wanted()) scan([&](catalog_entry& entry) { queue(*entry.owner); });
     std::vector<catalog_entry*> entries;
     auto files = list_files(entries);
     lineage(files_, catalog_, content_, first_round_).settle(files, entries);
@@ -243,7 +246,6 @@ void tracker::keep(tracked& file, const seen_file& seen, catalog_entry* entry, s
     file.gone_since = {};
     file.at.gone = false;
     file.listed = entry != nullptr;
-    file.through_link = entry != nullptr && entry->facts.link;
     if (!file.listed) {
         file.current = false;
         unlisted_.push_back(&file);
@@ -262,15 +264,17 @@ void tracker::keep(tracked& file, const seen_file& seen, catalog_entry* entry, s
         touch(file);
         queue(file);
     }
+    if (file.at.target != seen.target && (file.current || !seen.target.empty())) {
+        file.at.target = seen.target;
+        touch(file);
+    }
     file.at.file = seen.file;
     file.at.size = seen.size;
     // The current file may have been truncated since it was read: its time is taken when it is
     // read.
     if (!file.current || file.at.modified_ns == 0) file.at.modified_ns = seen.modified_ns;
     if (first) {
-        const auto age =
-            std::chrono::nanoseconds(std::max<std::int64_t>(file_clock_ns() - seen.modified_ns, 0));
-        file.grown_at = now - std::min<std::chrono::nanoseconds>(age, 24h);
+        file.grown_at = time_of_write(seen.modified_ns, now);
         file.at_end = file.at.as == encoding::plain && seen.size == file.at.offset;
     }
     if (!file.at_end) queue(file);
@@ -289,7 +293,8 @@ void tracker::move(tracked& file, const seen_file& seen, catalog_entry* entry, b
     file.at.as = seen.as;
     file.at.copied = file.at.copied || seen.as == encoding::plain;
     file.cut_off = file.trusted = file.at_end = file.current = false;
-    file.read_to = file.rest = 0;
+    file.read_to = 0;
+    file.rest = {};
     host_.info(file.at.path + " continues in " + seen.path + " at offset " +
                std::to_string(file.at.offset) +
                (spent ? ", which has already been read to the end" : ""));
@@ -407,13 +412,18 @@ void tracker::lose(tracked& file, const std::vector<seen_file>& begun, steady_ti
             host_.warn(file.at.path + " disappeared with at least " +
                        std::to_string(seen - file.at.offset) +
                        " bytes that were not read, after offset " + std::to_string(file.at.offset));
+        } else if (first_round_ && file.at.path == file.at.log && !is_read_anew(file.at, begun)) {
+            host_.warn(file.at.path +
+                       " was removed or truncated while the source was stopped, and no rotated "
+                       "copy was found; any lines after offset " +
+                       std::to_string(file.at.offset) + " are lost");
         } else {
             host_.info(file.at.path + " was removed or truncated; it was read up to offset " +
                        std::to_string(file.at.offset));
         }
     }
     file.here = file.listed = file.current = file.waiting = false;
-    file.rest = 0;
+    file.rest = {};
     file.trusted = false;
     file.at_end = true;
     close(file);
@@ -492,13 +502,11 @@ std::span<const weir_position> tracker::take_positions() {
 }
 
 steady_time tracker::next_due(steady_time now) const {
-    auto out = next_scan_;
+    auto out = catalog_.is_scan_wanted() ? now : next_scan_;
     if (!held_logs_.empty()) out = std::min(out, held_due_);
     if (!unlisted_.empty()) out = std::min(out, next_look_at_unlisted_);
-    for (const auto* each : resting_) {
-        const auto wait = each->rest_is_lines ? settings_.join_timeout : settings_.rotate_wait;
-        out = std::min(out, std::max(each->grown_at + wait, now + 1ms));
-    }
+    for (const auto* each : resting_)
+        out = std::min(out, std::max(plan_of(*each, now).due, now + 1ms));
     return out;
 }
 

@@ -76,18 +76,31 @@ class tracker {
     void forget(tracked& file);
     void sort_into_log(tracked& file);
 
-    void read_one(tracked& file, steady_time now);
-    void at_end(tracked& file, std::uint64_t before, steady_time now);
+    // tracker_links.cpp
+    void adopt_link_mark(const std::vector<position>& positions);
+    void scan(const std::function<void(catalog_entry&)>& grown);
+    void move_to_links();
+
+    // tracker_reading.cpp
+    bool read_one(tracked& file, steady_time now);
+    read_result read_lines(tracked& file, const std::optional<file_facts>& facts, steady_time now,
+                           const generations& next);
+    void at_end(tracked& file, steady_time now);
     void truncated(tracked& file);
     void begin_at_end(tracked& file, const seen_file& seen);
     std::size_t hole_of(const seen_file& seen) const;
     void failed(tracked& file, const std::string& why);
-    unfinished how_unfinished(const tracked& file, steady_time now) const;
-    bool is_silent(const tracked& file, steady_time now) const;
-    void check_resting(steady_time now);
     void check_waiting();
     bool must_wait(const tracked& file) const;
     void check_unlisted(steady_time now);
+
+    // tracker_rest.cpp
+    rest_plan plan_of(const tracked& file, steady_time now) const;
+    unfinished how_unfinished(const tracked& file, steady_time now) const;
+    void note_growth(tracked& file, const std::optional<file_facts>& facts, steady_time now);
+    generations open_successors(const tracked& file, steady_time now);
+    void report_lines(tracked& file, const read_counts& before);
+    void check_resting(steady_time now);
 
     bool open(tracked& file);
     bool learn_format(tracked& file);
@@ -119,6 +132,7 @@ class tracker {
     std::vector<std::string> texts_;
     std::vector<weir_position> positions_;
     std::vector<watch_mark> marks_;
+    std::optional<watch_mark> link_mark_;  // stored when the first link is found
     bool marks_due_ = false;
     bool very_first_ = true;  // there were no positions at all
     bool first_round_ = true;

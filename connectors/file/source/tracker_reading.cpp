@@ -1,5 +1,4 @@
-// tracker_reading: the part of the tracker that opens files, reads them in order and handles
-// incomplete lines and events.
+// tracker_reading: the part of the tracker that opens files and reads them in order.
 #include <algorithm>
 
 #include "connectors/file/source/content_hash.hpp"
@@ -11,6 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto unlisted_interval = 50ms;
+constexpr auto join_retry_interval = 50ms;
 // A file that was moved out of sight is followed so long after its last line.
 constexpr auto moved_away_wait = 30s;
 
@@ -106,8 +106,7 @@ void tracker::load_head(tracked& file) {
     const auto wanted =
         static_cast<std::size_t>(std::min<std::uint64_t>(head_bytes, file.at.offset));
     file.head.resize(wanted);
-    const auto got = file.inflated ? file.inflated->read(file.open, 0, file.head.data(), wanted)
-                                   : read_at(file.open, 0, file.head.data(), wanted);
+    const auto got = file.read(0, file.head.data(), wanted);
     file.head.resize(static_cast<std::size_t>(std::max<std::int64_t>(got, 0)));
     file.at.head_length = static_cast<std::uint32_t>(file.head.size());
     file.at.head_hash = content_hash(file.head);
@@ -118,61 +117,73 @@ void tracker::read(steady_time now) {
         auto& file = *ready_.front();
         ready_.pop_front();
         file.queued = false;
-        read_one(file, now);
-        if (file.queued && ready_.front() == &file) break;  // the batch is full
+        if (!read_one(file, now)) break;
     }
     check_waiting();
 }
 
-void tracker::read_one(tracked& file, steady_time now) {
-    if (!file.here || file.cut_off) return;
+// False when the batch is full.
+bool tracker::read_one(tracked& file, steady_time now) {
+    if (!file.here || file.cut_off) return true;
     if (file.waiting && must_wait(file)) {
         if (std::ranges::find(waiting_, &file) == waiting_.end()) waiting_.push_back(&file);
-        return;
+        return true;
     }
     file.waiting = false;
     file.problem.clear();
-    if (!open(file)) return;
-    const auto before = file.read_to;
-    const auto delivered = file.at.offset;
+    const auto next = open_successors(file, now);
+    if (!open(file)) return true;
     // Of before: copies that have what is read now are not older.
     const auto facts = file.inflated ? std::nullopt : facts_of(file.open);
-    if (facts && facts->size < file.at.size) {
-        truncated(file);
-        return;
-    }
-    const auto result = reader_.read(file, how_unfinished(file, now));
-    if (file.at.offset != delivered) touch(file);
-    if (facts && file.at.offset != delivered) {
+    const auto before = std::pair(file.at.offset, file.at.given);
+    const bool has_shrunk = facts && facts->size < file.at.size;
+    const auto result = has_shrunk ? read_result::truncated : read_lines(file, facts, now, next);
+    const bool has_moved = before != std::pair(file.at.offset, file.at.given);
+    if (has_moved) touch(file);
+    if (facts && file.at.offset != before.first) {
         file.at.size = facts->size;
         file.at.modified_ns = facts->modified_ns;
     }
-    file.read_to = std::max(file.read_to, file.at.offset + file.rest);
-    switch (result) {
-        case read_result::full:
-            file.queued = true;
-            ready_.push_front(&file);
-            break;
-        case read_result::slice:
-            queue(file);
-            break;
-        case read_result::at_end:
-            at_end(file, before, now);
-            break;
-        case read_result::truncated:
-            truncated(file);
-            break;
-        case read_result::failed:
-            file.problem = "cannot read " + file.at.path;
-            failed(file, file.problem);
-            break;
+    if (result == read_result::full && !has_moved) {
+        file.queued = true;
+        ready_.push_front(&file);
+    } else if (result == read_result::full || result == read_result::slice) {
+        // The other files have their turn first, however much this one holds.
+        queue(file);
+    } else if (result == read_result::at_end) {
+        at_end(file, now);
+    } else if (result == read_result::truncated) {
+        truncated(file);
+    } else {
+        file.problem = "cannot read " + file.at.path;
+        failed(file, file.problem);
     }
+    if (!has_moved) return result != read_result::full;
+    // Until they are read, nothing but their inodes identifies the files that gave up lines.
+    for (auto* each : next)
+        touch(*each);
+    const auto read_now = [&](tracked* each) { return each->queued || read_one(*each, now); };
+    return result != read_result::full && std::ranges::all_of(next, read_now);
 }
 
-void tracker::at_end(tracked& file, std::uint64_t before, steady_time now) {
+read_result tracker::read_lines(tracked& file, const std::optional<file_facts>& facts,
+                                steady_time now, const generations& next) {
+    const auto how = how_unfinished(file, now);
+    const auto counts = reader_.counts();
+    const auto borrowed = file.rest.borrowed;
+    const auto result = reader_.read(file, how, next);
+    if (file.rest.borrowed > borrowed) file.rest.seen_at = now;
+    if (how == unfinished::join_next) file.rest.retry_at = now + join_retry_interval;
+    note_growth(file, facts, now);
+    report_lines(file, counts);
+    if (how == unfinished::give_all && !file.current && file.rest.bytes == 0)
+        host_.warn(file.at.path +
+                   " was rotated or deleted within a line, which is delivered as it is");
+    return result;
+}
+
+void tracker::at_end(tracked& file, steady_time now) {
     file.at_end = true;
-    // What it had when this task began to read it is as old as the file says.
-    if (before > 0 && file.read_to > before) file.grown_at = now;
     if (file.inflated) {
         if (const auto facts = facts_of(file.open)) {
             file.at.size = facts->size;
@@ -180,36 +191,10 @@ void tracker::at_end(tracked& file, std::uint64_t before, steady_time now) {
         }
         if (file.inflated->is_damaged()) failed(file, file.at.path + " is damaged");
     }
-    const bool completes = file.rest > 0 && (file.rest_is_lines || !file.current);
-    if (!completes) return;
+    if (file.rest.bytes == 0) return;
     if (!file.resting) resting_.push_back(&file);
     file.resting = true;
     if (how_unfinished(file, now) != unfinished::wait) queue(file);
-}
-
-// A whole compressed file has nothing to come; others are complete when they were silent for long.
-bool tracker::is_silent(const tracked& file, steady_time now) const {
-    if (file.inflated && file.inflated->is_complete()) return true;
-    return now - file.grown_at >= settings_.rotate_wait;
-}
-
-unfinished tracker::how_unfinished(const tracked& file, steady_time now) const {
-    if (file.rest == 0) return unfinished::wait;
-    if (!file.current && is_silent(file, now)) return unfinished::give_all;
-    if (file.rest_is_lines && now - file.grown_at >= settings_.join_timeout)
-        return unfinished::give_events;
-    return unfinished::wait;
-}
-
-void tracker::check_resting(steady_time now) {
-    std::erase_if(resting_, [&](tracked* each) {
-        if (each->rest == 0 || !each->here) {
-            each->resting = false;
-            return true;
-        }
-        if (each->at_end && how_unfinished(*each, now) != unfinished::wait) queue(*each);
-        return false;
-    });
 }
 
 bool tracker::must_wait(const tracked& file) const {
@@ -217,7 +202,7 @@ bool tracker::must_wait(const tracked& file) const {
     if (all == logs_.end()) return false;
     for (const auto* each : all->second) {
         if (each == &file) return false;
-        if (each->here && !each->refused && (!each->at_end || each->rest > 0)) return true;
+        if (each->here && !each->refused && (!each->at_end || each->rest.bytes > 0)) return true;
     }
     return false;
 }
@@ -240,11 +225,11 @@ void tracker::check_unlisted(steady_time now) {
         const auto wait =
             deleted ? std::chrono::milliseconds(settings_.rotate_wait)
                     : std::max<std::chrono::milliseconds>(moved_away_wait, settings_.rotate_wait);
-        const bool grew =
-            facts && facts->size > each->at.offset + each->rest && each->at.as == encoding::plain;
+        const bool grew = facts && facts->size > each->at.offset + each->rest.bytes &&
+                          each->at.as == encoding::plain;
         if (grew || !each->at_end) {
             queue(*each);
-        } else if (each->rest == 0 && now - each->grown_at >= wait) {
+        } else if (each->rest.bytes == 0 && now - each->grown_at >= wait) {
             // Closed, so that its space is not held; a compressed copy may go on from its position.
             close(*each);
             catalog_.set_changed();
@@ -258,10 +243,10 @@ void tracker::truncated(tracked& file) {
     file.inflated.reset();
     file.cut_off = true;
     file.trusted = false;
-    file.rest = 0;
+    file.rest = {};
     file.at_end = true;
     // A copy that was made just before must be seen before it is decided what became of the lines.
-    catalog_.scan([&](catalog_entry& entry) { queue(*entry.owner); });
+    scan([&](catalog_entry& entry) { queue(*entry.owner); });
     catalog_.set_changed();
     host_.info(file.at.path + " was truncated after " + std::to_string(file.at.offset) +
                " bytes were read");

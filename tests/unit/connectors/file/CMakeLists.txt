@@ -1,10 +1,10 @@
 add_subdirectory(sink)
 weir_test(file_source_parts_test align_test.cpp glob_test.cpp family_test.cpp position_test.cpp
   split_test.cpp match_test.cpp inflate_test.cpp json_line_test.cpp log_time_test.cpp
-  text_encoding_test.cpp source_rig.cpp files_on_disk.cpp
+  text_encoding_test.cpp unfinished_test.cpp source_rig.cpp files_on_disk.cpp
   LINK weir_connector_file weir_plugin weir_base weir_converters)
 weir_test(file_source_test source_test.cpp rotation_test.cpp
-  formats_test.cpp source_rig.cpp files_on_disk.cpp
+  formats_test.cpp links_test.cpp odd_files_test.cpp source_rig.cpp files_on_disk.cpp
   LINK weir_connector_file weir_plugin)
 weir_test(file_source_torture_test torture_test.cpp source_rig.cpp files_on_disk.cpp
   LINK weir_connector_file weir_plugin weir_base)

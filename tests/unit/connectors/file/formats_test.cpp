@@ -215,6 +215,91 @@ TEST_F(formats, a_part_without_its_end_is_given_when_the_file_is_silent) {
     run(cri("a", "stdout", 'P'));
     ASSERT_TRUE(rig.wait_for(1));
     EXPECT_TRUE(rig.texts()[0].ends_with(" stdout P a"));
+    EXPECT_TRUE(rig.has_said("before its end was written"));
+}
+
+TEST_F(formats, a_time_before_1970_is_none) {
+    with_fields();
+    run("{\"time\":\"1969-12-31T23:59:50Z\"}\n");
+    EXPECT_EQ(rig.records()[0].time_ms, -1);
+}
+
+TEST_F(formats, broken_lines_of_a_container_are_records_of_their_own) {
+    with_fields();
+    run("\nof a line\n" + cri("a", "stdout", 'P') + cri("b") + cri("c", "stdout", 'P') + "2026\n");
+    EXPECT_EQ(rig.texts(), (lines{"", "of a line", "ab", "c", "2026"}));
+}
+
+TEST_F(formats, a_part_without_its_end_does_not_hold_up_the_other_stream) {
+    rig.set("multiline.timeout", 60'000);
+    run(cri("a", "stdout", 'P') + cri("b", "stderr"));
+    start();
+    EXPECT_EQ(rig.records().size(), 1U);
+    for (int each = 0; each < 60; ++each)
+        append(log, cri(std::string(100'000, 'x'), "stderr"));
+    EXPECT_TRUE(rig.wait_for(62));
+}
+
+struct torn_log {
+    std::string start_pattern;
+    lines generations;
+    lines records;
+};
+
+// The source is restarted never, after each rotation, or after each compression.
+TEST(formats_and_rotation, a_line_or_event_continues_in_the_next_generations) {
+    const auto part = [](const std::string& text) { return cri(text, "stdout", 'P'); };
+    const torn_log logs[] = {
+        {"", {cri("a") + part("b"), cri("c") + cri("d")}, {"a", "bc", "d"}},
+        {"", {docker("a"), docker("b"), docker("c\\n")}, {"abc"}},
+        {"", {part("a"), cri("x", "stderr") + cri("b") + cri("c")}, {"ab", "x", "c"}},
+        {"",
+         {part("a") + cri("x", "stderr", 'P'), cri("b") + cri("c"), cri("y", "stderr")},
+         {"ab", "xy", "c"}},
+        {"^!",
+         {cri("!a") + part(" b"), cri("c") + cri(" d") + cri("!e") + cri("!")},
+         {"!a\n bc\n d", "!e"}},
+        {"^!", {"!a\n b\n", " c\n", " d\n!e\n", "!f\n!\n"}, {"!a\n b\n c\n d", "!e", "!f"}},
+        {"^!", {"header\n!a\n", "header\n!b\n!\n"}, {"header", "!a", "header", "!b"}},
+    };
+    for (const auto& each : logs) {
+        for (const std::string_view restarts : {"never", "after", "compressed"}) {
+            SCOPED_TRACE(each.records.front() + ", " + std::string(restarts));
+            source_rig rig("torn");
+            rig.set("fields", lines{"path"});
+            rig.set("multiline.start", each.start_pattern);
+            rig.set("multiline.timeout", 60'000);
+            rig.set("rotate_wait", 1);
+            const auto log = rig.path("app.log");
+            int day = 20260100;
+            for (const auto& content : each.generations) {
+                const auto rotated = log.string() + "-" + std::to_string(day);
+                const bool is_first = day++ == 20260100;
+                if (!is_first) rename_file(log, rotated);
+                if (!is_first && restarts == "compressed") gzip(rotated);
+                write_file(log, content);
+                if (is_first || restarts != "never") ASSERT_TRUE(rig.start());
+                rig.drain(5ms);
+            }
+            rig.wait_for(each.records.size());
+            ASSERT_TRUE(rig.start());
+            rig.drain(5ms);
+            EXPECT_EQ(rig.texts(), each.records);
+        }
+    }
+}
+
+TEST_F(formats, an_event_that_crosses_a_rotation_ends_after_the_timeout) {
+    rig.set("multiline.start", "^!");
+    rig.set("multiline.timeout", 60'000);
+    run("!first\n!a\n");
+    copytruncate(log, rig.path("app.log.1"));
+    append(log, " b\n");
+    rig.set("multiline.timeout", 10);
+    start();
+    ASSERT_TRUE(rig.wait_for(2));
+    start();
+    EXPECT_EQ(rig.texts(), (lines{"!first", "!a\n b"}));
 }
 
 }  // namespace

@@ -221,6 +221,11 @@ std::string real_path(const std::string& path) {
     return path;
 }
 
+std::optional<std::string> link_target(const std::string& path) {
+    (void)path;
+    return std::nullopt;
+}
+
 std::optional<std::vector<std::string>> list_directory(const std::string& path, std::string& why) {
     (void)why;
     std::vector<std::string> out;
@@ -246,6 +251,11 @@ std::int64_t read_at(const descriptor& from, std::uint64_t offset, char* into, s
     const auto count = std::min<std::size_t>(size, bytes.size() - offset);
     bytes.copy(into, count, offset);
     return static_cast<std::int64_t>(count);
+}
+
+std::uint64_t next_data(const descriptor& from, std::uint64_t offset) {
+    (void)from;
+    return offset;
 }
 
 std::string path_of(const descriptor& open) {
