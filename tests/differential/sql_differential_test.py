@@ -22,6 +22,9 @@ MEANT = [
     (r"right.\(.*'-2147483648'", "Postgres negates the least integer"),
     (r"age.\(.* => ! cannot subtract infinite", "Postgres 15 takes infinity for a date"),
     (r" => ! requested length too large", "our limit for a text is 256 MiB"),
+    (r"make_interval.\(.* => ! interval out of range", "Postgres 15 wraps around"),
+    (r"to_char.\(.*integer.*'9V99'", "Postgres 15 wraps an integer around"),
+    (r"factorial.\(.* => ! value overflows", "our largest argument is 2000"),
     (r"(pow(er)?.\('1e10'::numeric,|'1e10'::numeric \^) '-?\d\.5.* => = ",
      "decimal places of a fractional power of ten: both sides estimate their number"),
 ]

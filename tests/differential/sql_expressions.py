@@ -31,6 +31,9 @@ LITERALS = {
         "20260102T030405Z", "2026-07-02 03:04:05.123456789 PST", "10/Oct/2000:13:55:36 -0700"],
     "interval": ["0", "1 hour", "-1 day", "1 month", "1 year 2 mons 3 days 04:05:06.789",
                  "-13 months 40 days", "36:00:00", "0.000001 seconds"],
+    "inet": ["10.1.2.3", "10.1.2.3/8", "192.168.0.0/16", "0.0.0.0/0", "::1", "::ffff:1.2.3.4/120",
+             "2001:db8::1/32"],
+    "cidr": ["10", "10.1.2.0/24", "192.168/16", "::/0", "2001:db8::/32"],
     "jsonb": ["null", "1", "1.50", "true", '"text"', "[]", "{}", '[1,"a",null,{"b":2}]',
               '{"a":1,"b":{"c":[1,2,3]},"ü":"x"}'],
 }
@@ -42,22 +45,31 @@ FIELDS = ["year", "month", "day", "hour", "minute", "second", "milliseconds", "m
           "millennium"]
 MOMENTS = ["YYYY-MM-DD HH24:MI:SS.US", "YYYYMMDD\"T\"HH24MISS.MS", "Dy, DD Mon YYYY HH12:MI:SS AM",
            "FMDay FMMonth FMDD, YYYY", "IYYY-IW-ID", "DDD Q YY", "MONTH|Month|month|MON|mon",
-           "HH:MI pm", "SSSS WW J", "FMHH24:FMMI", "DDth"]
+           "HH:MI pm", "SSSS WW J", "FMHH24:FMMI", "DDth", "Mm Hh24 TZ OF", "TMDay FF2 CC RM"]
+DURATIONS = ["HH24:MI:SS.MS", "YYYY-MM-DD", "FMDD \"days\" HH12 AM", "SSSS", "Month"]
 NUMBERS = ["999.99", "FM999990.00", "000", "9,999,999.9", "S999", "999MI", "FM9999", "999PR",
-           "0000.0", "SG99.9", "FM999.99", "FM9G990D09%"]
+           "0000.0", "SG99.9", "FM999.99", "FM9G990D09%", "L9,999.99", "99.9S", "FM999th",
+           "9V99", "PL99"]
+AMOUNTS = ["12", "-1,234.50", "$7.5", "12.34-", "<5>", " 1 2", "none"]
 PATTERNS = ["a", "^a", "[a-c]+", "(b)(c)?", "x=(\\d)", "\\s+", "", ".", "O$", "(unclosed", "ü|Ü",
-            "l*"]
-FLAGS = ["", "g", "i", "gi"]
+            "l*", "a|ab|abc", "(?i)b", "\\x61"]
+FLAGS = ["", "g", "i", "gi", "n", "x"]
 PATHS = ["{a}", "{b,c,0}", "{1}", "{}", "{b,c,-1}", "{3,b}"]
 READABLE = ["YYYY-MM-DD HH24:MI:SS", "DD/Mon/YYYY:HH24:MI:SS", "YYYYMMDDHH24MISS", "YYYY-MM-DD",
-            "Mon DD YYYY HH12:MI AM", "MM/DD/YY", "YYYY-DDD"]
+            "Mon DD YYYY HH12:MI AM", "MM/DD/YY", "YYYY-DDD", "yyyy-MM-dd HH:mm:ss", "IYYY-IW-ID",
+            "YYYY-MM-DD HH24:MI:SS.FF2TZH"]
 TIMES = ["2026-12-23 08:05:09", "10/Oct/2000:13:55:36", "20240229123456", "Dec 23 2026 11:05 PM",
-         "12/31/99", "2024-060", "2026-02-30", "no date"]
+         "12/31/99", "2024-060", "2026-02-30", "no date", "2026-12-23 08:05:09.125-08",
+         "99999999999-01-01"]
 ARGUMENTS = {
     ("~", 1): PATTERNS, ("!~", 1): PATTERNS, ("~*", 1): PATTERNS, ("!~*", 1): PATTERNS,
     ("regexp_replace", 1): PATTERNS, ("regexp_replace", 3): FLAGS, ("regexp_match", 1): PATTERNS,
     ("regexp_match", 2): FLAGS, ("regexp_split_to_array", 1): PATTERNS,
     ("regexp_split_to_array", 2): FLAGS, ("regexp_like", 1): PATTERNS,
+    ("regexp_instr", 1): PATTERNS, ("regexp_instr", 5): FLAGS, ("regexp_substr", 4): FLAGS,
+    ("regexp_count", 3): FLAGS, ("regexp_replace", 5): FLAGS, ("to_number", 0): AMOUNTS,
+    ("to_number", 1): NUMBERS, ("make_timestamptz", 6): ZONES,
+    ("similar_to_escape", 1): ["", "#", "ab"],
     ("regexp_count", 1): PATTERNS, ("#>", 1): PATHS, ("#>>", 1): PATHS,
     ("->", 1): ["a", "b", "ü"], ("->>", 1): ["a", "b", "ü"], ("?", 1): ["a", "b", "ü"],
     ("timezone", 0): ZONES, ("extract", 0): FIELDS, ("date_part", 0): FIELDS,
@@ -71,7 +83,16 @@ ARGUMENTS = {
 }
 CASTS = [["smallint", "integer", "bigint", "numeric", "real", "double precision", "text"],
          ["date", "timestamp without time zone", "timestamp with time zone"],
-         ["time without time zone", "interval"], ["boolean", "integer", "text"]]
+         ["time without time zone", "interval"], ["boolean", "integer", "text"],
+         ["inet", "cidr", "text"]]
+COUNTS = ["1", "5", "-3", "+2", "1.5", "-0.25", "2147483647"]
+UNITS = ["us", "ms", "msec", "s", "secs", "m", "min", "h", "hrs", "d", "days", "w", "mon", "months",
+         "y", "yr", "dec", "c", "mil", "mo", "days 2:03:04"]
+DAYS = ["2026-03-21", "3/21/2026", "21-Mar-2026", "Mar-21-26", "260301", "20260301", "21 March 26",
+        "Sat, March 21, 2026", "2026.080", "21.03.2026", "J2451187", "2026-02-29", "2026-03"]
+CLOCKS = ["", "10:11", "10:11:12.5", "T101112", "24:00", "23:59:60", "12:00 am", "13:00 pm",
+          "10:11.5", "at 1:02"]
+OFFSETS = ["", "", "Z", "+02", "-0530", "+16", "PST", "MSK", "MET", "Europe/Berlin", "GMT+2", "BC"]
 VALUE = re.compile("«(.*?)»")
 
 
@@ -128,10 +149,10 @@ class Maker:
 
     def argument(self, name, place, types, depth):
         values = ARGUMENTS.get((name, place))
-        if types[place] in ("integer", "bytea", "jsonb", "double precision"):
+        if types[place] in ("integer", "bytea", "jsonb", "double precision", "interval"):
             values = None
-        if values is MOMENTS and not types[0].startswith(("timestamp", "interval")):
-            values = NUMBERS
+        if values is MOMENTS and not types[0].startswith("timestamp"):
+            values = DURATIONS if types[0] == "interval" else NUMBERS
         if not values:
             return self.expression(types[place], depth - 1)
         return f"«'{self.random.choice(values)}'::{types[place]}»"
@@ -173,8 +194,22 @@ class Maker:
         through = self.random.choice([target, target, f"text::{source}"])
         return f"({self.expression(source, 1)})::{through}"
 
+    def mixed_numbers(self):
+        """An operator between two different types of numbers."""
+        left, right = self.random.sample(CASTS[0][:-1], 2)
+        return f"({self.literal(left)} {self.random.choice('+-*/<=')} {self.literal(right)})"
+
+    def time_text(self):
+        """A text that is put together from the usual pieces, read as a time or an interval."""
+        pick = self.random.choice
+        if self.random.random() < 0.5:
+            parts = [pick(COUNTS) + pick(["", " "]) + pick(UNITS) for _ in range(pick([1, 2, 3]))]
+            return f"«'{pick([' ', ', ']).join(parts)}{pick(['', '', ' ago'])}'::text»::interval"
+        text = " ".join(pick(each) for each in (DAYS, CLOCKS, OFFSETS))
+        return f"«'{text}'::text»::{pick(CASTS[1])}"
+
     def next(self):
         """Each function as often as the others."""
-        if self.random.random() < 0.05:
-            return self.cast()
+        if self.random.random() < 0.15:
+            return self.random.choice([self.cast, self.mixed_numbers, self.time_text])()
         return self.call(self.random.choice(self.all), self.random.randrange(1, 4))

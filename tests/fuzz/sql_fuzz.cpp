@@ -18,6 +18,18 @@ std::vector<base::bytes> seeds() {
         {"SELECT CASE WHEN m ~ '^[a-z]+' THEN split_part(m, ' ', 2) END FROM t", "a line of a log"},
         {"SELECT to_char(x::timestamp, 'YYYY-MM-DD'), x::date - '1 month'::interval FROM t",
          R"({"x": "2024-02-29 12:00:00"})"},
+        {"WITH w AS (SELECT *, try_cast(a AS int) AS n FROM t) SELECT to_jsonb(w) - 'a', s.* "
+         "FROM w LEFT JOIN LATERAL (SELECT key FROM jsonb_each(b) LIMIT 1) s ON n > 0",
+         R"({"a": "1", "b": {"c": 2}})"},
+        {"SELECT ARRAY(SELECT r.x FROM jsonb_to_recordset(a) r(x int) ORDER BY 1), "
+         "(jsonb_each_text(a[1])).*, make_interval(days => 1) FROM t WHERE EXISTS (VALUES (1))",
+         R"({"a": [{"x": 2}, {"x": null}]})"},
+        {"SELECT i::interval, t::timestamptz, to_date(d, f), to_number(n, p), to_char(1.5, p) FROM "
+         "t",
+         R"({"i": "1-2 3 4:05 ago", "t": "Mar 21 2026 10:11 PST", "d": "2026-12 3rd",)"
+         R"( "f": "IYYY-IW IDth", "n": "1,234.5-", "p": "FM9G990D9S"})"},
+        {"SELECT regexp_replace(m, p, '<\\1>', 'gn'), m LIKE l, m SIMILAR TO l FROM t",
+         R"({"m": "a1 b22", "p": "(?i)[^ ](\\d{1,2})|\\x61$", "l": "%a_%"})"},
         {"SELECT ARRAY[1, 2] @> ARRAY[a::int], sqrt(a::numeric), a::jsonb->'b' FROM t",
          R"({"a": 7})"}};
     std::vector<base::bytes> out;

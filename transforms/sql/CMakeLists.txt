@@ -19,5 +19,6 @@ weir_library(weir_sql
   COLD regex_syntax.cpp column_caveats.cpp member_sample.cpp name_suggestion.cpp record_columns.cpp
   binder.cpp call_binding.cpp coercion.cpp function_table.cpp parser.cpp resolution.cpp
   syntax.cpp tree_reader.cpp condition_binding.cpp expression.cpp from_scope.cpp named_arguments.cpp
-  parse_tree.cpp result_binding.cpp select_binding.cpp select_reader.cpp set_function.cpp tokens.cpp
+  parse_tree.cpp result_binding.cpp select_binding.cpp select_reader.cpp set_function.cpp
+  stack_room.cpp tokens.cpp
   LINK weir_base weir_column_types weir_converters ${PG_QUERY_LIBRARY} weir_regex OpenSSL::Crypto)

@@ -7,7 +7,9 @@
 #include <cmath>
 
 #include "base/text/ascii.hpp"
+#include "transforms/sql/characters.hpp"
 #include "transforms/sql/reused.hpp"
+#include "transforms/sql/time_tokens.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -51,13 +53,14 @@ constexpr keyword keywords[] = {
     {"CC", date_part::century},
     {"DD", date_part::day},
     {"DY", date_part::day_short},
+    {"FX", date_part::exact},
     {"HH", date_part::hour_12},
     {"ID", date_part::iso_weekday},
     {"IW", date_part::iso_week},
     {"IY", date_part::iso_year, 2},
     {"MI", date_part::minute},
     {"MM", date_part::month},
-    {"MS", date_part::fraction, 3},
+    {"MS", date_part::milliseconds, 3},
     {"OF", date_part::zone_offset},
     {"PM", date_part::half_of_day},
     {"RM", date_part::month_roman},
@@ -74,75 +77,96 @@ constexpr keyword keywords[] = {
     {"Y", date_part::year, 1},
 };
 
-bool begins_with(std::string_view text, std::string_view name) {
-    return base::equals_ignoring_case(text.substr(0, name.size()), name);
+bool is_name(date_part part) {
+    return part == date_part::month_name || part == date_part::month_short ||
+           part == date_part::day_name || part == date_part::day_short;
 }
 
-constexpr std::array<std::string_view, 12> months = {
-    "January", "February", "March",     "April",   "May",      "June",
-    "July",    "August",   "September", "October", "November", "December"};
-constexpr std::array<std::string_view, 7> days = {"Sunday",   "Monday", "Tuesday", "Wednesday",
-                                                  "Thursday", "Friday", "Saturday"};
-constexpr std::array<std::string_view, 12> romans = {"I",   "II",   "III", "IV", "V",  "VI",
-                                                     "VII", "VIII", "IX",  "X",  "XI", "XII"};
+bool is_numeric_part(date_part part) {
+    using enum date_part;
+    return !is_name(part) && part != month_roman && (part < half_of_day || part == zone_minutes);
+}
 
-// Literal text in front of the next template.
-void take_literal(std::string_view& text, std::string& into) {
-    if (text[0] == '"') {
-        text.remove_prefix(1);
-        for (; !text.empty() && text[0] != '"'; text.remove_prefix(1)) {
-            if (text[0] == '\\' && text.size() > 1) text.remove_prefix(1);
-            into += text[0];
-        }
-        if (!text.empty()) text.remove_prefix(1);
-        return;
+// A key word is in upper or in lower case. Those for names can also be capitalized.
+std::optional<letters> spelling_at(std::string_view text, std::string_view name, bool is_of_name) {
+    text = text.substr(0, name.size());
+    if (!base::equals_ignoring_case(text, name)) return std::nullopt;
+    if (text == name) return letters::upper;
+    if (std::ranges::any_of(text.substr(1), base::is_upper)) return std::nullopt;
+    if (base::is_lower(text[0])) return letters::lower;
+    return is_of_name ? std::optional(letters::first_upper) : std::nullopt;
+}
+
+std::optional<letters> take_modifier(std::string_view& text, std::string_view name) {
+    const auto out = spelling_at(text, name, false);
+    if (out) text.remove_prefix(name.size());
+    return out;
+}
+
+std::optional<format_node> take_keyword(std::string_view& text) {
+    format_node out;
+    out.is_filled = !take_modifier(text, "FM");
+    out.is_translated = out.is_filled && take_modifier(text, "TM");
+    for (const auto& each : keywords) {
+        const auto as = spelling_at(text, each.name, is_name(each.part));
+        if (!as) continue;
+        out.part = each.part;
+        out.size = each.size;
+        out.as = *as;
+        out.is_dotted = each.name.ends_with('.');
+        out.is_number = is_numeric_part(each.part);
+        out.text = text.substr(0, each.name.size());
+        text.remove_prefix(each.name.size());
+        const auto ending = take_modifier(text, "TH");
+        out.has_ending = ending && out.is_number && each.part != date_part::zone_minutes;
+        out.ending_is_lower = ending == letters::lower;
+        if (!ending && text.starts_with("SP")) text.remove_prefix(2);
+        return out;
     }
-    if (text[0] == '\\' && text.size() > 1 && text[1] == '"') text.remove_prefix(1);
-    into += text[0];
-    text.remove_prefix(1);
+    return std::nullopt;
 }
 
 }  // namespace
 
+std::string take_template_literal(std::string_view& text) {
+    std::string out;
+    if (skip_prefix(text, '"')) {
+        for (; !text.empty() && !skip_prefix(text, '"'); text.remove_prefix(1)) {
+            if (text[0] == '\\' && text.size() > 1) text.remove_prefix(1);
+            out += text[0];
+        }
+        return out;
+    }
+    if (text.starts_with("\\\"")) text.remove_prefix(1);
+    out = first_character(text);
+    text.remove_prefix(out.size());
+    return out;
+}
+
 std::vector<format_node> read_date_format(std::string_view text) {
     std::vector<format_node> out;
-    const auto literal = [&out]() -> std::string& {
-        if (out.empty() || out.back().part != date_part::text) out.emplace_back();
-        return out.back().text;
-    };
     while (!text.empty()) {
-        bool is_filled = true;
-        auto rest = text;
-        while (begins_with(rest, "FM") || begins_with(rest, "FX") || begins_with(rest, "TM")) {
-            if (begins_with(rest, "FM")) is_filled = false;
-            rest.remove_prefix(2);
-        }
-        const auto* found = std::ranges::find_if(
-            keywords, [&](const auto& each) { return begins_with(rest, each.name); });
-        if (found == std::end(keywords)) {
-            text = rest.empty() ? rest : text;
-            if (rest.size() != text.size()) text = rest;
-            if (!text.empty()) take_literal(text, literal());
+        if (auto found = take_keyword(text)) {
+            out.push_back(std::move(*found));
             continue;
         }
-        format_node node{.part = found->part, .size = found->size, .text = {}};
-        node.is_filled = is_filled;
-        const bool names_dots = node.part == date_part::half_of_day || node.part == date_part::era;
-        node.is_dotted = names_dots && node.size == 1;
-        const auto second = found->name.size() > 1 ? rest[1] : rest[0];
-        node.as = base::is_lower(rest[0])  ? letters::lower
-                  : base::is_lower(second) ? letters::first_upper
-                                           : letters::upper;
-        rest.remove_prefix(found->name.size());
-        if (begins_with(rest, "TH")) {
-            node.has_ending = true;
-            node.ending_is_lower = base::is_lower(rest[0]);
-            rest.remove_prefix(2);
+        const bool is_quoted = text.starts_with('"');
+        const auto literal = take_template_literal(text);
+        for (std::string_view rest = literal; !rest.empty();) {
+            auto& node = out.emplace_back();
+            if (!is_quoted && is_date_separator(rest[0])) node.part = date_part::separator;
+            node.text = first_character(rest);
+            rest.remove_prefix(node.text.size());
         }
-        out.push_back(std::move(node));
-        text = rest;
     }
     return out;
+}
+
+std::string_view ordinal_ending(std::string_view digits) {
+    const char last = digits.back();
+    const bool is_teen = digits.size() > 1 && digits[digits.size() - 2] == '1';
+    if (is_teen || last < '1' || last > '3') return "th";
+    return last == '1' ? "st" : last == '2' ? "nd" : "rd";
 }
 
 // ---- written -----------------------------------------------------------------------------------
@@ -154,6 +178,8 @@ struct shown_time {
     std::int64_t days = 0;
     std::int64_t hours = 0;
     std::int64_t time_us = 0;
+    bool has_zone = false;
+    bool is_interval = false;
 };
 
 std::string cased(std::string_view name, letters as) {
@@ -172,15 +198,8 @@ std::string numbered(std::int64_t value, int width, const format_node& by) {
     return value < 0 ? fmt::format("-{:0{}}", -value, width) : fmt::format("{:0{}}", value, width);
 }
 
-std::string_view ending_of(std::string_view number) {
-    const char last = number.back();
-    const bool is_teen = number.size() > 1 && number[number.size() - 2] == '1';
-    if (is_teen || last < '1' || last > '3') return "th";
-    return last == '1' ? "st" : last == '2' ? "nd" : "rd";
-}
-
-std::string year_of(std::int64_t year, const format_node& by) {
-    const auto shown = year > 0 ? year : 1 - year;
+std::string year_of(std::int64_t year, const format_node& by, bool is_interval = false) {
+    const auto shown = year > 0 || is_interval ? year : 1 - year;
     if (by.size == 5) return fmt::format("{},{:03}", shown / 1000, shown % 1000);
     std::int64_t bound = 1;
     for (int index = 0; index < by.size; ++index)
@@ -203,10 +222,12 @@ std::string written_time(const format_node& by, const shown_time& of) {
             return numbered(rest_us / second_us % 60, 2, by);
         case date_part::seconds_of_day:
             return fmt::to_string(hour * 3600 + rest_us / second_us);
+        case date_part::milliseconds:
         case date_part::fraction: {
-            auto out = fmt::format("{:06}", std::abs(rest_us % second_us));
-            out.resize(static_cast<std::size_t>(by.size));
-            return out;
+            auto value = rest_us % second_us;
+            for (int digits = 6; digits > by.size; --digits)
+                value /= 10;
+            return fmt::format("{:0{}}", value, by.size);
         }
         case date_part::half_of_day:
             return cased(by.is_dotted ? (hour % 24 >= 12 ? "P.M." : "A.M.")
@@ -218,7 +239,11 @@ std::string written_time(const format_node& by, const shown_time& of) {
                          by.as == letters::lower ? letters::lower : letters::upper);
         }
         case date_part::zone_name:
-            return by.as == letters::lower ? "utc" : "UTC";
+            return !of.has_zone ? "" : by.as == letters::lower ? "utc" : "UTC";
+        case date_part::zone_offset:
+            return by.is_filled ? "+00" : "+0";
+        case date_part::exact:
+            return "";
         case date_part::zone_minutes:
             return "00";
         default:
@@ -230,30 +255,32 @@ std::string written(const format_node& by, const shown_time& of) {
     const auto day_of_year = of.days - base::days_of_date(of.date.year, 1, 1) + 1;
     const auto name = [&](std::string_view full, int width) {
         auto out = cased(full, by.as);
-        if (by.is_filled && width > 0) out.resize(std::max<std::size_t>(out.size(), 9), ' ');
+        if (by.is_filled && !by.is_translated && width > 0)
+            out.resize(std::max<std::size_t>(out.size(), 9), ' ');
         return out;
     };
     switch (by.part) {
         case date_part::year:
-            return year_of(of.date.year, by);
+            return year_of(of.date.year, by, of.is_interval);
         case date_part::iso_year:
             return year_of(iso_week_of(of.days).year, by);
         case date_part::month_name:
-            return name(months[static_cast<std::size_t>(of.date.month - 1)], 9);
+            return name(month_names[static_cast<std::size_t>(of.date.month - 1)], 9);
         case date_part::month_short:
-            return name(months[static_cast<std::size_t>(of.date.month - 1)].substr(0, 3), 0);
+            return name(month_names[static_cast<std::size_t>(of.date.month - 1)].substr(0, 3), 0);
         case date_part::month:
             return numbered(of.date.month, 2, by);
         case date_part::month_roman: {
-            auto out = cased(romans[static_cast<std::size_t>(of.date.month - 1)], by.as);
+            auto out = cased(roman_months[static_cast<std::size_t>(of.date.month - 1)], by.as);
             if (by.is_filled) out.resize(4, ' ');
             return out;
         }
         case date_part::day_name:
-            return name(days[static_cast<std::size_t>(base::weekday_of_days(of.days))], 9);
+            return name(day_names[static_cast<std::size_t>(base::weekday_of_days(of.days))], 9);
         case date_part::day_short:
-            return name(days[static_cast<std::size_t>(base::weekday_of_days(of.days))].substr(0, 3),
-                        0);
+            return name(
+                day_names[static_cast<std::size_t>(base::weekday_of_days(of.days))].substr(0, 3),
+                0);
         case date_part::day_of_year:
             return numbered(day_of_year, 3, by);
         case date_part::iso_day_of_year:
@@ -261,7 +288,7 @@ std::string written(const format_node& by, const shown_time& of) {
                 (iso_week_of(of.days).week - 1) * 7 + (base::weekday_of_days(of.days) + 6) % 7 + 1,
                 3, by);
         case date_part::day:
-            return numbered(of.date.day, 2, by);
+            return of.date.day < 0 ? fmt::to_string(of.date.day) : numbered(of.date.day, 2, by);
         case date_part::weekday:
             return fmt::to_string(base::weekday_of_days(of.days) + 1);
         case date_part::iso_weekday:
@@ -289,14 +316,14 @@ std::string_view formatted(const std::vector<format_node>& by, const shown_time&
                            connect::data::arena& memory) {
     reused<std::string> out;
     for (const auto& each : by) {
-        if (each.part == date_part::text) {
+        if (each.part <= date_part::separator) {
             out += each.text;
             continue;
         }
         const auto part = written(each, of);
         out += part;
         if (each.has_ending && !part.empty()) {
-            const auto ending = ending_of(part);
+            const auto ending = ordinal_ending(part);
             out += each.ending_is_lower ? std::string(ending) : cased(ending, letters::upper);
         }
     }
@@ -306,235 +333,31 @@ std::string_view formatted(const std::vector<format_node>& by, const shown_time&
 }  // namespace
 
 std::string_view format_moment(const std::vector<format_node>& by, std::int64_t moment_us,
-                               connect::data::arena& memory) {
+                               bool has_zone, connect::data::arena& memory) {
     const auto parts = split_moment(moment_us);
     return formatted(by,
                      {.date = base::date_of_days(parts.days),
                       .days = parts.days,
                       .hours = parts.time_us / (3600 * second_us),
-                      .time_us = parts.time_us},
+                      .time_us = parts.time_us,
+                      .has_zone = has_zone},
                      memory);
 }
 
-// ---- read --------------------------------------------------------------------------------------
-
-namespace {
-
-class formatted_reader {
-  public:
-    explicit formatted_reader(std::string_view text) : text_(text), rest_(text) {}
-
-    std::expected<std::int64_t, std::string> read(const std::vector<format_node>& by) {
-        for (std::size_t index = 0; index < by.size() && wrong_.empty() && !rest_.empty();
-             ++index) {
-            const auto& each = by[index];
-            if (each.part == date_part::text) {
-                skip_literal(each.text);
-                continue;
-            }
-            // Digits that touch the next number are shared out by the templates' sizes.
-            const bool is_next = index + 1 < by.size() && by[index + 1].part != date_part::text;
-            take(each, is_next);
-        }
-        if (!wrong_.empty()) return std::unexpected(wrong_);
-        return moment();
-    }
-
-  private:
-    void fail(std::string why) {
-        if (wrong_.empty()) wrong_ = std::move(why);
-    }
-
-    // A separator stands for any, and for none; letters stand for as many characters.
-    void skip_literal(std::string_view literal) {
-        for (const char each : literal) {
-            if (rest_.empty()) return;
-            const bool is_separator =
-                !base::is_alphanumeric(rest_[0]) && rest_[0] != '+' && rest_[0] != '-';
-            if (base::is_alphanumeric(each) || is_separator || rest_[0] == each)
-                rest_.remove_prefix(1);
-        }
-    }
-    void skip_blanks() {
-        while (!rest_.empty() && rest_[0] == ' ')
-            rest_.remove_prefix(1);
-    }
-
-    std::optional<std::int64_t> number(int most) {
-        skip_blanks();
-        const bool is_negative = rest_.starts_with('-');
-        std::size_t at = is_negative || rest_.starts_with('+') ? 1 : 0;
-        const auto begin = at;
-        std::int64_t out = 0;
-        while (at < rest_.size() && base::is_digit(rest_[at]) &&
-               at - begin < static_cast<std::size_t>(most))
-            out = out * 10 + (rest_[at++] - '0');
-        if (at == begin) {
-            fail(fmt::format("invalid value \"{}\" for a number", rest_.substr(0, 4)));
-            return std::nullopt;
-        }
-        digits_ = static_cast<int>(at - begin);
-        rest_.remove_prefix(at);
-        return is_negative ? -out : out;
-    }
-
-    template <std::size_t Size>
-    int name(const std::array<std::string_view, Size>& of, bool is_short) {
-        skip_blanks();
-        for (std::size_t index = 0; index < Size; ++index) {
-            const auto wanted = is_short ? of[index].substr(0, 3) : of[index];
-            if (!begins_with(rest_, wanted)) continue;
-            rest_.remove_prefix(wanted.size());
-            return static_cast<int>(index) + 1;
-        }
-        fail(fmt::format("invalid value \"{}\" for a name", rest_.substr(0, 9)));
-        return 0;
-    }
-
-    bool choice(std::string_view yes, std::string_view no) {
-        skip_blanks();
-        for (const auto each : {yes, no}) {
-            if (!begins_with(rest_, each)) continue;
-            rest_.remove_prefix(each.size());
-            return each == yes;
-        }
-        fail(fmt::format("invalid value \"{}\" for \"{}\"", rest_.substr(0, 4), yes));
-        return false;
-    }
-
-    void take(const format_node& by, bool is_next) {
-        const auto plain = [&](std::int64_t& into, int most) {
-            if (const auto found = number(is_next ? most : 18)) into = *found;
-        };
-        switch (by.part) {
-            case date_part::year:
-                return take_year(by.size == 5 ? 4 : by.size, is_next);
-            case date_part::month_name:
-                month_ = name(months, false);
-                return;
-            case date_part::month_short:
-                month_ = name(months, true);
-                return;
-            case date_part::month:
-                return plain(month_, 2);
-            case date_part::day_name:
-                (void)name(days, false);
-                return;
-            case date_part::day_short:
-                (void)name(days, true);
-                return;
-            case date_part::day_of_year:
-                return plain(day_of_year_, 3);
-            case date_part::day:
-                return plain(day_, 2);
-            case date_part::hour_24:
-                return plain(hour_, 2);
-            case date_part::hour_12:
-                is_twelve_ = true;
-                return plain(hour_, 2);
-            case date_part::minute:
-                return plain(minute_, 2);
-            case date_part::second:
-                return plain(second_, 2);
-            case date_part::seconds_of_day:
-                return plain(seconds_of_day_, 5);
-            case date_part::fraction:
-                return take_fraction(by.size);
-            case date_part::half_of_day:
-                is_afternoon_ = by.is_dotted ? choice("P.M.", "A.M.") : choice("PM", "AM");
-                return;
-            case date_part::era:
-                is_before_ = by.is_dotted ? choice("B.C.", "A.D.") : choice("BC", "AD");
-                return;
-            case date_part::zone_hours:
-                return take_zone(false);
-            case date_part::zone_minutes:
-                return take_zone(true);
-            default:
-                fail("this template cannot be read, only written");
-        }
-    }
-
-    void take_year(int size, bool is_next) {
-        const auto found = number(is_next || size < 4 ? size : 18);
-        if (!found) return;
-        year_ = *found;
-        // Two digits are of 1970 to 2069.
-        if (digits_ <= 2 && size < 4) year_ += year_ < 70 ? 2000 : 1900;
-        if (digits_ == 3 && size < 4) year_ += year_ < 100 ? 2000 : year_ >= 520 ? 1000 : 2000;
-    }
-
-    void take_fraction(int size) {
-        const auto found = number(size);
-        if (!found) return;
-        fraction_us_ = *found;
-        for (int index = digits_; index < 6; ++index)
-            fraction_us_ *= 10;
-    }
-
-    void take_zone(bool is_minutes) {
-        skip_blanks();
-        const bool is_west = rest_.starts_with('-');
-        if (is_west || rest_.starts_with('+')) rest_.remove_prefix(1);
-        if (!is_minutes) is_west_ = is_west;
-        const auto found = number(2);
-        if (found) offset_s_ += *found * (is_minutes ? 60 : 3600);
-    }
-
-    std::expected<std::int64_t, std::string> moment() const {
-        const auto range = [this] {
-            return std::unexpected(
-                fmt::format("date/time field value out of range: \"{}\"", text_));
-        };
-        auto hour = hour_;
-        if (is_twelve_) {
-            if (hour < 1 || hour > 12)
-                return std::unexpected(
-                    fmt::format("hour \"{}\" is invalid for the 12-hour clock", hour));
-            hour = hour % 12 + (is_afternoon_ ? 12 : 0);
-        }
-        constexpr std::int64_t year_max = 300'000;
-        if (std::abs(year_) > year_max) return range();
-        const auto year = is_before_ ? 1 - year_ : year_ == 0 ? 0 : year_;
-        const bool fits = month_ >= 1 && month_ <= 12 && day_ >= 1 && hour >= 0 && hour < 24 &&
-                          minute_ >= 0 && minute_ < 60 && second_ >= 0 && second_ < 60 &&
-                          seconds_of_day_ >= 0 && seconds_of_day_ <= 86'400 &&
-                          day_ <= base::days_in_month(year, static_cast<int>(month_)) &&
-                          day_of_year_ >= 0 && day_of_year_ <= 366;
-        if (!fits) return range();
-        const auto day = day_of_year_ > 0 ? base::days_of_date(year, 1, 1) + day_of_year_ - 1
-                                          : base::days_of_date(year, month_, day_);
-        if (day < first_day || day >= end_of_timestamps / day_us - 1) return range();
-        const auto seconds = day * 86'400 + hour * 3600 + minute_ * 60 + second_ + seconds_of_day_ -
-                             (is_west_ ? -offset_s_ : offset_s_);
-        return seconds * second_us + fraction_us_;
-    }
-
-    std::string_view text_;
-    std::string_view rest_;
-    std::string wrong_;
-    int digits_ = 0;  // of the last number
-    std::int64_t year_ = 0;
-    std::int64_t month_ = 1;
-    std::int64_t day_ = 1;
-    std::int64_t day_of_year_ = 0;
-    std::int64_t hour_ = 0;
-    std::int64_t minute_ = 0;
-    std::int64_t second_ = 0;
-    std::int64_t seconds_of_day_ = 0;
-    std::int64_t fraction_us_ = 0;
-    std::int64_t offset_s_ = 0;
-    bool is_west_ = false;
-    bool is_twelve_ = false;
-    bool is_afternoon_ = false;
-    bool is_before_ = false;
-};
-
-}  // namespace
-
-std::expected<std::int64_t, std::string> read_formatted(const std::vector<format_node>& by,
-                                                        std::string_view text) {
-    return formatted_reader(text).read(by);
+std::optional<std::string_view> format_interval(const std::vector<format_node>& by, const datum& of,
+                                                connect::data::arena& memory) {
+    const auto is_of_interval = [](const format_node& each) {
+        using enum date_part;
+        return each.part <= year || each.part == month || each.part == day || each.part == exact ||
+               (each.part >= hour_24 && each.part <= half_of_day);
+    };
+    if (!std::ranges::all_of(by, is_of_interval)) return std::nullopt;
+    return formatted(by,
+                     {.date = {.year = of.months / 12, .month = of.months % 12, .day = of.days},
+                      .hours = of.integer / hour_us,
+                      .time_us = of.integer,
+                      .is_interval = true},
+                     memory);
 }
 
 }  // namespace weir::transforms::sql

@@ -243,6 +243,17 @@ bool special_power(call_context& in, const datum& base, const datum& exponent, d
     return true;
 }
 
+// log10(base ^ exponent). A double cannot hold a base near 1, or every exponent.
+double size_of_power(call_context& in, const datum& base, const datum& exponent) {
+    datum distance;
+    if (!subtract_decimals(in, base, decimal_of(1), distance) || sign_of_decimal(distance) == 0)
+        return 0;
+    if (decimal_logarithm(distance) > -8)
+        return decimal_logarithm(base) * real_of_decimal(exponent);
+    return std::pow(10.0, decimal_logarithm(distance) + decimal_logarithm(exponent)) / M_LN10 *
+           sign_of_decimal(distance) * sign_of_decimal(exponent);
+}
+
 // By squaring, with as many digits as the result has.
 bool whole_power(call_context& in, const datum& base, int exponent, datum& result) {
     const auto size = exponent * decimal_logarithm(base);
@@ -283,7 +294,7 @@ bool decimal_power(call_context& in, const datum& base, const datum& exponent, d
         return in.fail("a negative number raised to a non-integer power yields a complex result");
     const bool is_negative = sign_of_decimal(base) < 0 && count % 2 != 0;
     const auto positive = sign_of_decimal(base) < 0 ? negated_decimal(base, in.memory) : base;
-    const auto size = decimal_logarithm(positive) * real_of_decimal(exponent);
+    const auto size = size_of_power(in, positive, exponent);
     constexpr double size_max = 2605.77;  // of e^6000, where exp() ends too
     if (size > size_max) return in.fail("value overflows numeric format");
     const auto scale = is_integer ? result_scale(0, {base.scale})

@@ -5,25 +5,24 @@
 #include <cstdint>
 #include <expected>
 #include <limits>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/time/calendar.hpp"
-#include "base/time/time_zone.hpp"
 #include "transforms/sql/datum.hpp"
 
 namespace weir::transforms::sql {
 
 inline constexpr std::int64_t second_us = 1'000'000;
+inline constexpr std::int64_t hour_us = 3600 * second_us;
 inline constexpr std::int64_t day_us = 86'400 * second_us;
 inline constexpr std::int64_t infinity = std::numeric_limits<std::int64_t>::max();
 inline constexpr std::int64_t minus_infinity = std::numeric_limits<std::int64_t>::min();
 // Days since 1970 of 4714-11-24 BC, where all types begin, and of the first date that is none.
 // Timestamps end in the year 294247, 30 years before Postgres's.
 inline constexpr std::int64_t first_day = -2440588;
-inline constexpr std::int64_t end_of_days = 2145042541;
+inline constexpr std::int64_t end_of_days = 2145042906;
 inline constexpr std::int64_t end_of_timestamps = infinity;
 
 inline bool is_endless(std::int64_t of) {
@@ -48,18 +47,25 @@ struct day_and_time {
 };
 day_and_time split_moment(std::int64_t moment_us);
 
+// To `digits` decimal places of a second. Halves are rounded away from zero.
+__int128 rounded_time(__int128 time_us, std::int64_t digits);
+__int128 rounded_moment(__int128 moment_us, std::int64_t digits);
+
+// The caller checks that the day is in the range of its type.
 struct moment_text {
-    std::int64_t days = 0;     // or one of the infinities
-    std::int64_t time_us = 0;  // 24:00 is possible
-    bool has_date = false;
-    bool has_time = false;
-    std::optional<std::int32_t> offset = {};  // of the zone that is written, seconds
-    std::shared_ptr<const base::time_zone> zone = {};
+    std::int64_t days = 0;      // or one of the infinities
+    std::int64_t time_us = 0;   // 24:00 is possible
+    std::int32_t offset_s = 0;  // east of UTC; 0 if the text has no zone
+
+    __int128 local_us() const { return __int128{days} * day_us + time_us; }
+    __int128 utc_us() const { return local_us() - __int128{offset_s} * second_us; }
 };
-// Dates as YYYY-MM-DD and the like, with month names, BC; times, zones; infinity, epoch, and
-// relative to `now_us`: now, today. The error is Postgres's, without the value.
 enum class moment_error : std::uint8_t { syntax, range, zone };
+// A date, with or without a time and a zone. "now" and "today" are relative to `now_us`.
 std::expected<moment_text, moment_error> read_moment(std::string_view text, std::int64_t now_us);
+// A time, with or without a date and a zone.
+std::expected<moment_text, moment_error> read_time_of_day(std::string_view text,
+                                                          std::int64_t now_us);
 
 std::string text_of_date(std::int64_t days);
 std::string text_of_time(std::int64_t time_us);
@@ -70,12 +76,11 @@ struct timestamp_style {
 std::string_view text_of_timestamp(std::int64_t moment_us, timestamp_style style,
                                    connect::data::arena& memory);
 std::string text_of_interval(const datum& of);
-// "1 year 2 days 03:04:05", "P1DT2H", "@ 1 hour ago"; nothing for what is none.
-std::optional<datum> read_interval(std::string_view text);
 
-// By a name of the database, or an offset as "+02:00" (east of UTC, as ISO 8601 has it).
-std::shared_ptr<const base::time_zone> zone_named(std::string_view name);
-// Of a text that is an offset: seconds east.
-std::optional<std::int32_t> read_offset(std::string_view text);
+// A qualifier, as in INTERVAL '1 2' DAY TO HOUR, has one bit for each field. The grammar sets them.
+inline constexpr std::int64_t all_interval_fields = 0x7fff;
+// "1 year 2 days 03:04:05", "1-2", "P1DT2H", "@ 1 hour ago". Nothing if it is invalid or too long.
+std::optional<datum> read_interval(std::string_view text,
+                                   std::int64_t qualifier = all_interval_fields);
 
 }  // namespace weir::transforms::sql

@@ -7,6 +7,7 @@
 #include "transforms/sql/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/reused.hpp"
+#include "transforms/sql/size_limits.hpp"
 #include "transforms/sql/stored_value.hpp"
 
 namespace weir::transforms::sql {
@@ -15,13 +16,6 @@ namespace {
 // Compares two items of the first argument's type. Nulls are equal here.
 int order_of_items(call_context& in, const datum& left, const datum& right) {
     return order_of(left, right, in.types[0].element(), in.memory);
-}
-
-bool give_array(call_context& in, const std::vector<datum>& of, datum& result) {
-    const auto items = in.memory.take_array<datum>(of.size());
-    std::ranges::copy(of, items.begin());
-    result = array_datum(items);
-    return true;
 }
 
 template <bool Wanted>
@@ -70,6 +64,7 @@ bool join_arrays(call_context& in, const datum* of, datum& result) {
         result = of[0].is_null ? of[1] : of[0];
         return true;
     }
+    if (!check_array_size(in, std::size_t{of[0].size} + of[1].size)) return false;
     reused<std::vector<datum>> all;
     all.assign(of[0].array().begin(), of[0].array().end());
     all.insert(all.end(), of[1].array().begin(), of[1].array().end());
@@ -97,6 +92,25 @@ bool find(call_context& in, const datum* of, datum& result) {
         break;
     }
     return true;
+}
+bool find_all(call_context& in, const datum* of, datum& result) {
+    result = null_datum();
+    if (of[0].is_null) return true;
+    reused<std::vector<datum>> places;
+    for (std::uint32_t index = 0; index < of[0].size; ++index) {
+        if (order_of_items(in, of[0].items[index], of[1]) == 0)
+            places.push_back(integer_datum(std::int64_t{index} + 1));
+    }
+    return give_array(in, places, result);
+}
+
+bool replace_items(call_context& in, const datum* of, datum& result) {
+    result = null_datum();
+    if (of[0].is_null) return true;
+    reused<std::vector<datum>> items;
+    for (const auto& each : of[0].array())
+        items.push_back(order_of_items(in, each, of[1]) == 0 ? of[2] : each);
+    return give_array(in, items, result);
 }
 
 bool remove(call_context& in, const datum* of, datum& result) {
@@ -165,17 +179,19 @@ bool to_string(call_context& in, const datum* of, datum& result) {
         result = null_datum();
         return true;
     }
-    const auto* by = find_cast(in.types[0].id, type_id::text);
+    const auto* by = find_output(in.types[0].id);
     const bool has_null_text = in.types.size() > 2 && !of[2].is_null;
     reused<std::string> out;
     bool is_first = true;
     for (const auto& each : of[0].array()) {
         if (each.is_null && !has_null_text) continue;
-        if (!std::exchange(is_first, false)) out += of[1].text();
+        if (!std::exchange(is_first, false) && !append_within_limit(in, of[1].text(), out))
+            return false;
         datum text = each.is_null ? of[2] : each;
         if (!each.is_null && by != nullptr && !by->run(in, &each, text)) return false;
         const bool is_boolean = !each.is_null && in.types[0].id == type_id::boolean;
-        out += is_boolean ? text.text().substr(0, 1) : text.text();
+        if (!append_within_limit(in, is_boolean ? text.text().substr(0, 1) : text.text(), out))
+            return false;
     }
     result = text_datum(in.memory.copy(out));
     return true;
@@ -193,6 +209,7 @@ bool of_string(call_context& in, const datum* of, datum& result) {
     };
     if (text.empty()) return give_array(in, items, result);
     if (of[1].is_null) {
+        if (!check_array_size(in, count_characters(text))) return false;
         for (auto rest = text; !rest.empty();) {
             const auto size = byte_of_character(rest, 1);
             add(rest.substr(0, size));
@@ -203,8 +220,9 @@ bool of_string(call_context& in, const datum* of, datum& result) {
     const auto by = of[1].text();
     std::size_t at = 0;
     while (!by.empty()) {
-        const auto end = text.find(by, at);
+        const auto end = find_text(text, by, at);
         if (end == text.npos) break;
+        if (!check_array_size(in, items.size() + 2)) return false;
         add(text.substr(at, end - at));
         at = end + by.size();
     }
@@ -238,6 +256,8 @@ std::span<const function> array_functions() {
         null_taking(make_function("array_append", {is, item}, is, append)),
         null_taking(make_function("array_prepend", {item, is}, is, prepend)),
         null_taking(make_function("array_position", {is, item}, whole, find)),
+        null_taking(make_function("array_positions", {is, item}, {type_id::int4, true}, find_all)),
+        null_taking(make_function("array_replace", {is, item, item}, is, replace_items)),
         null_taking(make_function("array_remove", {is, item}, is, remove)),
         make_function("array_length", {is, whole}, whole, array_length),
         make_function("array_upper", {is, whole}, whole, array_length),

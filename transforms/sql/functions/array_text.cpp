@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/function_table.hpp"
+#include "transforms/sql/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -18,8 +19,16 @@ bool needs_quotes(std::string_view text) {
 
 }  // namespace
 
+bool give_array(call_context& in, const std::vector<datum>& of, datum& result) {
+    if (!check_array_size(in, of.size())) return false;
+    const auto items = in.memory.take_array<datum>(of.size());
+    std::ranges::copy(of, items.begin());
+    result = array_datum(items);
+    return true;
+}
+
 bool append_array(call_context& in, type item, const datum& of, std::string& to) {
-    const auto* by = item == text_type ? nullptr : find_cast(item.id, type_id::text);
+    const auto* by = item == text_type ? nullptr : find_output(item.id);
     to += '{';
     bool is_first = true;
     for (const auto& each : of.array()) {
@@ -32,13 +41,16 @@ bool append_array(call_context& in, type item, const datum& of, std::string& to)
         if (by != nullptr && !by->run(in, &each, text)) return false;
         // As the type's own text, which for booleans is one letter.
         const auto shown = item == boolean_type ? text.text().substr(0, 1) : text.text();
+        const auto is_special = [](char letter) { return letter == '"' || letter == '\\'; };
+        const auto escapes = static_cast<std::size_t>(std::ranges::count_if(shown, is_special));
+        if (!check_text_size(in, to.size() + shown.size() + escapes + 3)) return false;
         if (!needs_quotes(shown)) {
             to += shown;
             continue;
         }
         to += '"';
         for (const char letter : shown) {
-            if (letter == '"' || letter == '\\') to += '\\';
+            if (is_special(letter)) to += '\\';
             to += letter;
         }
         to += '"';
@@ -67,6 +79,7 @@ bool read_array(call_context& in, std::string_view text, type item, std::vector<
     }
     const auto* by = item == text_type ? nullptr : find_cast(type_id::text, item.id);
     while (is_open) {
+        if (!check_array_size(in, into.size() + 1)) return false;
         skip();
         std::string part;
         const bool is_quoted = rest.starts_with('"');

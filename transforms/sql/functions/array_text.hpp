@@ -9,7 +9,9 @@
 
 namespace weir::transforms::sql {
 
-// False: `in` has the error.
+// All return false if `in` has an error.
+// Copies the items into the call's memory.
+bool give_array(call_context& in, const std::vector<datum>& of, datum& result);
 bool append_array(call_context& in, type item, const datum& of, std::string& to);
 bool read_array(call_context& in, std::string_view text, type item, std::vector<datum>& into);
 

@@ -1,14 +1,19 @@
 // bytea, uuid, hashes, and bytes as text.
 #include <openssl/evp.h>
+#include <openssl/rand.h>
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
+#include "base/uuid.hpp"
 #include "connect/converters/json_reader.hpp"
+#include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -63,7 +68,8 @@ bool bytea_of_text(call_context& in, const datum* of, datum& result) {
     return is_read && give_text(in, out, result);
 }
 bool text_of_bytea(call_context& in, const datum* of, datum& result) {
-    return give_text(in, "\\x" + base::to_hex(of[0].text()), result);
+    return check_text_size(in, 2 + std::size_t{of[0].size} * 2) &&
+           give_text(in, "\\x" + base::to_hex(of[0].text()), result);
 }
 
 // ---- uuid --------------------------------------------------------------------------------------
@@ -93,6 +99,23 @@ bool text_of_uuid(call_context& in, const datum* of, datum& result) {
     for (const std::size_t at : {20, 16, 12, 8})
         out.insert(at, 1, '-');
     return give_text(in, out, result);
+}
+
+bool random_uuid(call_context& in, const datum*, datum& result) {
+    std::array<std::uint64_t, 2> bits = {};
+    if (RAND_bytes(reinterpret_cast<unsigned char*>(bits.data()), sizeof bits) != 1)
+        return in.fail("could not generate random values");
+    const auto id = base::uuid::from_random(bits[0], bits[1]);
+    const auto room = in.memory.take_array<char>(sizeof bits);
+    for (std::size_t index = 0; index < room.size(); ++index)
+        room[index] = static_cast<char>((index < 8 ? id.high : id.low) >> (56 - index % 8 * 8));
+    result = text_datum({room.data(), room.size()});
+    return true;
+}
+constexpr function random_uuid_row() {
+    auto out = make_function("gen_random_uuid", {}, {type_id::uuid}, random_uuid);
+    out.is_immutable = false;
+    return out;
 }
 
 // ---- encode and decode -------------------------------------------------------------------------
@@ -154,8 +177,18 @@ std::string escaped(std::string_view bytes) {
     return out;
 }
 
+std::size_t encoded_size(std::string_view bytes, std::string_view format) {
+    if (format == "hex") return bytes.size() * 2;
+    if (format == "base64") return base::base64_size(bytes.size()) + bytes.size() / 57 + 1;
+    std::size_t out = 0;
+    for (const char each : bytes)
+        out += each == '\\' ? 2 : static_cast<signed char>(each) <= 0 ? 4 : 1;
+    return out;
+}
+
 bool encode(call_context& in, const datum* of, datum& result) {
     const auto format = base::lower(of[1].text());
+    if (!check_text_size(in, encoded_size(of[0].text(), format))) return false;
     if (format == "hex") return give_text(in, base::to_hex(of[0].text()), result);
     if (format == "base64") return give_text(in, base64_lines(of[0].text()), result);
     if (format == "escape") return give_text(in, escaped(of[0].text()), result);
@@ -215,7 +248,8 @@ bool byte_count(call_context&, const datum* of, datum& result) {
     return true;
 }
 bool join_bytes(call_context& in, const datum* of, datum& result) {
-    return give_text(in, std::string(of[0].text()).append(of[1].text()), result);
+    return check_text_size(in, std::size_t{of[0].size} + of[1].size) &&
+           give_text(in, std::string(of[0].text()).append(of[1].text()), result);
 }
 bool part(call_context& in, const datum* of, datum& result) {
     const auto bytes = of[0].text();
@@ -228,6 +262,43 @@ bool part(call_context& in, const datum* of, datum& result) {
         has_length ? std::clamp<std::int64_t>(first + of[2].integer, begin, size) : size;
     result = text_datum(
         bytes.substr(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin)));
+    return true;
+}
+
+bool byte_position(call_context&, const datum* of, datum& result) {
+    const auto found = find_text(of[0].text(), of[1].text());
+    result.integer = found == std::string_view::npos ? 0 : static_cast<std::int64_t>(found) + 1;
+    return true;
+}
+
+template <bool Front, bool Back>
+bool trim_bytes(call_context&, const datum* of, datum& result) {
+    std::array<bool, 256> is_in = {};
+    for (const char each : of[1].text())
+        is_in[static_cast<unsigned char>(each)] = true;
+    auto bytes = of[0].text();
+    while (Front && !bytes.empty() && is_in[static_cast<unsigned char>(bytes.front())])
+        bytes.remove_prefix(1);
+    while (Back && !bytes.empty() && is_in[static_cast<unsigned char>(bytes.back())])
+        bytes.remove_suffix(1);
+    result = text_datum(bytes);
+    return true;
+}
+
+// get_byte and get_bit count from 0. The bits of a byte count from its lowest.
+template <int Bits>
+bool get_bits(call_context& in, const datum* of, datum& result) {
+    const auto first = of[1].integer * (Bits == 8 ? 8 : 1);
+    if (first < 0 || first / 8 >= of[0].size)
+        return in.fail("index " + std::to_string(of[1].integer) + " out of valid range");
+    const auto byte = static_cast<unsigned char>(of[0].data[first / 8]);
+    result.integer = byte >> (first % 8) & ((1 << Bits) - 1);
+    return true;
+}
+bool count_bits(call_context&, const datum* of, datum& result) {
+    result.integer = 0;
+    for (const char each : of[0].text())
+        result.integer += std::popcount(static_cast<unsigned char>(each));
     return true;
 }
 
@@ -244,6 +315,14 @@ std::span<const function> bytes_functions() {
         make_function("substring", {is, whole}, is, part),
         make_function("substr", {is, whole, whole}, is, part),
         make_function("substr", {is, whole}, is, part),
+        make_function("position", {is, is}, whole, byte_position),
+        make_function("btrim", {is, is}, is, trim_bytes<true, true>),
+        make_function("ltrim", {is, is}, is, trim_bytes<true, false>),
+        make_function("rtrim", {is, is}, is, trim_bytes<false, true>),
+        make_function("get_byte", {is, whole}, whole, get_bits<8>),
+        make_function("get_bit", {is, {type_id::int8}}, whole, get_bits<1>),
+        make_function("bit_count", {is}, {type_id::int8}, count_bits),
+        random_uuid_row(),
         make_function("convert_to", {text_type, text_type}, is, convert),
         make_function("convert_from", {is, text_type}, text_type, convert),
         make_function("encode", {is, text_type}, text_type, encode),

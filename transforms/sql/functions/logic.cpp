@@ -31,10 +31,9 @@ bool compare(call_context&, const datum* arguments, datum& result) {
 }
 
 template <order_function Order>
-void add_comparisons(type_id of, std::vector<function>& into) {
-    const type is = {of};
+void add_comparisons(std::array<type_id, 2> of, std::vector<function>& into) {
     const auto add = [&](std::string_view sign, call_function run) {
-        into.push_back(make_function(sign, {is, is}, boolean_type, run));
+        into.push_back(make_function(sign, {{of[0]}, {of[1]}}, boolean_type, run));
     };
     add("=", compare<Order, order_test::equal>);
     add("<>", compare<Order, order_test::unequal>);
@@ -110,11 +109,14 @@ std::span<const function> logic_functions() {
         for (const auto each :
              {type_id::boolean, type_id::int2, type_id::int4, type_id::int8, type_id::date,
               type_id::time, type_id::timestamp, type_id::timestamptz})
-            add_comparisons<order_of_integers>(each, out);
-        for (const auto each : {type_id::float4, type_id::float8})
-            add_comparisons<order_of_reals>(each, out);
+            add_comparisons<order_of_integers>({each, each}, out);
+        // With the mixed rows, a real is compared with other numbers in double precision.
+        for (const auto left : {type_id::float4, type_id::float8}) {
+            for (const auto right : {type_id::float4, type_id::float8})
+                add_comparisons<order_of_reals>({left, right}, out);
+        }
         for (const auto each : {type_id::text, type_id::bytea, type_id::uuid})
-            add_comparisons<order_of_bytes>(each, out);
+            add_comparisons<order_of_bytes>({each, each}, out);
         constexpr type any = {type_id::any};
         out.push_back(over_any(make_function("(greatest)", {any}, any, extreme<true>)));
         out.push_back(over_any(make_function("(least)", {any}, any, extreme<false>)));

@@ -1,133 +1,120 @@
-// to_char for numbers. A template is [FM][S|SG] digits and separators [MI|PR][%]. Pure.
+// to_char for numbers, and to_number. Pure.
+
+#include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
-#include <optional>
+#include <limits>
 
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/number_format.hpp"
 #include "transforms/sql/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
-struct number_format {
-    bool is_filled = true;  // not FM
-    bool has_point = false;
-    bool has_percent = false;
-    std::string_view sign;      // S, SG, MI, PR or empty
-    std::string_view whole;     // 9, 0 and group separators
-    std::string_view fraction;  // 9 and 0
+// The last template of a place in a program: most often the only one.
+struct kept_number_format : call_memory {
+    std::string text;
+    number_format format;
 };
 
-bool is_digit_place(char of) {
-    return of == '9' || of == '0';
-}
-
-// Nothing: `in` has the error.
-std::optional<number_format> read_format(call_context& in, std::string_view rest) {
-    const auto skip = [&](std::string_view word) {
-        const bool is_there = rest.starts_with(word);
-        if (is_there) rest.remove_prefix(word.size());
-        return is_there;
-    };
-    const auto take = [&](std::string_view letters) {
-        const auto found = rest.substr(0, rest.find_first_not_of(letters));
-        rest.remove_prefix(found.size());
-        return found;
-    };
-    number_format out;
-    out.is_filled = !skip("FM") && !skip("fm");
-    out.sign = skip("SG") ? "SG" : skip("S") ? "S" : "";
-    out.whole = take("90,G");
-    out.has_point = skip(".") || skip("D");
-    out.fraction = take("90");
-    if (out.sign.empty()) out.sign = skip("MI") ? "MI" : skip("PR") ? "PR" : "";
-    out.has_percent = skip("%");
-    if (rest.empty() && !out.whole.empty()) return out;
-    (void)in.fail("to_char: this number template is not supported; use one like FM9,990.00");
-    return std::nullopt;
+// Null: `in` has the error.
+const number_format* number_format_of(call_context& in, std::string_view text) {
+    auto* kept = static_cast<kept_number_format*>(in.kept->get());
+    if (kept != nullptr && kept->text == text) return &kept->format;
+    auto read = read_number_format(text);
+    if (!read || read->is_scientific) {
+        (void)in.fail(read ? "\"EEEE\" is not supported in a number template" : read.error());
+        return nullptr;
+    }
+    auto made = std::make_unique<kept_number_format>();
+    made->text = text;
+    made->format = std::move(*read);
+    const auto* out = &made->format;
+    *in.kept = std::move(made);
+    return out;
 }
 
 bool check_format(call_context& in, const datum* of, datum&) {
-    return of[1].is_null || read_format(in, of[1].text());
+    return of[1].is_null || number_format_of(in, of[1].text()) != nullptr;
 }
 
-// `number` is rounded and has no sign. Unused places at the front are blanks.
-void append_digits(std::string_view number, const number_format& by, std::string& to) {
-    auto whole = number.substr(0, number.find('.'));
-    auto fraction = number.substr(std::min(whole.size() + 1, number.size()));
-    auto places = static_cast<std::size_t>(std::ranges::count_if(by.whole, is_digit_place));
-    const bool overflows = whole.size() > places || whole == "Infinity";
-    while (!by.is_filled && fraction.ends_with('0') && fraction.size() > by.fraction.rfind('0') + 1)
-        fraction.remove_suffix(1);
-    if (whole == "0" && !fraction.empty()) whole = {};
-    bool has_begun = false;
-    for (const char each : by.whole) {
-        if (!is_digit_place(each)) {
-            to += has_begun ? ',' : ' ';
-            continue;
-        }
-        const bool has_digit = places <= whole.size();
-        has_begun = has_begun || overflows || has_digit || each == '0';
-        to += overflows ? '#' : has_digit ? whole[whole.size() - places] : has_begun ? '0' : ' ';
-        --places;
-    }
-    if (overflows && by.has_point) to.append(".").append(by.fraction.size(), '#');
-    if (!overflows && number.contains('.')) to.append(".").append(fraction);
-}
-
-datum formatted_number(std::string_view number, const number_format& by,
-                       connect::data::arena& memory) {
-    const bool is_negative = number.starts_with('-');
+bool give_formatted(call_context& in, std::string_view number, const number_format& by, int places,
+                    datum& result) {
     reused<std::string> out;
-    append_digits(number.substr(is_negative ? 1 : 0), by, out);
-    const auto first = std::min(out.find_first_not_of(' '), out.size());
-    if (by.sign.empty()) out.insert(first, is_negative ? "-" : " ");
-    if (by.sign.starts_with('S')) out.insert(by.sign == "S" ? first : 0, is_negative ? "-" : "+");
-    if (by.sign == "MI") out += is_negative ? '-' : ' ';
-    if (by.sign == "PR") out.insert(first, is_negative ? "<" : " ") += is_negative ? '>' : ' ';
-    if (!by.is_filled) std::erase(out, ' ');
-    // Postgres stops if it has no digits for the decimal places.
-    const bool stops = by.has_point && (out.contains("NaN") || by.fraction.empty());
-    if (by.has_percent && !stops) out += '%';
-    return text_datum(memory.copy(out));
+    if (!append_formatted_number(number, by, places, out))
+        return in.fail("\"" + std::string(number) + "\" is not a number");
+    return give_text(in, out, result);
+}
+
+// V multiplies by a power of ten.
+bool shift_decimal(call_context& in, int places, datum& value) {
+    datum factor;
+    const auto before = value;
+    return decimal_power(in, decimal_of(10), decimal_of(places), factor) &&
+           multiply_decimals(in, before, factor, value);
 }
 
 bool write_exact(call_context& in, const datum* of, datum& result) {
-    const auto by = read_format(in, of[1].text());
-    const auto value = in.types[0].id == type_id::numeric ? of[0] : decimal_of(of[0].integer);
+    const auto* by = number_format_of(in, of[1].text());
+    auto value = in.types[0].id == type_id::numeric ? of[0] : decimal_of(of[0].integer);
     datum rounded;
-    if (!by || !round_decimal(in, value, static_cast<int>(by->fraction.size()), rounded))
+    if (by == nullptr || (by->has_shift && !shift_decimal(in, by->shifted_places, value)) ||
+        !round_decimal(in, value, by->fraction_places, rounded))
         return false;
-    result = formatted_number(text_of_decimal(rounded, in.memory), *by, in.memory);
-    return true;
+    if (std::int64_t whole = 0;
+        in.types[0].id == type_id::int8 && !integer_of_decimal(rounded, whole))
+        return in.fail("bigint out of range");
+    // Postgres converts a numeric to an integer first.
+    if (std::int64_t whole = 0;
+        by->is_roman && in.types[0].id != type_id::int4 &&
+        (!integer_of_decimal(rounded, whole) || whole != static_cast<int>(whole)))
+        return in.fail("integer out of range");
+    return give_formatted(in, text_of_decimal(rounded, in.memory), *by, by->fraction_places,
+                          result);
 }
 
-// Postgres drops the decimal places beyond 15 significant digits.
+// Postgres drops the decimal places beyond the significant digits of the type.
+template <class Real>
 bool write_real(call_context& in, const datum* of, datum& result) {
-    auto by = read_format(in, of[1].text());
-    if (!by) return false;
-    constexpr std::size_t digits_max = 15;
-    const auto value = of[0].real;
-    char buffer[320];  // a double has at most 309 digits before the point
-    const auto fixed = [&buffer](double number, std::size_t places) {
-        const auto written = std::to_chars(buffer, std::end(buffer), number,
-                                           std::chars_format::fixed, static_cast<int>(places));
-        return std::string_view(buffer, written.ptr);
-    };
-    const auto before = fixed(std::fabs(value), 0).size();
-    by->fraction = by->fraction.substr(0, digits_max - std::min(before, digits_max));
-    auto text = fixed(value, by->fraction.size());
-    if (!std::isfinite(value))
-        text = std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
-    result = formatted_number(text, *by, in.memory);
-    return true;
+    const auto* by = number_format_of(in, of[1].text());
+    if (by == nullptr) return false;
+    const double value =
+        static_cast<Real>(of[0].real) * static_cast<Real>(std::pow(10.0, by->shifted_places));
+    // Postgres prints NaN and Infinity with 3 and 8 characters.
+    const auto special = std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
+    const auto before = std::isinf(value) ? 8 : fmt::formatted_size("{:.0f}", std::fabs(value));
+    const auto places = std::clamp(std::numeric_limits<Real>::digits10 - static_cast<int>(before),
+                                   0, by->fraction_places);
+    reused<std::string> text;
+    fmt::format_to(std::back_inserter<std::string>(text), "{:.{}f}", value, places);
+    return give_formatted(in, std::isfinite(value) ? std::string_view(text) : special, *by, places,
+                          result);
 }
 
-constexpr function to_char(type_id of, call_function run) {
-    auto out = make_function("to_char", {{of}, text_type}, text_type, run);
+bool number_by_template(call_context& in, const datum* of, datum& result) {
+    result = null_datum();
+    if (of[1].size == 0) return true;
+    const auto* by = number_format_of(in, of[1].text());
+    if (by == nullptr) return false;
+    if (by->is_roman) return in.fail("\"RN\" not supported for input");
+    reused<std::string> text;
+    append_read_number(of[0].text(), *by, text);
+    if (!read_decimal(text, in.memory, result))
+        return in.fail("invalid input syntax for type numeric: \"" + std::string(of[0].text()) +
+                       "\"");
+    const auto begin = std::min(text.find_first_not_of("-0"), text.size());
+    const auto whole_digits = std::min(text.find('.'), text.size()) - begin;
+    if (std::cmp_greater(whole_digits, by->whole_places + by->shifted_places))
+        return in.fail("numeric field overflow");
+    return !by->has_shift || shift_decimal(in, -by->shifted_places, result);
+}
+
+constexpr function with_template(std::string_view name, type_id of, type_id result,
+                                 call_function run) {
+    auto out = make_function(name, {{of}, text_type}, {result}, run);
     out.check = check_format;
     return out;
 }
@@ -135,11 +122,14 @@ constexpr function to_char(type_id of, call_function run) {
 }  // namespace
 
 std::span<const function> number_text_functions() {
+    using enum type_id;
     static constexpr function rows[] = {
-        to_char(type_id::int4, write_exact),
-        to_char(type_id::int8, write_exact),
-        to_char(type_id::numeric, write_exact),
-        to_char(type_id::float8, write_real),
+        with_template("to_char", int4, text, write_exact),
+        with_template("to_char", int8, text, write_exact),
+        with_template("to_char", numeric, text, write_exact),
+        with_template("to_char", float4, text, write_real<float>),
+        with_template("to_char", float8, text, write_real<double>),
+        with_template("to_number", text, numeric, number_by_template),
     };
     return rows;
 }

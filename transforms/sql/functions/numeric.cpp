@@ -7,6 +7,7 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/number_reader.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -91,6 +92,19 @@ bool min_scale(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
+bool factorial(call_context& in, const datum* of, datum& result) {
+    if (of[0].integer < 0) return in.fail("factorial of a negative number is undefined");
+    // Every step keeps its product in the memory of the batch.
+    constexpr std::int64_t argument_max = 2000;
+    if (of[0].integer > argument_max) return in.fail("value overflows numeric format");
+    result = decimal_of(1);
+    for (std::int64_t factor = 2; factor <= of[0].integer; ++factor) {
+        const auto product = result;
+        if (!multiply_decimals(in, product, decimal_of(factor), result)) return false;
+    }
+    return true;
+}
+
 // numeric(precision, scale)
 bool fit(call_context& in, const datum* of, datum& result) {
     const auto precision = of[1].integer;
@@ -143,8 +157,13 @@ bool to_integer(call_context& in, const datum* of, datum& result) {
 template <class Real>
 bool to_real(call_context& in, const datum* of, datum& result) {
     const auto value = real_of_decimal(of[0]);
-    result = real_datum(static_cast<Real>(value));
-    const bool fits = !std::isinf(result.real) || !is_finite(of[0]);
+    auto rounded = static_cast<Real>(value);
+    // Rounding to a double first can move a number across the middle of two reals.
+    if (sizeof(Real) == 4 && rounded != value && is_finite(of[0]))
+        (void)read_number(text_of_decimal(of[0], in.memory), rounded);
+    result = real_datum(rounded);
+    const bool fits = !is_finite(of[0]) ||
+                      (!std::isinf(rounded) && (rounded != 0 || sign_of_decimal(of[0]) == 0));
     return fits || in.fail("\"" + std::string(text_of_decimal(of[0], in.memory)) +
                            "\" is out of range for type " +
                            (sizeof(Real) == 4 ? "real" : "double precision"));
@@ -198,6 +217,7 @@ std::span<const function> numeric_functions() {
         make_function("^", {is, is}, is, call<decimal_power>),
         make_function("power", {is, is}, is, call<decimal_power>),
         make_function("pow", {is, is}, is, call<decimal_power>),
+        make_function("factorial", {{type_id::int8}}, is, factorial),
         make_function("scale", {is}, whole, scale_of),
         make_function("min_scale", {is}, whole, min_scale),
         make_function("trim_scale", {is}, is, trim_scale),

@@ -81,6 +81,19 @@ double radians(double of) {
     return of * (M_PI / 180);
 }
 
+template <one_argument Run>
+bool scaled_angle(call_context& in, const datum* of, datum& result) {
+    return give_real(in, Run(of[0].real), std::isinf(of[0].real), of[0].real == 0, result);
+}
+double cotangent(double of) {
+    return 1 / std::tan(of);
+}
+bool area_cosine(call_context& in, const datum* of, datum& result) {
+    if (of[0].real < 1) return in.fail("input is out of range");
+    result.real = std::acosh(of[0].real);
+    return true;
+}
+
 // Endless angles have no sine.
 template <one_argument Run>
 bool angle(call_context& in, const datum* of, datum& result) {
@@ -216,12 +229,18 @@ bool integer_of_real(call_context& in, const datum* of, datum& result) {
 }
 
 template <class Real>
+void add_operators(type left, type right, std::vector<function>& into) {
+    constexpr type is = {sizeof(Real) == 4 ? type_id::float4 : type_id::float8};
+    into.push_back(make_function("+", {left, right}, is, add_reals<Real>));
+    into.push_back(make_function("-", {left, right}, is, subtract_reals<Real>));
+    into.push_back(make_function("*", {left, right}, is, multiply_reals<Real>));
+    into.push_back(make_function("/", {left, right}, is, divide_reals<Real>));
+}
+
+template <class Real>
 void add_arithmetic(type_id id, std::vector<function>& into) {
     const type is = {id};
-    into.push_back(make_function("+", {is, is}, is, add_reals<Real>));
-    into.push_back(make_function("-", {is, is}, is, subtract_reals<Real>));
-    into.push_back(make_function("*", {is, is}, is, multiply_reals<Real>));
-    into.push_back(make_function("/", {is, is}, is, divide_reals<Real>));
+    add_operators<Real>(is, is, into);
     into.push_back(make_function("-", {is}, is, negate_real));
     into.push_back(make_function("+", {is}, is, first_argument));
     into.push_back(make_function("@", {is}, is, absolute_real));
@@ -236,6 +255,9 @@ std::span<const function> real_functions() {
         add_arithmetic<float>(type_id::float4, out);
         add_arithmetic<double>(type_id::float8, out);
         constexpr type is = {type_id::float8};
+        // With these rows, a real and an integer or numeric are computed in double precision.
+        add_operators<double>({type_id::float4}, is, out);
+        add_operators<double>(is, {type_id::float4}, out);
         const std::pair<std::string_view, call_function> of_one[] = {
             {"ceil", call_real<std::ceil>},
             {"ceiling", call_real<std::ceil>},
@@ -251,16 +273,21 @@ std::span<const function> real_functions() {
             {"ln", real_logarithm<std::log>},
             {"log", real_logarithm<std::log10>},
             {"log10", real_logarithm<std::log10>},
-            {"degrees", call_real<degrees>},
-            {"radians", call_real<radians>},
+            {"degrees", scaled_angle<degrees>},
+            {"radians", scaled_angle<radians>},
             {"sin", angle<std::sin>},
             {"cos", angle<std::cos>},
             {"tan", angle<std::tan>},
+            {"cot", angle<cotangent>},
             {"asin", of_ratio<std::asin>},
             {"acos", of_ratio<std::acos>},
             {"atan", call_real<std::atan>},
             {"sinh", call_real<std::sinh>},
+            {"cosh", call_real<std::cosh>},
             {"tanh", call_real<std::tanh>},
+            {"asinh", call_real<std::asinh>},
+            {"acosh", area_cosine},
+            {"atanh", of_ratio<std::atanh>},
         };
         for (const auto& [name, run] : of_one)
             out.push_back(make_function(name, {is}, is, run));

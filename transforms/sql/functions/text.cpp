@@ -2,49 +2,18 @@
 #include <algorithm>
 #include <cwctype>
 #include <limits>
+#include <map>
+#include <optional>
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
 #include "transforms/sql/characters.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/functions/array_text.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/reused.hpp"
+#include "transforms/sql/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {
-
-// A text larger than that would hold up the others.
-constexpr std::int64_t bytes_max = 256 << 20;
-
-bool too_long(call_context& in) {
-    return in.fail("requested length too large");
-}
-
-// Any value as text, by its cast.
-bool text_of(call_context& in, type is, const datum& of, datum& result) {
-    result = of;
-    if (is == text_type || is == unknown_type) return true;
-    if (is.is_array) {
-        reused<std::string> out;
-        return append_array(in, is.element(), of, out) && give_text(in, out, result);
-    }
-    const auto* found = find_cast(is.id, type_id::text);
-    return found != nullptr ? found->run(in, &of, result) : in.fail("it has no text");
-}
-
-bool join_texts(call_context& in, const datum* of, datum& result) {
-    datum left;
-    datum right;
-    if (!text_of(in, in.types[0], of[0], left) || !text_of(in, in.types[1], of[1], right))
-        return false;
-    const auto size = std::int64_t{left.size} + right.size;
-    if (size > bytes_max) return too_long(in);
-    const auto room = in.memory.take_array<char>(static_cast<std::size_t>(size));
-    std::ranges::copy(right.text(), std::ranges::copy(left.text(), room.begin()).out);
-    result = text_datum({room.data(), room.size()});
-    return true;
-}
 
 // ---- case --------------------------------------------------------------------------------------
 
@@ -71,6 +40,7 @@ bool change_case(call_context& in, const datum* of, datum& result) {
         const auto character = first_character(rest);
         base::append_utf8(
             out, static_cast<std::uint32_t>(Change(base::code_point(character), unicode())));
+        if (!check_text_size(in, out.size())) return false;
         rest.remove_prefix(character.size());
     }
     return give_text(in, out, result);
@@ -84,6 +54,7 @@ bool capitalize(call_context& in, const datum* of, datum& result) {
         const auto code = static_cast<wint_t>(base::code_point(character));
         const auto changed = is_within ? towlower_l(code, unicode()) : towupper_l(code, unicode());
         base::append_utf8(out, static_cast<std::uint32_t>(changed));
+        if (!check_text_size(in, out.size())) return false;
         is_within = iswalnum_l(code, unicode()) != 0;
         rest.remove_prefix(character.size());
     }
@@ -100,9 +71,10 @@ bool size_in_bytes(call_context&, const datum* of, datum& result) {
     result.integer = of[0].size;
     return true;
 }
-bool size_in_bits(call_context&, const datum* of, datum& result) {
+bool size_in_bits(call_context& in, const datum* of, datum& result) {
     result.integer = std::int64_t{of[0].size} * 8;
-    return true;
+    return result.integer <= std::numeric_limits<std::int32_t>::max() ||
+           in.fail("integer out of range");
 }
 
 std::string_view between(std::string_view text, std::int64_t begin, std::int64_t end) {
@@ -142,6 +114,12 @@ bool right(call_context&, const datum* of, datum& result) {
     return true;
 }
 
+// `part` is not empty, or else `room` is.
+void fill_with(std::span<char> room, std::string_view part) {
+    for (std::size_t at = 0; at < room.size();)
+        at += part.copy(room.data() + at, room.size() - at);
+}
+
 template <bool Left>
 bool pad(call_context& in, const datum* of, datum& result) {
     const auto text = of[0].text();
@@ -152,31 +130,56 @@ bool pad(call_context& in, const datum* of, datum& result) {
         result = text_datum(between(text, 0, wanted));
         return true;
     }
-    if (wanted * 4 > bytes_max) return too_long(in);
-    reused<std::string> fill;
-    auto rest = filling;
-    for (auto missing = wanted - size; missing > 0; --missing) {
-        if (rest.empty()) rest = filling;
-        const auto character = first_character(rest);
-        fill += character;
-        rest.remove_prefix(character.size());
-    }
-    return give_text(in, Left ? fill.append(text) : fill.insert(0, text), result);
+    const auto missing = static_cast<std::size_t>(wanted - size);
+    const auto filling_size = count_characters(filling);
+    if (filling_size == 0) return in.fail("invalid byte sequence for encoding \"UTF8\"");
+    const auto fill_bytes = missing / filling_size * filling.size() +
+                            byte_of_character(filling, missing % filling_size);
+    if (!check_text_size(in, text.size() + fill_bytes)) return false;
+    const auto room = in.memory.take_array<char>(text.size() + fill_bytes);
+    std::ranges::copy(text, room.data() + (Left ? fill_bytes : 0));
+    fill_with(room.subspan(Left ? 0 : text.size(), fill_bytes), filling);
+    result = text_datum({room.data(), room.size()});
+    return true;
 }
+
+// Maps the characters of `from` to those at the same places of `to`, or to an empty text.
+class character_map {
+  public:
+    character_map(std::string_view from, std::string_view to) : from_(from), to_(to) {
+        constexpr std::size_t short_bytes_max = 64;
+        if (from.size() <= short_bytes_max) return;
+        while (!from.empty()) {
+            const auto pair = std::pair(first_character(from), first_character(to));
+            long_.try_emplace(pair.first, pair.second);
+            from.remove_prefix(pair.first.size());
+            to.remove_prefix(pair.second.size());
+        }
+    }
+
+    std::optional<std::string_view> find(std::string_view character) const {
+        if (!long_.empty()) {
+            const auto found = long_.find(character);
+            return found == long_.end() ? std::nullopt : std::optional(found->second);
+        }
+        const auto at = from_.find(character);
+        if (at == from_.npos) return std::nullopt;
+        return first_character(
+            to_.substr(byte_of_character(to_, count_characters(from_.substr(0, at)))));
+    }
+
+  private:
+    std::string_view from_;
+    std::string_view to_;
+    std::map<std::string_view, std::string_view> long_;  // avoids a search for every character
+};
 
 enum class side : std::uint8_t { front, back, both };
 template <side Where>
 bool trim(call_context& in, const datum* of, datum& result) {
     auto text = of[0].text();
-    const auto set = in.types.size() > 1 ? of[1].text() : std::string_view(" ");
-    const auto is_in = [&](std::string_view character) {
-        for (auto rest = set; !rest.empty();) {
-            const auto each = first_character(rest);
-            if (each == character) return true;
-            rest.remove_prefix(each.size());
-        }
-        return false;
-    };
+    const character_map set(in.types.size() > 1 ? of[1].text() : " ", "");
+    const auto is_in = [&](std::string_view character) { return set.find(character).has_value(); };
     while (Where != side::back && !text.empty() && is_in(first_character(text)))
         text.remove_prefix(first_character(text).size());
     while (Where != side::front && !text.empty()) {
@@ -194,7 +197,7 @@ bool trim(call_context& in, const datum* of, datum& result) {
 
 bool position(call_context&, const datum* of, datum& result) {
     const auto text = of[0].text();
-    const auto found = text.find(of[1].text());
+    const auto found = find_text(text, of[1].text());
     result.integer = found == text.npos
                          ? 0
                          : static_cast<std::int64_t>(count_characters(text.substr(0, found))) + 1;
@@ -208,37 +211,26 @@ bool starts_with(call_context&, const datum* of, datum& result) {
 bool replace(call_context& in, const datum* of, datum& result) {
     auto text = of[0].text();
     const auto from = of[1].text();
-    if (from.empty() || text.find(from) == text.npos) {
-        result = of[0];
-        return true;
-    }
+    auto found = from.empty() ? text.npos : find_text(text, from);
+    result = of[0];
+    if (found == text.npos) return true;
     reused<std::string> out;
-    for (auto found = text.find(from); found != text.npos; found = text.find(from)) {
+    for (; found != text.npos; found = find_text(text, from)) {
+        if (!check_text_size(in, out.size() + found + of[2].size)) return false;
         out.append(text.substr(0, found)).append(of[2].text());
         text.remove_prefix(found + from.size());
-        if (std::ssize(out) > bytes_max) return too_long(in);
     }
-    return give_text(in, out.append(text), result);
+    return append_within_limit(in, text, out) && give_text(in, out, result);
 }
 
 bool translate(call_context& in, const datum* of, datum& result) {
+    const character_map replacements(of[1].text(), of[2].text());
     reused<std::string> out;
     for (auto rest = of[0].text(); !rest.empty();) {
         const auto character = first_character(rest);
         rest.remove_prefix(character.size());
-        const auto from = of[1].text();
-        std::size_t place = 0;
-        bool is_found = false;
-        for (auto left = from; !left.empty() && !is_found; ++place) {
-            is_found = first_character(left) == character;
-            left.remove_prefix(first_character(left).size());
-        }
-        if (!is_found) {
-            out += character;
-            continue;
-        }
-        const auto to = of[2].text();
-        out += first_character(to.substr(byte_of_character(to, place - 1)));
+        if (!append_within_limit(in, replacements.find(character).value_or(character), out))
+            return false;
     }
     return give_text(in, out, result);
 }
@@ -249,34 +241,35 @@ bool split_part(call_context& in, const datum* of, datum& result) {
     const auto by = of[1].text();
     auto wanted = of[2].integer;
     if (wanted == 0) return in.fail("field position must not be zero");
-    reused<std::vector<std::string_view>> parts;
-    if (by.empty()) {
-        parts.push_back(text);
-    } else {
-        for (std::size_t at = 0; at <= text.size();) {
-            const auto end = std::min(text.find(by, at), text.size());
-            parts.push_back(text.substr(at, end - at));
-            if (end == text.size()) break;
-            at = end + by.size();
-        }
+    const auto next = [&](std::size_t from) {
+        return by.empty() ? text.npos : find_text(text, by, from);
+    };
+    if (wanted < 0) {
+        wanted += 2;
+        for (auto at = next(0); at != text.npos; at = next(at + by.size()))
+            ++wanted;
     }
-    if (text.empty()) parts.assign(1, text);
-    const auto count = std::ssize(parts);
-    wanted = wanted > 0 ? wanted - 1 : count + wanted;
-    const bool is_there = wanted >= 0 && wanted < count;
-    result = text_datum(is_there ? parts[static_cast<std::size_t>(wanted)] : std::string_view());
+    result = text_datum("");
+    std::size_t begin = 0;
+    for (; wanted > 1; --wanted) {
+        begin = next(begin);
+        if (begin == text.npos) return true;
+        begin += by.size();
+    }
+    if (wanted == 1) result = text_datum(text.substr(begin, next(begin) - begin));
     return true;
 }
 
 // ---- made of others ----------------------------------------------------------------------------
 
 bool repeat(call_context& in, const datum* of, datum& result) {
-    const auto times = std::max<std::int64_t>(of[1].integer, 0);
-    if (of[0].size > 0 && times > bytes_max / of[0].size) return too_long(in);
-    reused<std::string> out;
-    for (auto left = of[0].size == 0 ? 0 : times; left > 0; --left)
-        out += of[0].text();
-    return give_text(in, out, result);
+    const auto size =
+        static_cast<std::size_t>(std::max<std::int64_t>(of[1].integer, 0)) * of[0].size;
+    if (!check_text_size(in, size)) return false;
+    const auto room = in.memory.take_array<char>(size);
+    fill_with(room, of[0].text());
+    result = text_datum({room.data(), room.size()});
+    return true;
 }
 
 bool reverse(call_context& in, const datum* of, datum& result) {
@@ -315,134 +308,11 @@ bool overlay(call_context& in, const datum* of, datum& result) {
     if (start <= 0) return in.fail("negative substring length not allowed");
     if (start + count > std::numeric_limits<std::int32_t>::max())
         return in.fail("integer out of range");
+    const auto front = between(of[0].text(), 0, start - 1);
+    const auto back = between(of[0].text(), start + count - 1, of[0].size);
+    if (!check_text_size(in, front.size() + of[1].size + back.size())) return false;
     reused<std::string> out;
-    out.append(between(of[0].text(), 0, start - 1)).append(of[1].text());
-    return give_text(in, out.append(between(of[0].text(), start + count - 1, of[0].size)), result);
-}
-
-// A value as Postgres prints it. Unlike the cast to text, this gives t and f for booleans.
-bool output_of(call_context& in, type is, const datum& of, datum& result) {
-    if (!text_of(in, is, of, result)) return false;
-    if (is == boolean_type) result.size = 1;
-    return true;
-}
-
-// Appends the text as it is (s), as a literal (L) or as an identifier (I).
-void append_quoted(std::string_view text, char style, std::string& to) {
-    const bool is_plain_name =
-        style == 'I' && !text.empty() && text[0] > '9' &&
-        text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == text.npos;
-    if (style == 's' || is_plain_name) {
-        to += text;
-        return;
-    }
-    const char quote = style == 'L' ? '\'' : '"';
-    if (style == 'L' && text.contains('\\')) to += 'E';
-    to += quote;
-    for (const char each : text)
-        to.append(each == quote || (each == '\\' && style == 'L') ? 2 : 1, each);
-    to += quote;
-}
-bool quote_literal(call_context& in, const datum* of, datum& result) {
-    reused<std::string> out;
-    append_quoted(of[0].text(), 'L', out);
-    return give_text(in, out, result);
-}
-
-// What follows a % in format(): [position$][-][width]style
-struct format_specifier {
-    std::optional<std::size_t> position;
-    std::size_t width = 0;
-    bool is_left_aligned = false;
-    char style = '\0';
-};
-format_specifier take_specifier(std::string_view& rest) {
-    const auto number = [&] {
-        std::int64_t out = 0;
-        for (; !rest.empty() && base::is_digit(rest[0]); rest.remove_prefix(1))
-            out = std::min(out * 10 + (rest[0] - '0'), bytes_max);
-        return static_cast<std::size_t>(out);
-    };
-    const auto skip = [&](char wanted) {
-        const bool is_there = rest.starts_with(wanted);
-        if (is_there) rest.remove_prefix(1);
-        return is_there;
-    };
-    format_specifier out;
-    out.width = number();
-    if (skip('$')) out.position = std::exchange(out.width, 0);
-    if (out.width == 0) {
-        out.is_left_aligned = skip('-');
-        out.width = number();
-    }
-    out.style = skip('s') ? 's' : skip('I') ? 'I' : skip('L') ? 'L' : '\0';
-    return out;
-}
-
-bool format(call_context& in, const datum* of, datum& result) {
-    result = null_datum();
-    if (of[0].is_null) return true;
-    reused<std::string> out;
-    std::size_t index = 0;
-    auto rest = of[0].text();
-    for (auto mark = rest.find('%'); mark != rest.npos; mark = rest.find('%')) {
-        out += rest.substr(0, mark);
-        rest.remove_prefix(mark + 1);
-        if (rest.starts_with('%')) {
-            out += '%';
-            rest.remove_prefix(1);
-            continue;
-        }
-        const auto next = take_specifier(rest);
-        if (next.style == '\0')
-            return in.fail("unrecognized format() type specifier; use %s, %I, %L or %%");
-        index = next.position.value_or(index + 1);
-        if (index == 0)
-            return in.fail("format specifies argument 0, but arguments are numbered from 1");
-        if (index >= in.types.size()) return in.fail("too few arguments for format()");
-        const auto begin = out.size();
-        if (datum text; !of[index].is_null) {
-            if (!output_of(in, in.types[index], of[index], text)) return false;
-            append_quoted(text.text(), next.style, out);
-        } else if (next.style == 'I') {
-            return in.fail("null values cannot be formatted as an SQL identifier");
-        } else if (next.style == 'L') {
-            out += "NULL";
-        }
-        if (out.size() + next.width >= bytes_max) return too_long(in);
-        const auto size = count_characters(std::string_view(out).substr(begin));
-        if (size < next.width)
-            out.insert(next.is_left_aligned ? out.size() : begin, next.width - size, ' ');
-    }
-    return give_text(in, out.append(rest), result);
-}
-
-// Nulls are left out.
-bool concat(call_context& in, const datum* of, datum& result) {
-    reused<std::string> out;
-    for (std::size_t index = 0; index < in.types.size(); ++index) {
-        datum each;
-        if (of[index].is_null) continue;
-        if (!output_of(in, in.types[index], of[index], each)) return false;
-        out += each.text();
-    }
-    return give_text(in, out, result);
-}
-bool concat_with(call_context& in, const datum* of, datum& result) {
-    if (of[0].is_null) {
-        result = null_datum();
-        return true;
-    }
-    reused<std::string> out;
-    bool is_first = true;
-    for (std::size_t index = 1; index < in.types.size(); ++index) {
-        datum each;
-        if (of[index].is_null) continue;
-        if (!output_of(in, in.types[index], of[index], each)) return false;
-        if (!std::exchange(is_first, false)) out += of[0].text();
-        out += each.text();
-    }
-    return give_text(in, out, result);
+    return give_text(in, out.append(front).append(of[1].text()).append(back), result);
 }
 
 // varchar(n) cuts what is too long, as an explicit cast does.
@@ -452,24 +322,12 @@ bool cut(call_context& in, const datum* of, datum& result) {
     return true;
 }
 
-constexpr function variadic_over_any(function of) {
-    of.is_strict = false;
-    of.is_variadic = true;
-    of.mixes_types = true;
-    return of;
-}
-
 }  // namespace
 
 std::span<const function> text_functions() {
     constexpr type is = text_type;
     constexpr type whole = {type_id::int4};
-    constexpr type any = {type_id::any};
-    constexpr type scalar = {type_id::scalar};
     static constexpr function rows[] = {
-        make_function("||", {is, is}, is, join_texts),
-        make_function("||", {scalar, is}, is, join_texts),
-        make_function("||", {is, scalar}, is, join_texts),
         make_function("lower", {is}, is, change_case<towlower_l>),
         make_function("upper", {is}, is, change_case<towupper_l>),
         make_function("initcap", {is}, is, capitalize),
@@ -505,11 +363,6 @@ std::span<const function> text_functions() {
         make_function("reverse", {is}, is, reverse),
         make_function("ascii", {is}, whole, code_of_first),
         make_function("chr", {whole}, is, character_of),
-        variadic_over_any(make_function("concat", {any}, is, concat)),
-        variadic_over_any(make_function("concat_ws", {is, any}, is, concat_with)),
-        variadic_over_any(make_function("format", {is, any}, is, format)),
-        make_function("format", {is}, is, format),
-        make_function("quote_literal", {is}, is, quote_literal),
         make_function("overlay", {is, is, whole}, is, overlay),
         make_function("overlay", {is, is, whole, whole}, is, overlay),
         make_function("(text)", {is, whole}, is, cut),

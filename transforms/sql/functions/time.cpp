@@ -1,123 +1,13 @@
-// Dates, times and intervals: arithmetic, parts, zones. Sessions are in UTC.
+// Dates, times and intervals: casts between them, and arithmetic. Sessions are in UTC.
 #include <algorithm>
 #include <cmath>
 #include <limits>
 
-#include "transforms/sql/decimal.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/moment.hpp"
+#include "transforms/sql/functions/time_results.hpp"
 
 namespace weir::transforms::sql {
 namespace {
-
-constexpr type date = {type_id::date};
-constexpr type time_of_day = {type_id::time};
-constexpr type timestamp = {type_id::timestamp};
-constexpr type timestamptz = {type_id::timestamptz};
-constexpr type interval = {type_id::interval};
-constexpr type real = {type_id::float8};
-constexpr type int4 = {type_id::int4};
-
-bool out_of_range(call_context& in, std::string_view what) {
-    return in.fail(std::string(what) + " out of range");
-}
-
-bool give_moment(call_context& in, __int128 moment, datum& result) {
-    if (moment < __int128{first_day} * day_us || moment >= end_of_timestamps)
-        return out_of_range(in, "timestamp");
-    result.integer = static_cast<std::int64_t>(moment);
-    return true;
-}
-bool give_date(call_context& in, std::int64_t days, datum& result) {
-    if (days < first_day || days >= end_of_days) return out_of_range(in, "date");
-    result.integer = days;
-    return true;
-}
-bool give_interval(call_context& in, __int128 months, __int128 days, __int128 time, datum& result) {
-    constexpr auto fits = [](__int128 value, __int128 most) {
-        return value <= most && value >= -most - 1;
-    };
-    constexpr __int128 int_max = std::numeric_limits<std::int32_t>::max();
-    if (!fits(months, int_max) || !fits(days, int_max) ||
-        !fits(time, std::numeric_limits<std::int64_t>::max()))
-        return out_of_range(in, "interval");
-    result = interval_datum(static_cast<std::int32_t>(months), static_cast<std::int32_t>(days),
-                            static_cast<std::int64_t>(time));
-    return true;
-}
-
-// ---- texts -------------------------------------------------------------------------------------
-
-bool wrong_moment(call_context& in, moment_error why, std::string_view type_name,
-                  std::string_view text) {
-    const auto value = "\"" + std::string(text) + "\"";
-    if (why == moment_error::range) return in.fail("date/time field value out of range: " + value);
-    if (why == moment_error::zone) return in.fail("time zone in " + value + " not recognized");
-    return in.fail("invalid input syntax for type " + std::string(type_name) + ": " + value);
-}
-
-bool date_of_text(call_context& in, const datum* of, datum& result) {
-    const auto read = read_moment(of[0].text(), in.now_us);
-    if (!read) return wrong_moment(in, read.error(), "date", of[0].text());
-    if (!read->has_date) return wrong_moment(in, moment_error::syntax, "date", of[0].text());
-    result.integer = read->days;
-    return true;
-}
-
-bool time_of_text(call_context& in, const datum* of, datum& result) {
-    const auto read = read_moment(of[0].text(), in.now_us);
-    if (!read) return wrong_moment(in, read.error(), "time", of[0].text());
-    if (!read->has_time && !read->has_date)
-        return wrong_moment(in, moment_error::syntax, "time", of[0].text());
-    result.integer = read->time_us;
-    return true;
-}
-
-template <bool Zoned>
-bool moment_of_text(call_context& in, const datum* of, datum& result) {
-    const auto read = read_moment(of[0].text(), in.now_us);
-    const auto* name = Zoned ? "timestamp with time zone" : "timestamp";
-    if (!read) return wrong_moment(in, read.error(), name, of[0].text());
-    if (!read->has_date) return wrong_moment(in, moment_error::syntax, name, of[0].text());
-    if (is_endless(read->days)) {
-        result.integer = read->days;
-        return true;
-    }
-    auto moment = __int128{read->days} * day_us + read->time_us;
-    if (Zoned && read->offset) moment -= __int128{*read->offset} * second_us;
-    if (Zoned && read->zone) {
-        const auto local = read->days * 86'400 + read->time_us / second_us;
-        moment = __int128{read->zone->time_of(local)} * second_us + read->time_us % second_us;
-    }
-    return give_moment(in, moment, result);
-}
-
-bool interval_of_text(call_context& in, const datum* of, datum& result) {
-    const auto read = read_interval(of[0].text());
-    if (!read)
-        return in.fail("invalid input syntax for type interval: \"" + std::string(of[0].text()) +
-                       "\"");
-    result = *read;
-    return true;
-}
-
-bool text_of_date_value(call_context& in, const datum* of, datum& result) {
-    return give_text(in, text_of_date(of[0].integer), result);
-}
-bool text_of_time_value(call_context& in, const datum* of, datum& result) {
-    return give_text(in, text_of_time(of[0].integer), result);
-}
-bool text_of_moment(call_context& in, const datum* of, datum& result) {
-    result = text_datum(text_of_timestamp(of[0].integer, {}, in.memory));
-    return true;
-}
-bool text_of_zoned(call_context& in, const datum* of, datum& result) {
-    result = text_datum(text_of_timestamp(of[0].integer, {.zone = "+00"}, in.memory));
-    return true;
-}
-bool text_of_interval_value(call_context& in, const datum* of, datum& result) {
-    return give_text(in, text_of_interval(of[0]), result);
-}
 
 // ---- casts -------------------------------------------------------------------------------------
 
@@ -314,6 +204,12 @@ bool justify_days(call_context& in, const datum* of, datum& result) {
     return give_interval(in, months, days, of[0].integer, result);
 }
 
+bool justify_interval(call_context& in, const datum* of, datum& result) {
+    const auto length = interval_length(of[0]);
+    const auto days = length / day_us;
+    return give_interval(in, days / 30, days % 30, length % day_us, result);
+}
+
 // Years, months and days as a person counts them.
 bool age(call_context& in, const datum* of, datum& result) {
     if (is_endless(of[0].integer) || is_endless(of[1].integer))
@@ -350,20 +246,42 @@ bool bin(call_context& in, const datum* of, datum& result) {
         return in.fail("timestamps cannot be binned into intervals containing months or years");
     const auto stride = interval_length(of[0]);
     if (stride <= 0) return in.fail("stride must be greater than zero");
-    const auto rest = (__int128{of[1].integer} - of[2].integer) % stride;
+    const auto distance = __int128{of[1].integer} - of[2].integer;
+    if (stride > infinity || distance > infinity || distance < minus_infinity)
+        return out_of_range(in, "interval");
+    const auto rest = distance % stride;
     return give_moment(in, of[1].integer - (rest < 0 ? rest + stride : rest), result);
 }
 
-// timestamp(3). Postgres rounds halves away from the year 2000.
-bool with_precision(call_context& in, const datum* of, datum& result) {
-    result = of[0];
-    if (is_endless(of[0].integer)) return true;
-    std::int64_t unit = 1;
-    for (auto digits = std::max<std::int64_t>(of[1].integer, 0); digits < 6; ++digits)
-        unit *= 10;
-    const auto origin = base::days_of_date(2000, 1, 1) * day_us;
-    const auto since = __int128{of[0].integer} - origin;
-    return give_moment(in, (since + (since < 0 ? -unit : unit) / 2) / unit * unit + origin, result);
+// (start, end) OVERLAPS (start, end). An end can be given as a length. A null is an unknown end.
+bool periods_overlap(call_context& in, const datum* of, datum& result) {
+    datum ends[] = {of[0], of[1], of[2], of[3]};
+    for (const std::size_t start : {0, 2}) {
+        auto& end = ends[start + 1];
+        if (in.types[start + 1].id == type_id::interval && !end.is_null) {
+            const auto add =
+                in.types[0].id == type_id::time ? time_and_interval<1> : moment_and_interval<1>;
+            if (of[start].is_null) end = null_datum();
+            if (!end.is_null && !add(in, of + start, end)) return false;
+        }
+        if (ends[start].is_null || (!end.is_null && end.integer < ends[start].integer))
+            std::swap(ends[start], end);
+    }
+    result = null_datum();
+    if (ends[0].is_null || ends[2].is_null) return true;
+    const bool is_first_earlier = ends[0].integer < ends[2].integer;
+    const auto& earlier_end = ends[is_first_earlier ? 1 : 3];
+    const bool starts_within = ends[0].integer != ends[2].integer && !earlier_end.is_null &&
+                               ends[is_first_earlier ? 2 : 0].integer < earlier_end.integer;
+    if (starts_within || (!ends[1].is_null && !ends[3].is_null))
+        result = boolean_datum(starts_within || ends[0].integer == ends[2].integer);
+    return true;
+}
+constexpr function overlap_row(type start, type first_end, type second_end) {
+    auto out = make_function("overlaps", {start, first_end, start, second_end}, boolean_type,
+                             periods_overlap);
+    out.is_strict = false;
+    return out;
 }
 
 bool is_finite_moment(call_context&, const datum* of, datum& result) {
@@ -375,100 +293,10 @@ bool always_finite(call_context&, const datum*, datum& result) {
     return true;
 }
 
-// ---- made of numbers ---------------------------------------------------------------------------
-
-bool make_date(call_context& in, const datum* of, datum& result) {
-    const auto year = of[0].integer < 0 ? of[0].integer + 1 : of[0].integer;
-    const bool fits = of[0].integer != 0 && of[1].integer >= 1 && of[1].integer <= 12 &&
-                      of[2].integer >= 1 &&
-                      of[2].integer <= base::days_in_month(year, static_cast<int>(of[1].integer));
-    if (!fits) return in.fail("date field value out of range");
-    return give_date(in, base::days_of_date(year, of[1].integer, of[2].integer), result);
-}
-bool make_time(call_context& in, const datum* of, datum& result) {
-    const auto seconds = std::rint(of[2].real * 1e6) / 1e6;
-    const bool fits = of[0].integer >= 0 && of[0].integer <= 24 && of[1].integer >= 0 &&
-                      of[1].integer < 60 && seconds >= 0 && seconds <= 60;
-    if (!fits) return in.fail("time field value out of range");
-    result.integer = (of[0].integer * 60 + of[1].integer) * 60 * second_us +
-                     static_cast<std::int64_t>(std::rint(seconds * 1e6));
-    return result.integer <= day_us || in.fail("time field value out of range");
-}
-bool make_moment(call_context& in, const datum* of, datum& result) {
-    datum day;
-    datum time;
-    if (!make_date(in, of, day) || !make_time(in, of + 3, time)) return false;
-    return give_moment(in, __int128{day.integer} * day_us + time.integer, result);
-}
-bool moment_of_seconds(call_context& in, const datum* of, datum& result) {
-    const auto seconds = of[0].real;
-    if (std::isnan(seconds)) return in.fail("timestamp cannot be NaN");
-    if (std::isinf(seconds)) {
-        result.integer = seconds > 0 ? infinity : minus_infinity;
-        return true;
-    }
-    constexpr double bound = 1e13;
-    if (std::fabs(seconds) > bound) return out_of_range(in, "timestamp");
-    // As Postgres rounds: microseconds since 2000.
-    constexpr std::int64_t years_30 = 946'684'800;
-    const auto value = std::rint((seconds - static_cast<double>(years_30)) * 1e6);
-    return give_moment(in, static_cast<__int128>(value) + __int128{years_30} * second_us, result);
-}
-
-bool now(call_context& in, const datum*, datum& result) {
-    result.integer = in.now_us;
-    return true;
-}
-bool today(call_context& in, const datum*, datum& result) {
-    result.integer = split_moment(in.now_us).days;
-    return true;
-}
-bool time_now(call_context& in, const datum*, datum& result) {
-    result.integer = split_moment(in.now_us).time_us;
-    return true;
-}
-
-// ---- zones -------------------------------------------------------------------------------------
-
-// Seconds east of UTC where it is a number; POSIX's sign, which counts to the west, turned.
-std::optional<std::int32_t> fixed_offset(std::string_view name) {
-    const auto found = read_offset(name);
-    return found ? std::optional(-*found) : std::nullopt;
-}
-
-bool to_zone(call_context& in, const datum* of, datum& result) {
-    result.integer = of[1].integer;
-    if (is_endless(of[1].integer)) return true;
-    const auto seconds = base::floor_divide(of[1].integer, second_us);
-    auto offset = fixed_offset(of[0].text());
-    if (!offset) {
-        const auto zone = zone_named(of[0].text());
-        if (!zone) return in.fail("time zone \"" + std::string(of[0].text()) + "\" not recognized");
-        offset = zone->at(seconds).offset_s;
-    }
-    return give_moment(in, __int128{of[1].integer} + __int128{*offset} * second_us, result);
-}
-bool from_zone(call_context& in, const datum* of, datum& result) {
-    result.integer = of[1].integer;
-    if (is_endless(of[1].integer)) return true;
-    if (const auto offset = fixed_offset(of[0].text()))
-        return give_moment(in, __int128{of[1].integer} - __int128{*offset} * second_us, result);
-    const auto zone = zone_named(of[0].text());
-    if (!zone) return in.fail("time zone \"" + std::string(of[0].text()) + "\" not recognized");
-    const auto seconds = base::floor_divide(of[1].integer, second_us);
-    const auto moment = zone->time_of(seconds);
-    return give_moment(in, __int128{moment} * second_us + (of[1].integer - seconds * second_us),
-                       result);
-}
-
-constexpr function changing(function of) {
-    of.is_immutable = false;
-    return of;
-}
-
 }  // namespace
 
 std::span<const function> time_functions() {
+    using namespace time_row_types;
     using enum order_test;
     static constexpr function rows[] = {
         make_function("+", {date, int4}, date, date_plus_days),
@@ -506,6 +334,8 @@ std::span<const function> time_functions() {
         make_function(">=", {interval, interval}, boolean_type, compare_lengths<greater_or_equal>),
         make_function("justify_hours", {interval}, interval, justify_hours),
         make_function("justify_days", {interval}, interval, justify_days),
+        make_function("justify_interval", {interval}, interval, justify_interval),
+        make_function("timestamptz", {date, time_of_day}, timestamptz, date_plus_time),
         make_function("age", {timestamp, timestamp}, interval, age),
         make_function("age", {timestamptz, timestamptz}, interval, age),
         make_function("isfinite", {date}, boolean_type, is_finite_moment),
@@ -513,48 +343,30 @@ std::span<const function> time_functions() {
         make_function("isfinite", {timestamptz}, boolean_type, is_finite_moment),
         make_function("isfinite", {interval}, boolean_type, always_finite),
         make_function("date", {timestamptz}, date, date_of_moment),
-        make_function("make_date", {int4, int4, int4}, date, make_date),
-        make_function("make_time", {int4, int4, real}, time_of_day, make_time),
-        make_function("make_timestamp", {int4, int4, int4, int4, int4, real}, timestamp,
-                      make_moment),
-        make_function("to_timestamp", {real}, timestamptz, moment_of_seconds),
-        make_function("timezone", {text_type, timestamptz}, timestamp, to_zone),
-        make_function("timezone", {text_type, timestamp}, timestamptz, from_zone),
         make_function("date_bin", {interval, timestamp, timestamp}, timestamp, bin),
         make_function("date_bin", {interval, timestamptz, timestamptz}, timestamptz, bin),
-        make_function("(timestamp without time zone)", {timestamp, int4}, timestamp,
-                      with_precision),
-        make_function("(timestamp with time zone)", {timestamptz, int4}, timestamptz,
-                      with_precision),
+        overlap_row(timestamp, timestamp, timestamp),
+        overlap_row(timestamp, timestamp, interval),
+        overlap_row(timestamp, interval, timestamp),
+        overlap_row(timestamp, interval, interval),
+        overlap_row(timestamptz, timestamptz, timestamptz),
+        overlap_row(timestamptz, timestamptz, interval),
+        overlap_row(timestamptz, interval, timestamptz),
+        overlap_row(timestamptz, interval, interval),
+        overlap_row(time_of_day, time_of_day, time_of_day),
+        overlap_row(time_of_day, time_of_day, interval),
+        overlap_row(time_of_day, interval, time_of_day),
+        overlap_row(time_of_day, interval, interval),
         changing(make_function("age", {timestamptz}, interval, age_today)),
-        changing(make_function("now", {}, timestamptz, now)),
-        changing(make_function("transaction_timestamp", {}, timestamptz, now)),
-        changing(make_function("statement_timestamp", {}, timestamptz, now)),
-        changing(make_function("clock_timestamp", {}, timestamptz, now)),
-        changing(make_function("current_timestamp", {}, timestamptz, now)),
-        changing(make_function("localtimestamp", {}, timestamp, now)),
-        changing(make_function("current_date", {}, date, today)),
-        changing(make_function("localtime", {}, time_of_day, time_now)),
     };
     return rows;
 }
 
 std::span<const cast> time_casts() {
     using id = type_id;
-    constexpr auto written = cast_context::written;
     constexpr auto implicit = cast_context::implicit;
     constexpr auto assignment = cast_context::assignment;
     static constexpr cast rows[] = {
-        {id::text, id::date, written, date_of_text},
-        {id::text, id::time, written, time_of_text},
-        {id::text, id::timestamp, written, moment_of_text<false>},
-        {id::text, id::timestamptz, written, moment_of_text<true>},
-        {id::text, id::interval, written, interval_of_text},
-        {id::date, id::text, assignment, text_of_date_value},
-        {id::time, id::text, assignment, text_of_time_value},
-        {id::timestamp, id::text, assignment, text_of_moment},
-        {id::timestamptz, id::text, assignment, text_of_zoned},
-        {id::interval, id::text, assignment, text_of_interval_value},
         {id::date, id::timestamp, implicit, moment_of_date},
         {id::date, id::timestamptz, implicit, moment_of_date},
         {id::timestamp, id::timestamptz, implicit, nullptr},

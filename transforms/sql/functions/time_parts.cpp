@@ -2,100 +2,16 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/text/ascii.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/moment.hpp"
+#include "transforms/sql/functions/time_results.hpp"
+#include "transforms/sql/time_tokens.hpp"
+#include "transforms/sql/zone.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
-enum class field : std::uint8_t {
-    microseconds,
-    milliseconds,
-    second,
-    minute,
-    hour,
-    day,
-    week,
-    month,
-    quarter,
-    year,
-    decade,
-    century,
-    millennium,
-    // Not to be cut to.
-    epoch,
-    dow,
-    isodow,
-    doy,
-    isoyear,
-    julian,
-    timezone,
-    timezone_hour,
-    timezone_minute,
-    none
-};
-
-struct field_name {
-    std::string_view name;
-    field of;
-};
-constexpr field_name field_names[] = {{"microseconds", field::microseconds},
-                                      {"microsecond", field::microseconds},
-                                      {"usec", field::microseconds},
-                                      {"us", field::microseconds},
-                                      {"milliseconds", field::milliseconds},
-                                      {"millisecond", field::milliseconds},
-                                      {"msec", field::milliseconds},
-                                      {"ms", field::milliseconds},
-                                      {"second", field::second},
-                                      {"seconds", field::second},
-                                      {"sec", field::second},
-                                      {"s", field::second},
-                                      {"minute", field::minute},
-                                      {"minutes", field::minute},
-                                      {"min", field::minute},
-                                      {"m", field::minute},
-                                      {"hour", field::hour},
-                                      {"hours", field::hour},
-                                      {"h", field::hour},
-                                      {"hr", field::hour},
-                                      {"day", field::day},
-                                      {"days", field::day},
-                                      {"d", field::day},
-                                      {"week", field::week},
-                                      {"weeks", field::week},
-                                      {"w", field::week},
-                                      {"month", field::month},
-                                      {"months", field::month},
-                                      {"mon", field::month},
-                                      {"quarter", field::quarter},
-                                      {"qtr", field::quarter},
-                                      {"year", field::year},
-                                      {"years", field::year},
-                                      {"y", field::year},
-                                      {"decade", field::decade},
-                                      {"decades", field::decade},
-                                      {"century", field::century},
-                                      {"centuries", field::century},
-                                      {"c", field::century},
-                                      {"millennium", field::millennium},
-                                      {"millennia", field::millennium},
-                                      {"epoch", field::epoch},
-                                      {"dow", field::dow},
-                                      {"isodow", field::isodow},
-                                      {"doy", field::doy},
-                                      {"isoyear", field::isoyear},
-                                      {"julian", field::julian},
-                                      {"timezone", field::timezone},
-                                      {"timezone_hour", field::timezone_hour},
-                                      {"timezone_minute", field::timezone_minute}};
-
-field field_named(std::string_view text) {
-    const auto* found = std::ranges::find(field_names, base::lower(text), &field_name::name);
-    return found == std::end(field_names) ? field::none : found->of;
-}
+using field = time_field;
 
 // The last field name at one place in a program, which is usually the only one.
 struct kept_field : call_memory {
@@ -107,7 +23,7 @@ field field_of(call_context& in, std::string_view name) {
     auto& kept = static_cast<kept_field&>(**in.kept);
     if (kept.name != name) {
         kept.name = name;
-        kept.is = field_named(name);
+        kept.is = time_field_named(name);
     }
     return kept.is;
 }
@@ -164,6 +80,8 @@ std::optional<datum> part_of_day(field of, std::int64_t days) {
             return give((base::weekday_of_days(days) + 6) % 7 + 1);
         case field::doy:
             return give(days - base::days_of_date(date.year, 1, 1) + 1);
+        case field::julian:
+            return give(days - first_day);
         default:
             return std::nullopt;
     }
@@ -210,6 +128,10 @@ bool part_of_moment(call_context& in, const datum* of, datum& result) {
         found = part_of_infinity(wanted, moment < 0, in.memory);
     } else if (wanted == field::epoch) {
         found = with_scale(moment, 6);
+    } else if (wanted == field::julian) {
+        datum fraction;
+        return divide_decimals(in, decimal_of(parts.time_us), decimal_of(day_us), fraction) &&
+               add_decimals(in, decimal_of(parts.days - first_day), fraction, result);
     } else if (Zoned && (wanted == field::timezone || wanted == field::timezone_hour ||
                          wanted == field::timezone_minute)) {
         found = decimal_of(0);
@@ -244,7 +166,9 @@ bool part_of_date(call_context& in, const datum* of, datum& result) {
 // date_part takes a date for its midnight.
 bool part_of_midnight(call_context& in, const datum* of, datum& result) {
     const auto days = of[1].integer;
-    const datum with_moment[] = {of[0], integer_datum(is_endless(days) ? days : days * day_us)};
+    datum with_moment[] = {of[0], of[1]};
+    if (!is_endless(days) && !give_moment(in, __int128{days} * day_us, with_moment[1]))
+        return false;
     return part_of_moment<false>(in, with_moment, result);
 }
 
@@ -394,8 +318,7 @@ bool cut_timestamp(call_context& in, const datum* of, datum& result) {
     if (is_endless(of[1].integer)) return true;
     const auto to = field_of(in, of[0].text());
     if (to > field::millennium) return unknown_field(in, of[0].text(), name_of(in.types[1]));
-    result.integer = cut_moment(to, of[1].integer);
-    return true;
+    return give_moment(in, cut_moment(to, of[1].integer), result);
 }
 
 bool cut_in_zone(call_context& in, const datum* of, datum& result) {
@@ -403,24 +326,15 @@ bool cut_in_zone(call_context& in, const datum* of, datum& result) {
     if (is_endless(of[1].integer)) return true;
     const auto to = field_of(in, of[0].text());
     if (to > field::millennium) return unknown_field(in, of[0].text(), "timestamp with time zone");
-    std::int64_t offset = 0;
-    std::shared_ptr<const base::time_zone> zone;
-    if (const auto fixed = read_offset(of[2].text())) {
-        offset = -*fixed;
-    } else {
-        zone = zone_named(of[2].text());
-        if (!zone) return in.fail("time zone \"" + std::string(of[2].text()) + "\" not recognized");
-        offset = zone->at(split_moment(of[1].integer).days * 86'400 +
-                          split_moment(of[1].integer).time_us / second_us)
-                     .offset_s;
-    }
-    const auto local = cut_moment(to, of[1].integer + offset * second_us);
+    const auto zone = zone_named(of[2].text());
+    if (!zone) return unknown_zone(in, of[2].text());
+    auto offset_s = zone->offset_at(base::floor_divide(of[1].integer, second_us));
+    datum local;
+    if (!give_moment(in, of[1].integer + __int128{offset_s} * second_us, local)) return false;
+    const auto cut = cut_moment(to, local.integer);
     // Below a day the offset stays; a day begins where its own offset says.
-    const bool is_long = to >= field::day && zone;
-    const auto seconds =
-        split_moment(local).days * 86'400 + split_moment(local).time_us / second_us;
-    result.integer = is_long ? zone->time_of(seconds) * second_us : local - offset * second_us;
-    return true;
+    if (to >= field::day) offset_s = zone->offset_of_local(base::floor_divide(cut, second_us));
+    return give_moment(in, cut - __int128{offset_s} * second_us, result);
 }
 
 bool cut_interval(call_context& in, const datum* of, datum& result) {

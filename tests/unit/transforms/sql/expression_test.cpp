@@ -360,7 +360,7 @@ TEST(large_records, do_not_take_quadratic_time) {
         a @> a AND o @> o AND a::int[] <@ a::int[] => true
         (o || o::jsonb) - a::text[] ? 'k7' => true
         parse_logfmt(reverse(reverse(line))) ->> 'k7' => "1"
-        (array_to_string(a, ' us ') || ' us')::interval => "01:23:19.95"
+        pg_input_is_valid(array_to_string(a, ' us ') || ' us', 'interval') => false
     )",
                "{\"a\": [" + array + "], \"o\": {" + object + "}, \"line\": \"" + line + "\"}");
 }
