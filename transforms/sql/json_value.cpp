@@ -113,10 +113,12 @@ struct json_measure {
         if (of.kind == WEIR_STRING) return escaped_size(data::text(of));
         if (!is_json_number(of)) return 0;
         if (!is_exact) return of.count + exponent_digits_max;
-        if (of.kind == WEIR_JSON && is_plain_number(data::text(of))) return of.count;
-        reused<std::string> text;
-        append_number(of, text, json_blanks::postgres);
-        return text.size();
+        if (of.kind != WEIR_JSON) return 0;
+        const auto text = data::text(of);
+        const auto mark = text.find_first_of("eE");
+        std::int16_t exponent = 0;
+        if (mark != text.npos) (void)read_number(text.substr(mark + 1), exponent);
+        return text.size() + std::min<std::size_t>(std::abs(exponent), exponent_digits_max);
     }
 
     static std::size_t escaped_size(std::string_view text) {

@@ -87,10 +87,11 @@ bool read_groups(std::string_view text, address_prefix& into) {
     if (text.empty()) return true;
     while (true) {
         const auto group = text.substr(0, text.find(':'));
-        const int size_before = into.size;
-        if (group.size() == text.size() && group.contains('.'))
-            return !has_padded_number(group) && read_octets(group, into) &&
-                   into.size == size_before + 32;
+        if (group.size() == text.size() && group.contains('.')) {
+            address_prefix ipv4;
+            return !has_padded_number(group) && read_octets(group, ipv4) && ipv4.size <= 32 &&
+                   into.add(ipv4.bits >> 96, 32);
+        }
         if (group.empty() || group.size() > 4) return false;
         std::uint16_t number = 0;
         const auto* end = group.data() + group.size();

@@ -31,8 +31,14 @@ bool check_csv_columns(call_context& in, std::span<const datum> columns) {
 }
 
 bool check_csv_options(call_context& in, const datum* of, datum&) {
-    if (!of[1].is_null && !check_csv_delimiter(in, of[1].text())) return false;
-    return in.types.size() < 3 || of[2].is_null || check_csv_columns(in, of[2].array());
+    for (std::size_t index = 1; index < in.types.size(); ++index) {
+        const auto& option = of[index];
+        if (option.is_null) continue;
+        const bool is_valid = in.types[index].is_array ? check_csv_columns(in, option.array())
+                                                       : check_csv_delimiter(in, option.text());
+        if (!is_valid) return false;
+    }
+    return true;
 }
 
 bool read_quoted_csv_field(line_reader& line, datum& into) {
@@ -77,8 +83,9 @@ bool csv_array(call_context& in, const datum* of, datum& result) {
 
 bool csv_object(call_context& in, const datum* of, datum& result) {
     datum fields;
-    if (!csv_array(in, of, fields)) return false;
-    const auto columns = of[2].array();
+    const datum row[] = {of[0], in.types.size() > 2 ? of[1] : text_datum(",")};
+    if (!csv_array(in, row, fields)) return false;
+    const auto columns = of[in.types.size() - 1].array();
     if (fields.size != columns.size())
         return in.fail("parse_csv: expected " + std::to_string(columns.size()) +
                        " fields, but the row has " + std::to_string(fields.size));
@@ -93,8 +100,8 @@ bool csv_object(call_context& in, const datum* of, datum& result) {
     return give_json(in, object, result);
 }
 
-bool csv_members(call_context&, const datum* of, datum& result) {
-    result = of[2];
+bool csv_members(call_context& in, const datum* of, datum& result) {
+    result = of[in.types.size() - 1];
     return true;
 }
 
@@ -116,11 +123,19 @@ std::span<const function> csv_line_functions() {
         row.members = csv_members;
         return row;
     }();
+    constexpr auto with_commas = [](function row) {
+        row.arguments = {text_type, type{type_id::text, true}};
+        row.count = 2;
+        row.parameters = {};
+        return row;
+    }(as_object);
     static constexpr function rows[] = {
+        with_commas,
         as_array,
         as_object,
         renamed(as_array, "try_parse_csv", parsed_or_null<csv_array, check_csv_options>),
         renamed(as_object, "try_parse_csv", parsed_or_null<csv_object, check_csv_options>),
+        renamed(with_commas, "try_parse_csv", parsed_or_null<csv_object, check_csv_options>),
     };
     return rows;
 }

@@ -19,10 +19,6 @@ line_reader::line_reader(call_context& context, std::string_view function, std::
         rest.remove_suffix(1);
 }
 
-std::string_view line_reader::take_digits() {
-    return take(std::ranges::find_if_not(rest, base::is_digit) - rest.begin());
-}
-
 std::string_view line_reader::take_word() {
     const auto word = take_until(' ');
     skip_spaces();

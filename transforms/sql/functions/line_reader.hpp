@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include "transforms/sql/characters.hpp"
 #include "transforms/sql/json_value.hpp"
 
 namespace weir::transforms::sql {
@@ -37,7 +38,7 @@ class line_reader {
     std::string_view take_until_any(std::string_view ends) {
         return take(rest.find_first_of(ends));
     }
-    std::string_view take_digits();
+    std::string_view take_digits() { return take_digit_run(rest); }
     // Also skips the spaces after the word.
     std::string_view take_word();
     // The text between [ and ]. Also skips the spaces after it.

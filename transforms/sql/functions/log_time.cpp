@@ -3,6 +3,7 @@
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/sql/time_tokens.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -42,16 +43,10 @@ class log_time_reader {
     }
     bool read_year() { return read_digits(4, year) && year > 0; }
 
-    // Counts from 1; 0 if none of the three-letter names is at the front.
-    std::int64_t take_name(std::string_view names) {
-        for (std::size_t at = 0; at < names.size(); at += 3) {
-            if (skip(names.substr(at, 3))) return static_cast<std::int64_t>(at / 3) + 1;
-        }
-        return 0;
-    }
     bool read_month_name() {
-        month = take_name("JanFebMarAprMayJunJulAugSepOctNovDec");
-        return month > 0;
+        const auto name = rest.substr(0, 3);
+        month = month_named(name);
+        return month > 0 && skip(name);
     }
 
     bool read_clock() {
@@ -77,7 +72,8 @@ class log_time_reader {
         std::size_t size = 1;
         while (has_digit_at(size) || (has_digit_at(size + 1) && rest[size] == ':'))
             ++size;
-        offset_s = read_offset(rest.substr(0, size));
+        offset_s = read_offset(rest.substr(1, size - 1));
+        if (offset_s && rest[0] == '-') offset_s = -*offset_s;
         rest.remove_prefix(size);
         return offset_s.has_value();
     }
@@ -95,7 +91,7 @@ class log_time_reader {
     }
 
     bool read_named_month_first() {
-        const bool has_weekday = take_name("MonTueWedThuFriSatSun") > 0;
+        const bool has_weekday = is_day_name(rest.substr(0, 3)) && skip(rest.substr(0, 3));
         if ((has_weekday && !skip(" ")) || !read_month_name() || !skip(" ")) return false;
         skip(" ");
         if (!read_digits(has_digit_at(1) ? 2 : 1, day) || !skip(" ")) return false;
@@ -123,6 +119,10 @@ std::int64_t latest_year_of(const log_time_reader& time, std::int64_t now_us) {
 
 bool find_log_zone(call_context& in, const datum& name, log_clock& into) {
     if (name.is_null || name.text() == "UTC") return true;
+    // AT TIME ZONE reads +02:00 as west of UTC, which the reader of a log would not expect.
+    if (name.text().find_first_of("+-0123456789") == 0 || name.text().starts_with("UTC+") ||
+        name.text().starts_with("UTC-"))
+        return in.fail("timezone must be a name such as Europe/Berlin, not an offset");
     into.zone = zone_named(name.text());
     return into.zone || in.fail("time zone \"" + std::string(name.text()) + "\" not recognized");
 }
@@ -136,7 +136,7 @@ std::optional<json> take_log_time(call_context& in, const log_clock& clock,
     const auto local_s =
         base::days_of_date(time.year, time.month, time.day) * 86'400 + time.seconds;
     const auto utc_s = time.offset_s ? local_s - *time.offset_s
-                       : clock.zone  ? clock.zone->time_of(local_s)
+                       : clock.zone  ? local_s - clock.zone->offset_of_local(local_s)
                                      : local_s;
     text = time.rest;
     return connect::data::make_string(text_of_timestamp(

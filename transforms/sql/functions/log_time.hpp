@@ -4,18 +4,17 @@
 //   Sun Mar 01 10:00:00.5 2026    Mar  1 10:00:00       Mar  1 2026 10:00:00
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <string_view>
 
-#include "base/time/time_zone.hpp"
 #include "transforms/sql/json_value.hpp"
+#include "transforms/sql/zone.hpp"
 
 namespace weir::transforms::sql {
 
 // What a line may leave out.
 struct log_clock {
-    std::shared_ptr<const base::time_zone> zone = {};  // null: UTC
+    std::optional<named_zone> zone = {};  // nothing: UTC
     // 0: the latest year in which the time is not in the future.
     std::int64_t year = 0;
 };

@@ -50,6 +50,11 @@ constexpr const char* typical[] = {
     "jsonb_build_object('a', obj - 'k', 'b', string_to_array(path, '/'))",
     "jsonb_set(parse_json(message), '{a,0}', n)",
     "parse_logfmt(line)",
+    "parse_csv(path, '/')",
+    "parse_url('ws://host' || path)",
+    "parse_syslog('<1>1 ' || ts || ' - - - - [meta a=\"b\"] x')",
+    "parse_apache_log(user || ' - - [01/Apr/2021:12:02:31 +0100] \"GET /\" 200 1 - -')",
+    "host(network(('10.0.0.' || n)::inet))",
     "parse_regex(path, '^/(?<area>[a-z]+)/v(?<version>[0-9])')",
 };
 
