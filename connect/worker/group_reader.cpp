@@ -13,7 +13,8 @@ namespace {
 
 // How long a crash may leave behind a member that is not on disk yet.
 constexpr milliseconds unnamed_poll{5};
-constexpr std::int16_t unknown_topic_or_partition = 3;  // Kafka's number
+constexpr std::int16_t unknown_topic_or_partition = 3;  // Kafka's numbers
+constexpr std::int16_t inconsistent_topic_id = 103;
 constexpr milliseconds begin_query_timeout{1000};
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
@@ -144,6 +145,16 @@ void group_reader::on_reset(const kafka::assignment& from) {
     resets_.push_back(from);
 }
 
+// The run commits offset 0 as it ends, and the next run opens the partition with the topic's id.
+void group_reader::on_recreated(const kafka::consumer::problem& what) {
+    const core::partition_name partition(what.topic, what.partition);
+    if (!progress_.wanted_from(partition)) return;
+    progress_.assign(partition);
+    progress_.reach(partition, 0);
+    ends_.erase(partition);
+    fail(may_heal(what.topic + ": " + what.error.text + "; restarting at its beginning"));
+}
+
 void group_reader::report_resets() {
     const auto begins = consumer_->begin_offsets(resets_, begin_query_timeout);
     for (std::size_t index = 0; index < resets_.size(); ++index) {
@@ -175,6 +186,7 @@ void group_reader::on_problem(const kafka::consumer::problem& what) {
             fail(may_heal(what.error.text));
             return;
         default:
+            if (what.error.code == inconsistent_topic_id) return on_recreated(what);
             // The client retries; log each problem once.
             if (what.error.text == std::exchange(last_problem_, what.error.text)) return;
             const bool is_missing = what.error.code == unknown_topic_or_partition;

@@ -63,6 +63,7 @@ class group_reader {
     void on_assigned(const partitions& what);
     void on_revoked(const partitions& what, bool lost);
     void on_reset(const kafka::assignment& from);
+    void on_recreated(const kafka::consumer::problem& what);
     void report_resets();
     void on_problem(const kafka::consumer::problem& what);
     void fail(run_end how);

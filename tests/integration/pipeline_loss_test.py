@@ -2,6 +2,8 @@
 them, and a replay does not put an old change behind a newer one.
 Method: pipelines on one node, with each of the two Kafka clients."""
 import json
+import os
+import signal
 import time
 
 import confluent_kafka
@@ -60,6 +62,11 @@ def query(node, sql):
     return weir("sql", "--csv", "--bootstrap", node.address, sql).stdout.split()[1:]
 
 
+def written(pipeline):
+    path = pipeline.path("early.jsonl")
+    return read_text(path) if os.path.exists(path) else ""
+
+
 def setting(node, topic, name):
     admin = AdminClient({"bootstrap.servers": node.address})
     resource = ConfigResource("topic", topic)
@@ -93,7 +100,7 @@ def reports_deleted_records(node, client):
         # A reader that began at the end must not skip the records that are still there.
         wait_for(lambda: query(node, f'SELECT n FROM "{client}.out"') == [
             str(n) for n in range(15, 20)], 30, "the transform has the rest")
-        wait_for(lambda: "19" in read_text(pipeline.path("early.jsonl")), 30, "the sink has it")
+        wait_for(lambda: "19" in written(pipeline), 30, "the sink has it")
         lost = f"records were lost: offsets 5 to 14 of {client}-0"
         for task in (f"sink.early_{client}", f"transform.late_{client}"):
             assert f" W {task}-0: {lost}" in pipeline.log(), pipeline.log()
@@ -103,6 +110,24 @@ def reports_deleted_records(node, client):
         pipeline.reload()
         wait_for(lambda: "the records before offset 15 have been deleted" in pipeline.log(), 30,
                  "a new sink says that the topic is incomplete")
+
+
+def reads_a_recreated_topic_from_its_beginning(node):
+    """The pipeline is frozen meanwhile, so that its offset is valid in the new topic too."""
+    create(node, "again")
+    produce(node, "again", *numbers(0, 1))
+    with Pipeline(READERS.format(name="again").replace('start = "end"', ""), node.address) as run:
+        def has(wanted):
+            return wanted <= {*query(node, 'SELECT n FROM "again.out"')} and all(
+                each in written(run) for each in wanted)
+        wait_for(lambda: has({"0", "1"}), 30, "the records of the first topic")
+        run.process.send_signal(signal.SIGSTOP)
+        admin = AdminClient({"bootstrap.servers": node.address})
+        admin.delete_topics(["again"])["again"].result()
+        create(node, "again")
+        produce(node, "again", *numbers(70, 71))
+        run.process.send_signal(signal.SIGCONT)
+        wait_for(lambda: has({"70", "71"}), 30, "the records of the second topic")
 
 
 def compacts_and_keeps_records_of_the_future(node):
@@ -144,6 +169,7 @@ def main():
     with Node() as node:
         for client in ("own", "librdkafka"):
             reports_deleted_records(node, client)
+        reads_a_recreated_topic_from_its_beginning(node)
         compacts_and_keeps_records_of_the_future(node)
         replays_no_outdated_change(node)
 

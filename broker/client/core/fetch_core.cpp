@@ -103,6 +103,13 @@ void fetch_core::take_topic(const topic_metadata& from, time_us now) {
     for (const auto& each : from.partitions) {
         const auto known = find(name, each.partition_index.value());
         if (!known) continue;
+        // Fetch names the topic, so it would continue at the old offset in a new topic.
+        if (const auto before = std::exchange(known->topic_id, from.topic_id);
+            !before.is_zero() && !from.topic_id.is_zero() && before != from.topic_id) {
+            tell(known, {.kind = failure_kind::from_broker,
+                         .code = error_code::inconsistent_topic_id,
+                         .text = "the topic was deleted and created again"});
+        }
         const auto leader = each.leader_id.value();
         if (known->leader != leader) known->retry_at = 0;
         known->leader = leader;

@@ -1,6 +1,7 @@
 // What goes into and comes out of fetch_core. Plain values. Pure.
 #pragma once
 
+#include "base/uuid.hpp"
 #include "broker/client/core/client_types.hpp"
 #include "broker/protocol/messages/fetch_response.hpp"
 
@@ -29,6 +30,7 @@ struct read_partition {
     std::int64_t next = at_beginning;  // to be asked for; below 0: to be looked up first
     std::int32_t leader = -1;
     std::int32_t leader_epoch = -1;
+    base::uuid topic_id = {};  // zero until metadata has it
     partition_request asked = partition_request::none;
     link_id link = 0;  // where
     bool paused = false;
