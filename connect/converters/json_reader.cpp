@@ -247,7 +247,7 @@ struct json_reader::state {
     template <bool build>
     bool read_key(ondemand::field& of, value& out) {
         const auto* const raw = of.key().raw();
-        const auto* end = raw;
+        const auto* end = may_have_escapes ? raw : static_cast<const char*>(rawmemchr(raw, '"'));
         while (*end != '"')
             end += *end == '\\' ? 2 : 1;
         return read_string<build>({raw, static_cast<std::size_t>(end - raw)}, out);
@@ -261,9 +261,7 @@ struct json_reader::state {
         for (auto each : array) {
             ondemand::value item;
             if (const auto error = std::move(each).get(item)) return fail(error);
-            value made = {};
-            if (!read_value<build>(item, depth + 1, made)) return false;
-            if constexpr (build) stack.push_back(made);
+            if (!read_item<build>(item, depth + 1)) return false;
         }
         if constexpr (build) out = data::make_array(taken(first, stack.size() - first));
         return true;
@@ -279,8 +277,7 @@ struct json_reader::state {
             if (const auto error = std::move(each).get(field)) return fail(error);
             value made = {};
             if (!read_key<build>(field, build ? stack.emplace_back() : made)) return false;
-            if (!read_value<build>(field.value(), depth + 1, made)) return false;
-            if constexpr (build) stack.push_back(made);
+            if (!read_item<build>(field.value(), depth + 1)) return false;
         }
         if constexpr (build) {
             const auto kept = drop_repeated(std::span(stack).subspan(first));
@@ -312,6 +309,19 @@ struct json_reader::state {
         if (depth >= json_depth_max) return fail("the document is nested too deeply");
         return token.front() == '[' ? read_array<build>(in, depth, out)
                                     : read_object<build>(in, depth, out);
+    }
+
+    // Reads a value onto the stack. A scalar is built in place, because copying a value that was
+    // just written stalls the processor. An object or array may move the stack.
+    template <bool build>
+    bool read_item(ondemand::value& in, std::size_t depth) {
+        const auto token = in.raw_json_token();
+        if (build && !token.starts_with('[') && !token.starts_with('{'))
+            return read_value<build>(in, depth, stack.emplace_back());
+        value made = {};
+        if (!read_value<build>(in, depth, made)) return false;
+        if constexpr (build) stack.push_back(made);
+        return true;
     }
 
     // An object or array that is the whole document.

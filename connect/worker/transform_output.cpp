@@ -13,7 +13,8 @@ namespace {
 
 // A topic computed from the wrong column must not fill the cluster with topics.
 constexpr std::size_t topics_max = 1000;
-constexpr std::size_t gathered_bytes_max = std::size_t{1} << 20;
+// Small enough that results and their keys are still in the cache when they are sent.
+constexpr std::size_t gathered_bytes_max = std::size_t{128} << 10;
 
 }  // namespace
 
@@ -80,7 +81,7 @@ write_result transform_output::reject(const kafka::message& input, errors::stage
 }
 
 bool transform_output::is_full() const {
-    return memory_.size_bytes() > gathered_bytes_max;
+    return memory_.used_bytes() > gathered_bytes_max;
 }
 
 write_result transform_output::send() {
@@ -88,7 +89,7 @@ write_result transform_output::send() {
     if (sent) add(setup_.metrics->records_out, records_.size() - letters_.size());
     records_.clear();
     letters_.clear();
-    memory_.clear(gathered_bytes_max);
+    memory_.clear(8 * gathered_bytes_max);
     return sent;
 }
 
