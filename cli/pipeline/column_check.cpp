@@ -41,6 +41,10 @@ void try_on_sample(const connect::pipeline::component& of, const std::vector<top
     }
     for (const auto& each : (*transform)->missing_columns())
         report(each, into.errors);
+    for (const auto& each : (*transform)->missing_members())
+        report(each, into.warnings);
+    for (const auto& each : (*transform)->take_warnings())
+        report(each, into.warnings);
     if (failures.empty()) return;
     report({failures.front().at, fmt::format("{} of the last {} records fail: {}", failures.size(),
                                              sample.size(), failures.front().reason)},

@@ -8,6 +8,7 @@
 #include "base/text/glob.hpp"
 #include "base/text/numbers.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/column_types.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/record_decoder.hpp"
@@ -119,8 +120,9 @@ class case_run {
         added.value = of.value;
         added.is_tombstone = !of.value;
         added.timestamp = std::to_string(of.timestamp_ms);
-        for (const auto& [key, value] : of.headers)
-            added.headers.emplace_back(key, value.value_or(""));
+        for (const auto& [key, value] : of.headers) {
+            if (key != data::types_header) added.headers.emplace_back(key, value.value_or(""));
+        }
         return added;
     }
     void note_error(const component& in, topic_record record, std::string reason) {

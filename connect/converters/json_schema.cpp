@@ -5,6 +5,7 @@
 
 #include "connect/converters/json_reader.hpp"
 #include "connect/converters/json_values.hpp"
+#include "connect/data/column_types.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 
@@ -186,12 +187,15 @@ written write_schema(json_writer& out, const data::schema& of, const std::string
         out.append(data::number_text::of_integer(of.version).view());
     }
     if (of.doc.size != 0) write_member(out, ",\"doc\":", data::view(of.doc));
-    for (std::size_t index = 0; index < of.parameter_count; ++index) {
-        out.append(index == 0 ? ",\"parameters\":{" : ",");
-        out.write_string(data::view(of.parameters[index].key));
-        write_member(out, ":", data::view(of.parameters[index].value));
+    bool has_parameters = false;
+    for (const auto& each : std::span(of.parameters, of.parameter_count)) {
+        if (data::view(each.key).starts_with(data::hint_prefix)) continue;
+        out.append(has_parameters ? "," : ",\"parameters\":{");
+        has_parameters = true;
+        out.write_string(data::view(each.key));
+        write_member(out, ":", data::view(each.value));
     }
-    if (of.parameter_count != 0) out.append("}");
+    if (has_parameters) out.append("}");
     if (of.initial != nullptr && of.initial->kind != WEIR_NULL) {
         out.append(",\"default\":");
         auto initial = *of.initial;

@@ -14,6 +14,14 @@
 namespace weir::connect::data {
 
 inline constexpr std::string_view types_header = "__weir.types";
+inline constexpr std::string_view debezium_placeholder = "__debezium_unavailable_value";
+
+// Schema parameters by which a source adds to the header. Converters do not write them.
+inline constexpr std::string_view hint_prefix = "__weir.";
+inline constexpr std::string_view encoding_hint = "__weir.encoding";  // a letter; a scale
+inline constexpr std::string_view caveat_hint = "__weir.caveat";      // a letter
+inline constexpr std::string_view omitted_hint = "__weir.omitted";    // of a row; one per column
+inline constexpr std::string_view placeholder_hint = "__weir.placeholder";  // of a row
 
 // The values are the letters of the header.
 enum class encoding : char {
@@ -38,13 +46,40 @@ enum class encoding : char {
     timestamp_us = 'Q',
     timestamp_ns = 'R',
     zoned_timestamp = 'z',
-    interval = 'v'
+    interval = 'v',
+    // Since version 2.
+    character = 'c',
+    citext = 'C',
+    label = 'e',
+    inet = 'a',
+    cidr = 'A',
+    hex = 'x',
+    base64_text = 'B',
+    base64_url = 'Y',
+    decimal_text = 'm',
+    decimal_double = 'D',
+    decimal_number = 'M',
+    json = 'J'
+};
+
+// How a column differs from the column in the database. The values are the letters of the header.
+enum class caveat : char {
+    none = 0,
+    order = 'o',
+    equality = 'e',
+    money = 'm',
+    other_type = 't',
+    interval_length = 'i',
+    rounded = 'r',
+    milliseconds = 's'
 };
 
 struct column_type {
     encoding is = encoding::untyped;
     std::int16_t scale = 0;  // of a decimal
     bool is_array = false;
+    caveat differs = caveat::none;
+    std::string labels = {};  // of an enum, in order with commas between
 
     bool operator==(const column_type&) const = default;
 };
@@ -57,13 +92,32 @@ struct typed_column {
 };
 using typed_columns = std::vector<typed_column>;
 
+// What a record is to its writer. The values are the letters of the header.
+enum class record_role : char {
+    captured = 's',  // the value itself says which change it is
+    result = 'r',    // of a transform that is no view
+    insert = 'c',    // of a view, as are the next two
+    upsert = 'u',
+    removal = 'd'
+};
+
+struct row_types {
+    typed_columns columns;                  // empty: untyped
+    std::vector<std::string> omitted = {};  // unchanged TOAST values that the row lacks
+    std::string placeholder = {};           // for such a value; empty: Debezium's
+    record_role role = record_role::captured;
+};
+
 // The fields of a struct; for a Debezium event, those of its row.
-typed_columns columns_of(const schema& of);
+row_types types_of(const schema& of);
 // Whether the schema is that of a Debezium event or row.
 bool is_captured_table(const schema& of);
 
-std::string write_types_header(const typed_columns& columns);
+// The values of the headers: version 1 for a captured table, and version 2 if it says more.
+std::vector<std::string> write_types_headers(const row_types& types);
+// `captured` for version 1; nothing if the header has an unknown version or role.
+std::optional<record_role> role_in(std::string_view header);
 // Takes the names from `row`, a JSON object. Nothing if the header does not describe this row.
-std::optional<typed_columns> read_types_header(std::string_view header, const value& row);
+std::optional<row_types> read_types_header(std::string_view header, const value& row);
 
 }  // namespace weir::connect::data

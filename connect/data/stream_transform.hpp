@@ -17,11 +17,23 @@ namespace weir::connect::data {
 
 enum class stream_format : std::uint8_t { rows, debezium };
 
+// What the values of the input are; `automatic` decides for each record.
+enum class stream_input : std::uint8_t { automatic, debezium, json, text };
+inline constexpr std::string_view stream_input_names[] = {"auto", "debezium", "json", "text"};
+
+constexpr std::optional<stream_input> stream_input_named(std::string_view name) {
+    for (std::size_t index = 0; index < std::size(stream_input_names); ++index) {
+        if (stream_input_names[index] == name) return static_cast<stream_input>(index);
+    }
+    return std::nullopt;
+}
+
 struct stream_definition {
     std::string sql;
     std::string to = {};  // for statements that name no topic
     stream_format format = stream_format::rows;
     bool missing_is_null = false;  // a column that the topic lacks is no error
+    stream_input input = stream_input::automatic;
 };
 
 struct stream_problem {
@@ -54,6 +66,10 @@ class stream_transform {
                                                     std::vector<topic_record>& out) = 0;
     // Columns that none of the records without a schema has had so far.
     virtual std::vector<stream_problem> missing_columns() const = 0;
+    // The same for members within a column, such as customer.email.
+    virtual std::vector<stream_problem> missing_members() const = 0;
+    // Why results may differ from those of Postgres. Each warning is returned once.
+    virtual std::vector<stream_problem> take_warnings() = 0;
 };
 
 using made_stream = std::expected<std::unique_ptr<stream_transform>, std::vector<stream_problem>>;

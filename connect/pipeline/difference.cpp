@@ -71,6 +71,7 @@ class describer {
         out_.erase("topic");
         add("to", of.to);
         add("format", of.format == data::stream_format::rows ? "rows" : "debezium");
+        add("input", std::string(data::stream_input_names[static_cast<std::size_t>(of.input)]));
         add("missing_columns", of.missing_is_null ? "null" : "error");
     }
     // The options of a step may have secrets in them: only the types are shown.

@@ -112,11 +112,8 @@ bool reaches(const pipeline& of, const std::string& topic, const data::stream_ro
 // Whether this pipeline is known to write the topic as JSON without column types.
 bool is_untyped(const pipeline& of, const std::string& topic) {
     return std::ranges::any_of(of.components, [&](const component& each) {
-        if (each.kind == component_kind::source)
-            return each.topic == topic && each.type == "file" &&
-                   each.value_converter.name == "auto";
-        return each.stream.format == data::stream_format::rows &&
-               std::ranges::count(each.routes, topic, &data::stream_route::to) > 0;
+        return each.kind == component_kind::source && each.topic == topic && each.type == "file" &&
+               each.value_converter.name == "auto";
     });
 }
 

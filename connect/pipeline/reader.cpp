@@ -251,6 +251,7 @@ reading read_pipeline(const config::document& from, const reading_options& optio
         if (plain) complain_of_table(table, out);
     }
     if (const auto* tests = config::find_entry(from.root, "test")) read_tests(*tests, out);
+    add_types_for_sql(out.result);
     check_graph(out);
     config::remove_echoes(from.unread, out.errors);
     set_own_files(options, out.result);

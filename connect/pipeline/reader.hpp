@@ -81,6 +81,8 @@ void check_escapes(const config::document_value& value, const std::string& key, 
 // [kafka].
 void read_cluster(const config::document_value& from, reading& into);
 
+// A Connect schema cannot say that a string is a char(n) or a decimal, but the types header can.
+void add_types_for_sql(pipeline& of);
 // What the components are to each other: names, topics.
 void check_graph(reading& of);
 

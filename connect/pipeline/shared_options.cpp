@@ -114,6 +114,8 @@ class applier {
         if (name == "to") to_.topic = to_.stream.to = value.text;
         if (name == "format" && value.text == "debezium")
             to_.stream.format = data::stream_format::debezium;
+        if (name == "input")
+            to_.stream.input = data::stream_input_named(value.text).value_or(to_.stream.input);
         if (name == "missing_columns") to_.stream.missing_is_null = value.text == "null";
         return errors(value);
     }

@@ -37,6 +37,15 @@ std::string unknown_transform_key(std::string_view name) {
     return fmt::format("unknown key; did you mean {}?", nearest);
 }
 
+void add_types_for_sql(pipeline& of) {
+    if (std::ranges::count(of.components, component_kind::transform, &component::kind) == 0) return;
+    for (auto& each : of.components) {
+        const bool has_schema =
+            each.kind == component_kind::source && each.value_converter.name == "json_schema";
+        if (has_schema && !each.types_header) each.types_header = true;
+    }
+}
+
 void read_sql(const config::document_entry& from, const component_context& context,
               component& into) {
     auto& errors = context.into.errors;

@@ -92,11 +92,12 @@ std::span<const kafka::header> record_encoder::with_types(std::span<const kafka:
     if (value.kind != WEIR_STRUCT || value.schema == nullptr || !writes_types_) return headers;
     const auto [known, is_first] = types_.try_emplace(value.schema);
     if (is_first && data::is_captured_table(*value.schema))
-        known->second = data::write_types_header(data::columns_of(*value.schema));
+        known->second = data::write_types_headers(data::types_of(*value.schema));
     if (known->second.empty()) return headers;
-    const auto out = memory_.take_array<kafka::header>(headers.size() + 1);
-    std::ranges::copy(headers, out.begin());
-    out.back() = {.key = data::types_header, .value = base::as_bytes(known->second)};
+    const auto out = memory_.take_array<kafka::header>(headers.size() + known->second.size());
+    auto next = std::ranges::copy(headers, out.begin()).out;
+    for (const auto& each : known->second)
+        *next++ = {.key = data::types_header, .value = base::as_bytes(each)};
     return out;
 }
 

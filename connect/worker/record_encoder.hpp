@@ -78,8 +78,9 @@ class record_encoder {
     record_tools tools_;
     topic_writer& topics_;
     bool writes_types_;
-    std::unordered_map<const weir_schema*, std::string> types_;  // empty: not a table
-    std::int64_t now_ms_ = 0;                                    // at the beginning of a batch
+    // The values of the types headers; empty: not a table.
+    std::unordered_map<const weir_schema*, std::vector<std::string>> types_;
+    std::int64_t now_ms_ = 0;  // at the beginning of a batch
     converters::json_reader json_;
     data::arena memory_;
     std::vector<kafka::record> out_;

@@ -18,6 +18,7 @@ std::vector<base::bytes> seeds() {
         "SELECT (parse_json(_value)).*, 'x' || a AS _topic FROM t"};
     const std::pair<std::string_view, std::string_view> values[] = {
         {R"({"a":"C7c=","b":[19000,null]})", "n2[d"},
+        {R"({"a":"low","b":["1.5"]})", "e(8)low,high!o[D2;o(1)c;p(3)low"},
         {R"({"a":2,"b":[{"c":["\u00e4",1e3]}]})", ""},
         {R"({"before":{"a":1,"b":2},"after":{"a":3,"b":4},"source":{},"op":"u"})", "lQ"},
         {R"({"schema":{"type":"struct","fields":[{"field":"a","type":"int32"}]},)"
@@ -63,7 +64,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     fuzz::input in(bytes, size);
     const std::string sql(base::as_text(in.take_piece()));
     const std::string value(base::as_text(in.take_piece()));
-    auto types = write_types_header({{"a", {}}, {"b", {}}});
+    const auto role = value.size() % 2 == 0 ? record_role::captured : record_role::upsert;
+    auto types = write_types_headers({.columns = {{"a", {}}, {"b", {}}}, .role = role}).back();
     types.replace(types.size() - 2, 2, base::as_text(in.take_piece()));
     const record_header headers[] = {{types_header, types}};
     for (const auto format : {stream_format::rows, stream_format::debezium})

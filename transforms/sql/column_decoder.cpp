@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/text/ascii.hpp"
+#include "base/text/base64.hpp"
 #include "base/text/numbers.hpp"
 #include "connect/data/decimal.hpp"
 #include "transforms/sql/decimal.hpp"
@@ -25,7 +27,20 @@ struct encoding_row {
 };
 constexpr std::int64_t in_us = 1000;
 constexpr std::int64_t in_ms = 1000 * in_us;
+// The first row of a type can read what to_json() writes for it.
 constexpr encoding_row encodings[] = {
+    {encoding::hex, type_id::bytea},
+    {encoding::decimal_number, type_id::numeric},
+    {encoding::json, type_id::jsonb},
+    {encoding::character, type_id::character},
+    {encoding::citext, type_id::citext},
+    {encoding::label, type_id::label},
+    {encoding::inet, type_id::inet},
+    {encoding::cidr, type_id::cidr},
+    {encoding::base64_text, type_id::bytea},
+    {encoding::base64_url, type_id::bytea},
+    {encoding::decimal_text, type_id::numeric},
+    {encoding::decimal_double, type_id::numeric},
     {encoding::boolean, type_id::boolean},
     {encoding::int16, type_id::int2},
     {encoding::int32, type_id::int4},
@@ -77,6 +92,34 @@ bool decode_variable_decimal(call_context& in, const json& from, datum& into) {
     return decode_decimal(in, *value, *scale, into);
 }
 
+bool decode_decimal_text(call_context& in, std::string_view text, datum& into) {
+    if (text == "POSITIVE_INFINITY") text = "Infinity";
+    if (text == "NEGATIVE_INFINITY") text = "-Infinity";
+    return read_decimal(text, in.memory, into) || in.fail("invalid encoding of a decimal");
+}
+
+// A double has lost the zeros at the end of the fraction.
+bool decode_decimal_double(call_context& in, std::string_view text, int scale, datum& into) {
+    if (!decode_decimal_text(in, text, into)) return false;
+    if (!is_finite(into)) return true;
+    const auto shortest = into = trimmed_decimal(into, in.memory);
+    return shortest.scale >= scale || round_decimal(in, shortest, scale, into);
+}
+
+bool decode_bytes(call_context& in, std::string_view text, encoding of, datum& into) {
+    if (of == encoding::hex) {
+        const auto bytes = base::from_hex(text.substr(text.starts_with("\\x") ? 2 : 0));
+        if (bytes) into = text_datum(in.memory.copy(*bytes));
+        return bytes || in.fail("invalid hexadecimal digits");
+    }
+    const auto room = in.memory.take_array<char>(text.size() / 4 * 3 + 1);
+    using enum base::base64_alphabet;
+    const auto size =
+        base::read_base64(text, room.data(), of == encoding::base64_url ? url : standard);
+    into = text_datum({room.data(), size.value_or(0)});
+    return size || in.fail("invalid base64");
+}
+
 // Debezium writes years as ISO 8601 does: +10000, and 0000 for 1 BC.
 std::string_view with_plain_year(std::string_view text, data::arena& memory) {
     if (text.starts_with('+')) return text.substr(1);
@@ -88,7 +131,14 @@ std::string_view with_plain_year(std::string_view text, data::arena& memory) {
 
 }  // namespace
 
-column_decoder::column_decoder(data::column_type of) : of_(of) {
+data::column_type encoding_in_json(type of) {
+    const auto* row = std::ranges::find(encodings, of.id, &encoding_row::result);
+    if (row == std::end(encodings)) return {};
+    return {.is = row->is, .is_array = of.is_array};
+}
+
+column_decoder::column_decoder(const data::column_type& of, const std::string* labels)
+    : encoding_(of.is), scale_(of.scale), labels_(labels) {
     const auto* row = std::ranges::find(encodings, of.is, &encoding_row::is);
     if (row == std::end(encodings)) return;
     result_ = {row->result, of.is_array};
@@ -122,27 +172,36 @@ bool column_decoder::decode_time(call_context& in, std::string_view digits, datu
 
 bool column_decoder::decode_item(call_context& in, const json& from, datum& into) const {
     into = integer_datum(0);
-    if (of_.is == encoding::decimal) return decode_decimal(in, from, of_.scale, into);
-    if (of_.is == encoding::variable_decimal) return decode_variable_decimal(in, from, into);
+    if (encoding_ == encoding::decimal) return decode_decimal(in, from, scale_, into);
+    if (encoding_ == encoding::variable_decimal) return decode_variable_decimal(in, from, into);
+    if (encoding_ == encoding::json) {
+        into = stored_json(sorted_json(from, in.memory), in.memory);
+        return true;
+    }
     if (unit_ns_ != 0 && from.kind == WEIR_JSON) return decode_time(in, data::text(from), into);
     auto text =
         from.kind == WEIR_JSON ? data::text(from) : text_of_json(from, in.memory).value_or("");
-    if (of_.is == encoding::base64) {
-        const auto bytes = data::read_base64(text, in.memory);
-        into = text_datum(bytes.value_or(""));
-        return bytes || in.fail("invalid base64");
-    }
-    if (from_text_ == nullptr) {
+    if (from_text_ == nullptr || result_.id == type_id::label) {
         into = text_datum(text);
+        into.labels = labels_;
         return true;
     }
-    if (category_of(result_.element()) == type_category::datetime)
+    if (encoding_ == encoding::decimal_double) return decode_decimal_double(in, text, scale_, into);
+    if (result_.id == type_id::numeric) return decode_decimal_text(in, text, into);
+    if (result_.id == type_id::bytea && encoding_ != encoding::untyped)
+        return decode_bytes(in, text, encoding_, into);
+    if (category_of(result_.element()) == type_category::datetime) {
+        // The mode isostring ends every value with Z. The session's zone is UTC anyway.
+        if (text.ends_with('Z')) text.remove_suffix(1);
         text = with_plain_year(text, in.memory);
+    }
+    if (encoding_ == encoding::json_text) {
+        // The placeholder of an unchanged TOAST value is not JSON; it stays a string.
+        into = stored_json(parse_json(text, in.memory).value_or(from), in.memory);
+        return true;
+    }
     const auto argument = text_datum(text);
-    if (from_text_(in, &argument, into)) return true;
-    // The placeholder of an unchanged TOAST value is not JSON; it stays a string.
-    into = json_datum(from);
-    return of_.is == encoding::json_text;
+    return from_text_(in, &argument, into);
 }
 
 bool column_decoder::decode(call_context& in, const json& from, datum& into) const {
@@ -169,7 +228,7 @@ bool column_decoder::decode_as(call_context& in, const json& from, type wanted, 
     json plain;
     if (!decode(in, from, own) || !to_json(in, result_, own, plain)) return false;
     const auto& kept = *kept_json(plain, in.memory);
-    column_decoder by_text;
+    column_decoder by_text({}, labels_);
     by_text.result_ = wanted;
     if (const auto* by = find_cast(type_id::text, wanted.id)) by_text.from_text_ = by->run;
     return by_text.decode(in, kept, into);

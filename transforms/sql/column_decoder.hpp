@@ -9,7 +9,9 @@ namespace weir::transforms::sql {
 
 class column_decoder {
   public:
-    explicit column_decoder(connect::data::column_type of = {});
+    // `labels` order the values of an enum, and must outlive them.
+    explicit column_decoder(const connect::data::column_type& of = {},
+                            const std::string* labels = nullptr);
 
     type result() const { return result_; }
     // `from` is not JSON's null. False: `in` has the error.
@@ -21,10 +23,15 @@ class column_decoder {
     bool decode_item(call_context& in, const json& from, datum& into) const;
     bool decode_time(call_context& in, std::string_view digits, datum& into) const;
 
-    connect::data::column_type of_;
+    connect::data::encoding encoding_;
+    std::int16_t scale_;
+    const std::string* labels_;
     type result_ = {type_id::dynamic};
     std::int64_t unit_ns_ = 0;  // of a time that is written as a number; 0: it is no time
     call_function from_text_ = nullptr;
 };
+
+// How to_json() encodes a value of that type.
+connect::data::column_type encoding_in_json(type of);
 
 }  // namespace weir::transforms::sql

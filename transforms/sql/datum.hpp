@@ -11,17 +11,29 @@
 // | float4, float8 | real |
 // | numeric | decimal.hpp |
 // | text, bytea, uuid (16 bytes) | data, size |
+// | character, citext | data, size |
+// | enum | data, size; labels |
+// | inet, cidr | data, size: network_address.hpp |
 // | jsonb, dynamic | json: a value of connect/data whose numbers are raw (WEIR_JSON) |
 // | arrays | items, size |
 #pragma once
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "connect/data/value.hpp"
 
 namespace weir::transforms::sql {
+
+// A large value that a change does not contain, because the update left it as it was.
+struct unchanged_value {
+    std::string error;  // for an expression that reads it
+    const connect::data::value* placeholder = nullptr;
+    bool is_row = false;  // `placeholder` is a whole row that contains such a value
+};
+inline constexpr std::uint8_t unchanged_form = 0xFF;
 
 struct datum {
     union {
@@ -37,14 +49,18 @@ struct datum {
             std::int32_t months;
             std::int32_t days;
         };
+        const std::string* labels;  // of an enum, in order with commas between; null for a literal
+        const unchanged_value* unchanged;
     };
     std::uint32_t size = 0;
     std::int16_t scale = 0;  // of a numeric
-    std::uint8_t form = 0;   // of a numeric
+    std::uint8_t form = 0;   // of a numeric, or unchanged_form
     bool is_null = true;
 
     std::string_view text() const { return {data, size}; }
     std::span<const datum> array() const { return {items, size}; }
+    // It may be passed on, but nothing may be computed from it.
+    bool is_unchanged() const { return form == unchanged_form; }
     bool is_true() const { return !is_null && integer != 0; }
 };
 static_assert(sizeof(datum) == 24);

@@ -1,5 +1,8 @@
 #include "transforms/sql/decoded_record.hpp"
 
+#include <algorithm>
+
+#include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/converters/json_values.hpp"
 
@@ -8,6 +11,8 @@ namespace {
 
 namespace data = connect::data;
 using connect::converters::json_numbers;
+using data::record_role;
+using data::stream_input;
 
 constexpr std::size_t schemas_max = 1024;
 
@@ -31,101 +36,174 @@ bool has_columns(const json& row, const data::typed_columns& columns) {
     return true;
 }
 
+// Empty unless the member is one of Debezium's letters.
+std::string_view operation_in(const json& object, std::string_view name) {
+    const auto* op = member_of_kind(object, name, WEIR_STRING);
+    if (op == nullptr || op->count != 1) return {};
+    return std::string_view("crudtm").contains(data::text(*op)) ? data::text(*op) : "";
+}
+
+bool is_event_member(std::string_view name) {
+    constexpr std::string_view names[] = {"before", "after", "source", "op",
+                                          "ts_ms",  "ts_us", "ts_ns",  "transaction"};
+    return std::ranges::count(names, name) > 0;
+}
+
+// A writer puts the newest version last.
+std::string_view types_header_of(const topic_record& record) {
+    std::string_view out;
+    for (const auto& [name, value] : record.headers) {
+        if (name == data::types_header && value && data::role_in(*value)) out = *value;
+    }
+    return out;
+}
+
 }  // namespace
 
 // What is not a JSON object comes back as a string.
-json value_decoder::parse(std::string_view text, std::string_view& schema, data::arena& memory) {
+json value_decoder::parse(std::string_view text, data::arena& memory) {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-    const auto begin = text.starts_with('{') ? 0 : text.find_first_not_of(" \t\r\n");
-    if (begin == text.npos || text[begin] != '{') return data::make_string(text);
+    const auto begin = text.starts_with('{') ? 0 : text.find_first_not_of(base::c_whitespace);
+    out_.is_blank = begin == text.npos;
+    if (out_.is_blank || text[begin] != '{' || input_ == stream_input::text)
+        return data::make_string(text);
+    const bool unwraps = input_ != stream_input::json;
     // A schema is most of its record: it is skipped, not parsed.
-    if (text.starts_with(R"({"schema":{)")) {
-        if (const auto envelope = reader_.read_envelope(text, memory)) {
-            schema = envelope->schema;
-            return envelope->payload;
-        }
+    if (unwraps && text.starts_with(R"({"schema":{)")) {
+        const auto envelope = reader_.read_envelope(text, memory);
+        if (envelope && use_schema(envelope->schema, memory)) return envelope->payload;
     }
     const auto value = reader_.read(text, memory, json_numbers::raw);
     if (!value) {
         out_.not_json = memory.copy(value.error());
         return data::make_string(text);
     }
-    if (!has_envelope(*value)) return *value;
-    if (const auto envelope = reader_.read_envelope(text, memory)) schema = envelope->schema;
+    if (!unwraps || !has_envelope(*value)) return *value;
+    if (json_member(*value, "schema")->kind == WEIR_MAP) {
+        const auto envelope = reader_.read_envelope(text, memory);
+        if (!envelope || !use_schema(envelope->schema, memory)) return *value;
+    }
     return *json_member(*value, "payload");
 }
 
 const decoded_record& value_decoder::decode(const topic_record& record, data::arena& memory) {
     out_ = {.record = &record};
-    if (!record.value) return out_;
-    std::string_view schema;
-    auto value = parse(*record.value, schema, memory);
-    if (value.kind == WEIR_NULL) return out_;
-    if (value.kind != WEIR_MAP) {
-        if (out_.not_json.empty())
-            out_.not_json =
-                "the value is not a JSON object; a line of text is the column \"message\"";
-        if (value.kind == WEIR_STRING && !connect::converters::is_utf8(data::text(value)))
-            value = data::make_string(memory.copy(base::to_valid_utf8(data::text(value))));
-        const auto member = memory.take_array<json>(2);
-        member[0] = data::make_string("message");
-        member[1] = value;
-        out_.row = kept_json(data::make_map(member), memory);
-        return out_;
+    const auto header = types_header_of(record);
+    const auto value = record.value ? parse(*record.value, memory) : data::make_null();
+    if (value.kind == WEIR_MAP) {
+        take_object(value, header, memory);
+    } else {
+        out_.schema.reset();
+        if (value.kind != WEIR_NULL) take_line(value, memory);
     }
-    out_.row = kept_json(value, memory);
-    find_change();
-    out_.schema = schema.empty() ? schema_of_header() : schema_of_text(schema, memory);
+    if (!header.empty() && out_.event == nullptr) {
+        const auto role = *data::role_in(header);
+        out_.is_of_view = role != record_role::captured && role != record_role::result;
+        if (out_.is_of_view && out_.row != nullptr) {
+            out_.change = role == record_role::insert ? "c" : "u";
+            out_.before = nullptr;
+        }
+    }
+    if (input_ == stream_input::debezium && out_.change.empty() && !out_.is_tombstone())
+        out_.wrong_input = "the value is not a change event, which input = \"debezium\" requires";
     return out_;
 }
 
-void value_decoder::find_change() {
+void value_decoder::take_line(json value, data::arena& memory) {
+    if (input_ == stream_input::json) {
+        out_.wrong_input = out_.not_json.empty()
+                               ? "the value is not a JSON object, which input = \"json\" requires"
+                               : out_.not_json;
+    }
+    if (out_.not_json.empty())
+        out_.not_json = "the value is not a JSON object; a line of text is the column \"message\"";
+    if (value.kind == WEIR_STRING && !connect::converters::is_utf8(data::text(value))) {
+        out_.invalid_line = data::text(value);
+        value = data::make_string(memory.copy(base::to_valid_utf8(out_.invalid_line)));
+    }
+    const auto member = memory.take_array<json>(2);
+    member[0] = data::make_string("message");
+    member[1] = value;
+    out_.row = kept_json(data::make_map(member), memory);
+}
+
+void value_decoder::take_object(const json& value, std::string_view header, data::arena& memory) {
+    out_.row = kept_json(value, memory);
+    // The rows of a transform are no events, whatever their columns are called.
+    const bool is_of_transform = !header.empty() && data::role_in(header) != record_role::captured;
+    const auto own = is_of_transform ? schema_of_header(header) : nullptr;
+    if (own) out_.schema = own;
+    if (input_ != stream_input::json) find_change(!own);
+    if (own || header.empty() || out_.row == nullptr || (out_.schema && header.starts_with('1')))
+        return;
+    if (auto declared = schema_of_header(header)) out_.schema = std::move(declared);
+}
+
+// An application's own record may have the same names. Debezium's source names its connector.
+bool value_decoder::is_event(const json& value) const {
+    const auto* source = json_member(value, "source");
+    bool has_row = false;
+    for (const auto* row : {json_member(value, "before"), json_member(value, "after")}) {
+        if (row != nullptr && row->kind != WEIR_MAP && row->kind != WEIR_NULL) return false;
+        has_row = has_row || row != nullptr;
+    }
+    if (input_ == stream_input::debezium) return has_row || source != nullptr;
+    if (!has_row || source == nullptr || source->kind != WEIR_MAP) return false;
+    if (json_member(*source, "connector") != nullptr) return true;
+    const auto members = data::items(value);
+    for (std::size_t index = 0; index < members.size(); index += 2) {
+        if (!is_event_member(data::text(members[index]))) return false;
+    }
+    return true;
+}
+
+void value_decoder::find_change(bool may_be_event) {
     const auto& value = *out_.row;
-    const auto* op = member_of_kind(value, "op", WEIR_STRING);
-    const bool is_event =
-        op != nullptr && json_member(value, "source") != nullptr &&
-        (json_member(value, "after") != nullptr || json_member(value, "before") != nullptr);
-    if (is_event) {
+    out_.change = operation_in(value, "op");
+    if (may_be_event && !out_.change.empty() && is_event(value)) {
         const auto* after = member_of_kind(value, "after", WEIR_MAP);
-        const auto* before = member_of_kind(value, "before", WEIR_MAP);
-        if (after == nullptr && before == nullptr && op->count != 1) return;
         out_.event = &value;
-        out_.change = data::text(*op);
-        out_.before = before;
-        out_.row = after != nullptr ? after : before;
-    } else if (const auto* flat = member_of_kind(value, "__op", WEIR_STRING)) {
-        out_.change = data::text(*flat);
-        if (out_.change == "d") out_.before = &value;
+        out_.before = member_of_kind(value, "before", WEIR_MAP);
+        out_.row = after != nullptr ? after : out_.before;
+        return;
     }
+    out_.change = operation_in(value, "__op");
+    if (out_.change == "d") out_.before = &value;
 }
 
-schema_pointer value_decoder::remember(std::string_view text, schema_pointer schema) {
-    if (schemas_.size() >= schemas_max) schemas_.clear();
-    return schemas_[std::string(text)] = std::move(schema);
-}
-
-schema_pointer value_decoder::schema_of_text(std::string_view text, data::arena& memory) {
-    if (const auto known = schemas_.find(text); known != schemas_.end()) return known->second;
-    const auto tree = reader_.read(text, memory, json_numbers::raw);
-    if (!tree) return remember(text, nullptr);
-    data::schema_store store;
-    const auto* schema =
-        connect::converters::schema_of_json(*tree, memory, store, false).value_or(nullptr);
-    if (schema == nullptr || schema->type != WEIR_STRUCT) return remember(text, nullptr);
-    return remember(text,
-                    std::make_shared<row_schema>(data::columns_of(*schema), std::string(text)));
-}
-
-schema_pointer value_decoder::schema_of_header() {
-    for (const auto& [name, header] : out_.record->headers) {
-        if (name != data::types_header || !header || out_.row == nullptr) continue;
-        const auto known = schemas_.find(*header);
-        const bool is_known = known != schemas_.end() && known->second;
-        if (is_known && has_columns(*out_.row, known->second->columns)) return known->second;
-        if (auto columns = data::read_types_header(*header, *out_.row))
-            return remember(*header, std::make_shared<row_schema>(std::move(*columns), ""));
+// False if the text is no schema of Kafka Connect.
+bool value_decoder::use_schema(std::string_view text, data::arena& memory) {
+    auto known = by_text_.find(text);
+    if (known == by_text_.end()) {
+        if (by_text_.size() >= schemas_max) by_text_.clear();
+        data::schema_store store;
+        const auto tree = reader_.read(text, memory, json_numbers::raw).value_or(data::make_null());
+        const auto* schema =
+            connect::converters::schema_of_json(tree, memory, store, false).value_or(nullptr);
+        // The payload of a struct with an unusable field is read without types.
+        const auto* kind = member_of_kind(tree, "type", WEIR_STRING);
+        const bool is_struct = kind != nullptr && data::text(*kind) == "struct";
+        connect_schema made{.is_valid = schema != nullptr || is_struct};
+        if (schema != nullptr && schema->type == WEIR_STRUCT)
+            made.row = std::make_shared<row_schema>(data::types_of(*schema), std::string(text));
+        known = by_text_.emplace(text, std::move(made)).first;
     }
-    return nullptr;
+    out_.schema = known->second.row;
+    return known->second.is_valid;
+}
+
+// Keeps the text of the schema that the record has beside the header.
+schema_pointer value_decoder::schema_of_header(std::string_view header) {
+    const auto text = out_.schema ? std::string_view(out_.schema->text) : std::string_view();
+    const auto key = text.empty() ? header : header_and_text_.assign(header).append(text);
+    const auto known = by_header_.find(key);
+    if (known != by_header_.end() && has_columns(*out_.row, known->second->columns))
+        return known->second;
+    auto types = data::read_types_header(header, *out_.row);
+    if (!types) return nullptr;
+    if (by_header_.size() >= schemas_max) by_header_.clear();
+    return by_header_[std::string(key)] =
+               std::make_shared<row_schema>(std::move(*types), std::string(text));
 }
 
 const json* value_decoder::key_columns(const topic_record& record, data::arena& memory) {

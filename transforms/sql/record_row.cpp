@@ -4,123 +4,50 @@
 
 #include <algorithm>
 
-#include "base/text/ascii.hpp"
-#include "base/text/lists.hpp"
-#include "base/text/nearest_name.hpp"
-#include "base/text/utf8.hpp"
-
 namespace weir::transforms::sql {
 namespace {
 
 namespace data = connect::data;
 
-constexpr int sampled_rows = 1000;
-constexpr std::size_t sampled_names_max = 1000;
-
-std::string suggestion(std::string_view name, std::vector<std::string_view> names) {
-    constexpr std::size_t listed_max = 20;
-    for (const auto each : names) {
-        if (base::lower(each) == name)
-            return fmt::format("did you mean \"{}\"? Capital letters need double quotes", each);
-    }
-    const auto nearest = base::nearest_of(names, name);
-    if (!nearest.empty()) return fmt::format("did you mean \"{}\"?", nearest);
-    if (names.size() > listed_max) {
-        names.resize(listed_max);
-        names.emplace_back("...");
-    }
-    return "the columns are: " + base::join(names, ", ");
-}
-
-const data::typed_column* column_in(const schema_pointer& schema, const std::string& name) {
-    if (!schema) return nullptr;
-    const auto found = std::ranges::find(schema->columns, name, &data::typed_column::name);
-    return found == schema->columns.end() ? nullptr : &*found;
-}
-
-datum valid_text(const std::optional<std::string_view>& from, data::arena& memory) {
-    if (!from) return null_datum();
-    const bool is_text = connect::converters::is_utf8(*from);
-    return text_datum(is_text ? *from : memory.copy(base::to_valid_utf8(*from)));
+// A snapshot reads whole rows. A change of the primary key is an insert that may lack values.
+bool may_lack_values(const decoded_record& of) {
+    return !of.change.empty() && of.change.front() != 'r';
 }
 
 // Of several headers with one name the last counts.
-datum headers_object(std::span<const data::record_header> headers, data::arena& memory) {
+datum headers_object(std::span<const data::record_header> headers, replaced_bytes& replaced,
+                     data::arena& memory) {
+    const auto string_of = [&](std::string_view bytes) {
+        return data::make_string(replaced.text_of(bytes, replaced_bytes::part::header, memory));
+    };
     const auto pairs = memory.take_array<json>(headers.size() * 2);
     std::size_t size = 0;
     for (const auto& [key, value] : headers) {
         if (key == data::types_header) continue;
-        pairs[size++] = data::make_string(valid_text(key, memory).text());
-        pairs[size++] =
-            value ? data::make_string(valid_text(value, memory).text()) : data::make_null();
+        pairs[size++] = string_of(key);
+        pairs[size++] = value ? string_of(*value) : data::make_null();
     }
     return stored_json(json_object(pairs.first(size), memory), memory);
 }
 
+// The row as to_jsonb() writes it, instead of in Debezium's encodings.
+json decoded_object(const json& row, const row_schema& schema, data::arena& memory) {
+    const auto pairs = memory.take_array<json>(data::items(row).size());
+    std::ranges::copy(data::items(row), pairs.begin());
+    for (const auto& [name, type] : schema.columns) {
+        const auto* found = json_member(row, name);
+        if (found == nullptr || found->kind == WEIR_NULL) continue;
+        const column_decoder decoder(type);
+        call_context in{.memory = memory};
+        datum value;
+        json plain;
+        if (decoder.decode(in, *found, value) && to_json(in, decoder.result(), value, plain))
+            pairs[found - row.of.items] = plain;
+    }
+    return data::make_map(pairs);
+}
+
 }  // namespace
-
-result<record_row::column> record_row::describe(const std::string& name, int at) const {
-    struct system_column {
-        std::string_view name;
-        origin from;
-        type_id id;
-    };
-    static constexpr system_column known[] = {
-        {all_columns, origin::whole, type_id::dynamic},
-        {"_key", origin::key, type_id::text},
-        {"_value", origin::value, type_id::text},
-        {"_topic", origin::topic, type_id::text},
-        {"_partition", origin::partition, type_id::int4},
-        {"_offset", origin::offset, type_id::int8},
-        {"_timestamp", origin::timestamp, type_id::timestamptz},
-        {"_headers", origin::headers, type_id::jsonb},
-        {"_op", origin::change, type_id::text}};
-    if (name == "*") return refuse(at, "* is allowed only as an item of the select list");
-    const auto* system = std::ranges::find(known, name, &system_column::name);
-    if (system != std::end(known)) return column{name, system->from, {system->id}, at};
-    if (const auto* typed = column_in(shape_.schema, name))
-        return column{name, origin::member, column_decoder(typed->type).result(), at};
-    if (!shape_.schema || shape_.missing_is_null) return column{.name = name, .at = at};
-    std::vector<std::string_view> names;
-    names.reserve(shape_.schema->columns.size());
-    for (const auto& each : shape_.schema->columns)
-        names.push_back(each.name);
-    return refuse(at,
-                  fmt::format("column \"{}\" does not exist; {}", name, suggestion(name, names)));
-}
-
-result<found_column> record_row::find(std::span<const std::string> names, int at) {
-    for (std::uint32_t index = 0; index < columns_.size(); ++index) {
-        for (const auto& each : columns_[index].spellings) {
-            if (each.size() <= names.size() && std::ranges::equal(each, names.first(each.size())))
-                return found_column{index, columns_[index].is, each.size()};
-        }
-    }
-    const std::size_t first = names.size() > 1 && names[0] == alias_ ? 1 : 0;
-    const auto found = std::ranges::find(columns_, names[first], &column::name);
-    const auto index = static_cast<std::uint32_t>(found - columns_.begin());
-    if (found == columns_.end()) {
-        auto added = describe(names[first], at);
-        if (!added) return std::unexpected(added.error());
-        columns_.push_back(std::move(*added));
-        cells_.emplace_back();
-    }
-    return found_column{index, columns_[index].is, first + 1};
-}
-
-std::uint32_t record_row::add_computed(std::vector<std::vector<std::string>> spellings, type is) {
-    columns_.push_back({.from = origin::computed, .is = is, .spellings = std::move(spellings)});
-    cells_.emplace_back();
-    return static_cast<std::uint32_t>(columns_.size() - 1);
-}
-
-bool record_row::uses(std::string_view name) const {
-    return std::ranges::count(columns_, name, &column::name) > 0;
-}
-
-std::string_view record_row::member_name(std::uint32_t index) const {
-    return columns_[index].from == origin::member ? columns_[index].name : std::string_view();
-}
 
 // Most records of a topic have their members in the same order.
 const json* record_row::find_member(column& wanted, const json& object) {
@@ -132,13 +59,19 @@ const json* record_row::find_member(column& wanted, const json& object) {
     return found;
 }
 
-datum record_row::system_value(origin of, const decoded_record& from, data::arena& memory) {
+datum record_row::record_part(origin of, const decoded_record& from, data::arena& memory) {
     const auto& record = *from.record;
+    const auto& bytes = of == origin::key || of == origin::key_bytes ? record.key : record.value;
     switch (of) {
         case origin::key:
-            return valid_text(record.key, memory);
         case origin::value:
-            return valid_text(record.value, memory);
+            if (!bytes) break;
+            return text_datum(
+                replaced_.text_of(*bytes, replaced_bytes::part::key_or_value, memory));
+        case origin::key_bytes:
+        case origin::value_bytes:
+            if (!bytes) break;
+            return text_datum(*bytes);
         case origin::topic:
             return text_datum(record.topic);
         case origin::partition:
@@ -152,68 +85,140 @@ datum record_row::system_value(origin of, const decoded_record& from, data::aren
             if (from.change.empty()) break;
             return text_datum(from.change);
         case origin::headers:
-            return headers_object(record.headers, memory);
+            return headers_object(record.headers, replaced_, memory);
         default:
             break;
     }
     return null_datum();
 }
 
+datum record_row::event_part(column& of, const decoded_record& from, const json* object,
+                             data::arena& memory) {
+    const auto* found = object == nullptr ? nullptr : find_member(of, *object);
+    of.was_there = of.was_there || found != nullptr || from.event != nullptr;
+    if (found == nullptr && from.event != nullptr) {
+        found = of.from == origin::before ? from.before : json_member(*from.event, "source");
+        if (found != nullptr && of.from == origin::before && from.schema)
+            found = kept_json(decoded_object(*found, *from.schema, memory), memory);
+    }
+    return found == nullptr || found->kind == WEIR_NULL ? null_datum() : json_datum(*found);
+}
+
+void record_row::mark_unchanged(column& of, const json& placeholder, datum& cell) {
+    if (of.unchanged.error.empty()) {
+        const bool is_row = of.from == origin::whole;
+        of.unchanged = {
+            fmt::format("{} a large (TOAST) value that the update left unchanged, so "
+                        "Postgres did not send it; set REPLICA IDENTITY FULL on the table",
+                        is_row ? "the row has" : "column \"" + of.name + "\" is"),
+            nullptr, is_row};
+    }
+    of.unchanged.placeholder = &placeholder;
+    cell.form = unchanged_form;
+    cell.unchanged = &of.unchanged;
+}
+
+datum record_row::whole_row(column& of, const decoded_record& from, const json& object) const {
+    auto out = json_datum(object);
+    if (!may_lack_values(from)) return out;
+    const auto members = data::items(object);
+    for (std::size_t index = 1; index < members.size(); index += 2) {
+        if (placeholder_.matches(members[index])) mark_unchanged(of, object, out);
+    }
+    return out;
+}
+
 // Records that were written without types are read like those the statement was bound to.
-void record_row::choose_decoders(const schema_pointer& schema) {
-    decoders_of_ = schema;
+void record_row::prepare(const schema_pointer& schema) {
+    prepared_for_ = schema;
+    if (shape_.schema && schema != shape_.schema) warn_of_hidden_columns(*schema);
+    placeholder_ = toast_placeholder(schema ? schema->placeholder : "");
     for (auto& each : columns_) {
         const auto* typed = column_in(schema, each.name);
-        each.decoder = column_decoder(typed == nullptr ? data::column_type() : typed->type);
+        const auto* bound = column_in(shape_.schema, each.name);
+        each.decoder = column_decoder(typed == nullptr ? data::column_type() : typed->type,
+                                      bound == nullptr ? nullptr : &bound->type.labels);
+        each.is_omitted = schema && std::ranges::count(schema->omitted, each.name) > 0;
+    }
+    const auto members = std::ranges::count(columns_, origin::member, &column::from);
+    needs_members_ = members > 0 && !uses("message") && !uses("_value") && !uses("_value_bytes");
+    reads_only_message_ = !schema && shape_.input == data::stream_input::automatic &&
+                          members == 1 && uses("message") && !uses(all_columns);
+    waits_for_old_row_ = reads_old_row();
+}
+
+void record_row::sample(const decoded_record& from) {
+    ++rows_seen_;
+    seen_.take(*from.row);
+    for (std::size_t index = 0; index < columns_.size(); ++index) {
+        auto& members = columns_[index].members;
+        if (!members.is_empty() && !cells_[index].is_null) members.take(*cells_[index].json);
     }
 }
 
-void record_row::note_names(const json& object) {
-    ++rows_seen_;
-    const auto members = data::items(object);
-    for (std::size_t index = 0; index < members.size(); index += 2) {
-        const auto name = data::text(members[index]);
-        if (seen_.size() < sampled_names_max && !seen_.contains(name)) seen_.emplace(name);
+[[gnu::always_inline]] inline result<void> record_row::load_member(column& of,
+                                                                   const decoded_record& from,
+                                                                   const json* object,
+                                                                   data::arena& memory) {
+    auto& cell = cells_[static_cast<std::size_t>(&of - columns_.data())];
+    of.found = object == nullptr ? nullptr : find_member(of, *object);
+    if (of.is_omitted && object != nullptr && object == from.row)
+        of.found = kept_json(data::make_string(memory.copy(placeholder_.text())), memory);
+    of.was_there = of.was_there || of.found != nullptr;
+    if (of.found == nullptr || of.found->kind == WEIR_NULL) {
+        // A line of a text log may happen to be JSON.
+        const bool is_line = of.found == nullptr && reads_only_message_ && from.change.empty() &&
+                             from.row != nullptr;
+        cell = is_line ? stored_json(data::make_string(*from.record->value), memory) : null_datum();
+        return {};
     }
+    cell = json_datum(*of.found);
+    const bool is_unchanged = may_lack_values(from) && placeholder_.matches(*of.found);
+    if (*prepared_for_) {
+        call_context in{.memory = memory};
+        const bool decoded = of.decoder.result() == of.is
+                                 ? of.decoder.decode(in, *of.found, cell)
+                                 : of.decoder.decode_as(in, *of.found, of.is, cell);
+        if (!decoded && !is_unchanged)
+            return refuse(of.at, fmt::format("column \"{}\": {}", of.name, in.error));
+        if (!decoded) cell = null_datum();
+    }
+    if (is_unchanged) mark_unchanged(of, *of.found, cell);
+    return {};
 }
 
 result<void> record_row::load(const decoded_record& from, const json* object, data::arena& memory) {
+    if (!from.wrong_input.empty()) return refuse(-1, std::string(from.wrong_input));
     const auto& schema = from.schema ? from.schema : shape_.schema;
-    if (schema != decoders_of_) choose_decoders(schema);
-    if (rows_seen_ < sampled_rows && from.row != nullptr) note_names(*from.row);
+    if (prepared_for_ != schema) prepare(schema);
+    replaced_.clear();
+    if (!from.invalid_line.empty())
+        replaced_.add(data::text(from.row->of.items[1]), from.invalid_line,
+                      replaced_bytes::part::line);
     for (std::size_t index = 0; index < columns_.size(); ++index) {
         auto& each = columns_[index];
-        auto& cell = cells_[index];
-        if (each.from != origin::member) {
-            const bool is_whole = each.from == origin::whole && object != nullptr;
-            cell = is_whole ? json_datum(*object) : system_value(each.from, from, memory);
-            continue;
+        if (each.from <= origin::before_member) {
+            const auto* row = each.from == origin::member ? object : from.before;
+            if (auto loaded = load_member(each, from, row, memory); !loaded) return loaded;
+        } else if (each.from == origin::whole && object != nullptr) {
+            cells_[index] = whole_row(each, from, *object);
+        } else if (each.from >= origin::before) {
+            cells_[index] = event_part(each, from, object, memory);
+        } else {
+            cells_[index] = record_part(each.from, from, memory);
         }
-        each.found = object == nullptr ? nullptr : find_member(each, *object);
-        each.was_there = each.was_there || each.found != nullptr;
-        cell = each.found == nullptr || each.found->kind == WEIR_NULL ? null_datum()
-                                                                      : json_datum(*each.found);
-        if (cell.is_null || !schema) continue;
-        call_context in{.memory = memory};
-        const bool decoded = each.decoder.result() == each.is
-                                 ? each.decoder.decode(in, *each.found, cell)
-                                 : each.decoder.decode_as(in, *each.found, each.is, cell);
-        if (!decoded) return refuse(each.at, fmt::format("column \"{}\": {}", each.name, in.error));
+    }
+    const bool is_current = object != nullptr && object == from.row && !from.is_blank;
+    if (rows_seen_ < sampled_rows && is_current) sample(from);
+    if (waits_for_old_row_ && from.change == "u" && from.before == nullptr) {
+        waits_for_old_row_ = false;
+        warn(-1,
+             "_before is null because updates lack the old row; it needs Debezium events of a "
+             "table with REPLICA IDENTITY FULL");
     }
     // A statement that reads members, but not the text, cannot mean such a record.
-    if (from.not_json.empty() || uses("message") || uses("_value")) return {};
-    if (std::ranges::count(columns_, origin::member, &column::from) == 0) return {};
-    return refuse(-1, std::string(from.not_json));
-}
-
-std::vector<problem> record_row::missing() const {
-    std::vector<problem> out;
-    for (const auto& each : columns_) {
-        if (each.from != origin::member || each.was_there || rows_seen_ == 0) continue;
-        out.push_back({each.at, fmt::format("no record has a column \"{}\"; {}", each.name,
-                                            suggestion(each.name, {seen_.begin(), seen_.end()}))});
-    }
-    return out;
+    if (needs_members_ && !from.not_json.empty()) return refuse(-1, std::string(from.not_json));
+    return {};
 }
 
 }  // namespace weir::transforms::sql

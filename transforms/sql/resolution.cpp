@@ -54,7 +54,7 @@ std::optional<candidate> fitted(const function& of, std::span<const type> given)
     if (!element) return std::nullopt;
     const auto replaced = [&](type each) {
         const bool is_any = each.id == type_id::any || each.id == type_id::scalar;
-        return is_any ? type{element->id, each.is_array || element->is_array} : each;
+        return !is_any ? each : each.is_array ? element->array() : *element;
     };
     for (std::size_t index = 0; index < given.size(); ++index) {
         out.arguments.push_back(
@@ -167,6 +167,43 @@ std::string signature(std::string_view name, std::span<const type> given, bool i
                              : fmt::format("{} {} {}", names[0], name, names[1]);
 }
 
+bool is_comparison(std::string_view name) {
+    return name == "=" || name == "<>" || name == "<" || name == "<=" || name == ">" ||
+           name == ">=";
+}
+
+// The operations that char(n), citext and enums have of their own. All others take them as text.
+std::optional<resolved_call> variant_operator(std::string_view name, std::span<const type> given) {
+    if (name == "octet_length" && given.size() == 1 && given[0] == type{type_id::character}) {
+        auto out = *resolve_call(name, {&text_type, 1}, false);
+        out.arguments = {given[0]};
+        return out;
+    }
+    if (given.size() != 2) return std::nullopt;
+    const auto own = is_undecided(given[0]) ? given[1] : given[0];
+    if (own.is_array || !is_text_variant(own.id)) return std::nullopt;
+    if (is_comparison(name) && (given[1] == own || is_undecided(given[1]))) {
+        const auto& row = functions_named(fmt::format("(variant {})", name)).front();
+        return resolved_call{&row, {own, own}, boolean_type};
+    }
+    // A pattern sees the padding of a char(n), and ignores the case of a citext.
+    const bool is_pattern = name.starts_with('~') || name.starts_with("!~");
+    if (!is_pattern || given[0] != own || !is_coercible(given[1], text_type)) return std::nullopt;
+    const bool folds = own.id == type_id::citext && !name.ends_with('*');
+    const auto rows = functions_named(fmt::format("{}{}", name, folds ? "*" : ""));
+    const auto found =
+        std::ranges::find(rows, text_type, [](const function& each) { return each.arguments[0]; });
+    if (found == rows.end()) return std::nullopt;
+    return resolved_call{&*found, {own, text_type}, boolean_type};
+}
+
+bool ignores_case_of_citext(std::string_view name) {
+    constexpr std::string_view names[] = {
+        "regexp_match", "(regexp_matches)", "regexp_replace", "regexp_split_to_array",
+        "replace",      "split_part",       "strpos",         "translate"};
+    return std::ranges::count(names, name) > 0;
+}
+
 // The cases in which preference_for() would give a dynamic argument the wrong type.
 std::vector<type> with_decided_values(std::string_view name, std::span<const type> given) {
     constexpr type jsonb = {type_id::jsonb};
@@ -174,9 +211,7 @@ std::vector<type> with_decided_values(std::string_view name, std::span<const typ
     if (given.size() != 2 || std::ranges::none_of(given, &type::is_dynamic)) return out;
     const auto other = given[0].is_dynamic() ? given[1] : given[0];
     const auto decide = [&](type as) { std::ranges::replace_if(out, &type::is_dynamic, as); };
-    const bool is_comparison =
-        name == "=" || name == "<>" || name == "<" || name == "<=" || name == ">" || name == ">=";
-    if (is_comparison && other.is_dynamic()) decide(jsonb);
+    if (is_comparison(name) && other.is_dynamic()) decide(jsonb);
     if (name == "||" && (other == jsonb || other.is_array)) decide(other);
     if (name == "-" && given[1] == unknown_type) decide(jsonb);
     if (name == "-" && other == type{type_id::date}) decide(other);
@@ -191,8 +226,9 @@ std::size_t preference_for(type wanted) {
                                   type_id::jsonb, type_id::timestamptz, type_id::numeric,
                                   type_id::text};
     const auto* found = std::ranges::find(rising, wanted.id);
-    if (wanted.is_array || found == std::end(rising)) return 0;
-    return static_cast<std::size_t>(found - rising) + 1;
+    if (category_of(wanted) == type_category::network) return 0;
+    if (wanted.is_array || found == std::end(rising)) return 1;
+    return static_cast<std::size_t>(found - rising) + 2;
 }
 
 }  // namespace
@@ -222,6 +258,8 @@ std::optional<type> common_type(std::span<const type> of) {
     const bool is_integer =
         out->id == type_id::int2 || out->id == type_id::int4 || out->id == type_id::int8;
     if (has_dynamic && is_integer) out->id = type_id::numeric;
+    for (const auto& each : of)
+        out = collated_like(*out, each);
     return out;
 }
 
@@ -237,6 +275,11 @@ std::vector<type> possible_results(std::string_view name, std::span<const type> 
 std::expected<resolved_call, std::string> resolve_call(std::string_view name,
                                                        std::span<const type> arguments,
                                                        bool is_operator) {
+    if (auto own = variant_operator(name, arguments)) return std::move(*own);
+    if (!arguments.empty() && arguments[0] == type{type_id::citext} && ignores_case_of_citext(name))
+        return std::unexpected(fmt::format(
+            "{} ignores case in Postgres, which is not supported; cast the citext to text",
+            signature(name, arguments, false)));
     const auto given = with_decided_values(name, arguments);
     std::vector<candidate> fitting;
     for (const auto& each : functions_named(name)) {
@@ -251,6 +294,10 @@ std::expected<resolved_call, std::string> resolve_call(std::string_view name,
         if (!given[index].is_dynamic()) continue;
         keep_best(fitting,
                   [&](const candidate& each) { return preference_for(each.declared(index)); });
+    }
+    for (auto& each : fitting) {
+        for (const auto& argument : given)
+            each.result = collated_like(each.result, argument);
     }
     if (const auto* same = is_operator ? same_types(fitting, given) : nullptr)
         return resolved_call{same->of, same->arguments, same->result};

@@ -18,6 +18,8 @@ constexpr type_category category(char letter) {
             return type_category::datetime;
         case 't':
             return type_category::interval;
+        case 'i':
+            return type_category::network;
         case 'u':
             return type_category::own;
         default:
@@ -84,6 +86,16 @@ type_category category_of(type of) {
 
 bool is_preferred(type of) {
     return !of.is_array && row_of(of.id).preferred;
+}
+
+type collated_like(type result, type argument) {
+    if (result.is_collated || !argument.is_collated) return result;
+    if (row_of(result.id).of != type_category::text) return result;
+    return {result.id, result.is_array, argument.caveat_column, argument.is_collated};
+}
+
+bool is_text_variant(type_id id) {
+    return id == type_id::character || id == type_id::citext || id == type_id::label;
 }
 
 }  // namespace weir::transforms::sql

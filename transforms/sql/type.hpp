@@ -21,6 +21,7 @@ enum class type_category : std::uint8_t {
     text,
     datetime,
     interval,
+    network,
     array,
     own,
     undecided
@@ -30,10 +31,17 @@ struct type {
     type_id id = type_id::unknown;
     bool is_array = false;  // of one dimension
 
-    bool operator==(const type&) const = default;
+    // A captured column can behave differently here than in Postgres. Its type then names it, so
+    // that record_row can warn of the operations that differ. Neither field is compared.
+    std::uint16_t caveat_column : 15 = 0;  // 1 + its index in the schema; 0: none
+    std::uint16_t is_collated : 1 = 0;     // text that is computed from it inherits the caveat
+
+    constexpr bool operator==(const type& other) const {
+        return id == other.id && is_array == other.is_array;
+    }
     bool is_dynamic() const { return id == type_id::dynamic && !is_array; }
-    type element() const { return {id, false}; }
-    type array() const { return {id, true}; }
+    type element() const { return {id, false, caveat_column, is_collated}; }
+    type array() const { return {id, true, caveat_column, is_collated}; }
 };
 
 inline constexpr type unknown_type = {type_id::unknown};
@@ -49,5 +57,9 @@ std::vector<std::string_view> type_names();
 type_category category_of(type of);
 // The one that Postgres prefers among those of its category.
 bool is_preferred(type of);
+// `result`, with the collation of `argument` if it is a text and has none yet.
+type collated_like(type result, type argument);
+// character, citext and enum, which have the datum of a text and their own order.
+bool is_text_variant(type_id id);
 
 }  // namespace weir::transforms::sql

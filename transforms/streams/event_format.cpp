@@ -2,13 +2,15 @@
 
 #include <algorithm>
 
+#include "transforms/streams/output_headers.hpp"
+
 namespace weir::transforms::streams {
 namespace {
 
 using data::encoding;
 
 // The types that JSON and Connect's schemas have in common. Other computed columns are strings in
-// a schema, and untyped in the header.
+// a schema.
 struct plain_type {
     sql::type_id id;
     encoding is;
@@ -104,7 +106,8 @@ result<event_format> event_format::bind(std::vector<output_column>& columns,
                                         const sql::record_row& row) {
     event_format out;
     if (!row.schema()) return out;
-    const auto& [known, schema] = *row.schema();
+    const auto& known = row.schema()->columns;
+    const auto& schema = row.schema()->text;
     data::typed_columns types;
     for (auto& each : columns) {
         if (each.is_all)
@@ -114,15 +117,16 @@ result<event_format> event_format::bind(std::vector<output_column>& columns,
         const auto name = each.value.is_column ? row.member_name(each.value.columns.front()) : "";
         const auto found = std::ranges::find(known, name, &data::typed_column::name);
         each.is_copied = !name.empty() && found != known.end();
-        const data::column_type computed{.is = plain_type_of(each.value.is).is};
-        each.is_string = !each.is_copied && !schema.empty() && computed.is == encoding::untyped;
+        const bool is_plain = plain_type_of(each.value.is).is != encoding::untyped;
+        each.is_string = !each.is_copied && !schema.empty() && !is_plain;
+        const auto computed = declared_type(each.is_string ? sql::text_type : each.value.is, row);
         types.push_back({each.name, each.is_copied ? found->type : computed});
     }
-    if (schema.empty()) {
-        out.types_ = data::write_types_header(types);
-    } else {
-        out.schema_ = event_schema(columns, row);
-    }
+    out.types_ = data::write_types_headers(output_types(std::move(types), row));
+    if (schema.empty()) return out;
+    out.schema_ = event_schema(columns, row);
+    // Version 1 says nothing that the schema does not.
+    out.types_.erase(out.types_.begin());
     return out;
 }
 
@@ -137,11 +141,8 @@ void event_format::write(const json& input, const row_change& change, data::aren
     sql::append_json(event, text_, sql::json_blanks::none);
     if (!schema_.empty()) text_ += '}';
     into.value = memory.copy(text_);
-    if (types_.empty()) return;
-    const auto headers = memory.take_array<data::record_header>(into.headers.size() + 1);
-    std::ranges::copy(into.headers, headers.begin());
-    headers.back() = {data::types_header, memory.copy(types_)};
-    into.headers = headers;
+    for (const auto& each : types_)
+        into.headers = with_types(into.headers, each, memory);
 }
 
 }  // namespace weir::transforms::streams

@@ -25,7 +25,7 @@ class event_format {
 
   private:
     std::string schema_;
-    std::string types_;
+    std::vector<std::string> types_;  // headers
     std::string text_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "base/text/numbers.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/streams/output_headers.hpp"
 
 namespace weir::transforms::streams {
 namespace {
@@ -15,13 +16,26 @@ using sql::type_id;
 
 constexpr std::string_view part_names[] = {"_key", "_topic", "_timestamp", "_headers", "_value"};
 
-result<json> json_of(sql::row_expression& of, row_cells row, const sql::evaluation& in) {
-    const auto value = of.run(row, in);
-    if (!value) return std::unexpected(value.error());
-    sql::call_context context{.memory = in.memory};
+// A part of the record cannot be a placeholder, but a whole row may contain one.
+result<sql::datum> known_value(sql::row_expression& of, row_cells row, const sql::evaluation& in) {
+    auto value = of.run(row, in);
+    if (value && value->is_unchanged() && !value->unchanged->is_row)
+        return refuse(of.at, value->unchanged->error);
+    return value;
+}
+
+result<json> json_of_value(const sql::datum& value, const sql::row_expression& of,
+                           data::arena& memory) {
+    sql::call_context context{.memory = memory};
     json out;
-    if (!sql::to_json(context, of.is, *value, out)) return refuse(of.at, context.error);
+    if (!sql::to_json(context, of.is, value, out)) return refuse(of.at, context.error);
     return out;
+}
+
+bool survives_json(sql::type of) {
+    constexpr type_id ids[] = {type_id::dynamic, type_id::jsonb,   type_id::text,
+                               type_id::boolean, type_id::numeric, type_id::float8};
+    return std::ranges::count(ids, of.id) > 0;
 }
 
 // Logs count from 1970 in seconds, milli-, micro- or nanoseconds; the size of the number decides.
@@ -38,7 +52,7 @@ std::optional<std::int64_t> epoch_us(std::string_view text) {
 result<void> set_timestamp(sql::row_expression& of, row_cells row, const sql::evaluation& in,
                            topic_record& into) {
     static const sql::column_decoder by_text({.is = data::encoding::zoned_timestamp});
-    auto time = of.run(row, in);
+    auto time = known_value(of, row, in);
     if (!time) return std::unexpected(time.error());
     if (time->is_null) return {};
     if (of.is == sql::text_type) {
@@ -61,7 +75,7 @@ result<projection> projection::bind(const sql::select_statement& statement,
                                     sql::row_source& source) {
     projection out(source.row());
     out.default_topic_ = statement.into;
-    sql::binder with(source.row(), source.constants());
+    sql::binder with(source.names(), source.constants());
     for (const auto& each : statement.outputs) {
         auto bound = with.bind(each.value);
         if (!bound) return std::unexpected(bound.error());
@@ -78,6 +92,7 @@ result<projection> projection::bind(const sql::select_statement& statement,
                       "AS _value sets the whole value; remove the other columns");
     if (!out.has_raw_value() && out.columns_.empty())
         return refuse(statement.at, "the statement selects no value: add columns or *");
+    out.reads_headers_ = source.row().uses("_headers");
     return out;
 }
 
@@ -121,6 +136,25 @@ result<void> projection::add_column(const sql::select_output& written,
     return {};
 }
 
+bool projection::copies_value() const {
+    const auto& part = parts_[part::value];
+    if (!part || !part->is_column) return false;
+    const auto name = row_->column_name(part->columns.front());
+    return name == "_value" || name == "_value_bytes";
+}
+
+data::typed_columns projection::declared_columns() const {
+    data::typed_columns out;
+    bool is_needed = row_->schema() != nullptr;
+    for (const auto& each : columns_) {
+        // A typed * would read the system column instead of a member with its name.
+        if (each.is_all || sql::record_row::hides_member(each.name)) return {};
+        is_needed = is_needed || !survives_json(each.value.is);
+        out.push_back({each.name, declared_type(each.value.is, *row_)});
+    }
+    return is_needed ? out : data::typed_columns();
+}
+
 bool projection::target_reads_null(row_cells row) const {
     return (parts_[part::key] && parts_[part::key]->reads_null(row)) ||
            (parts_[part::topic] && parts_[part::topic]->reads_null(row));
@@ -135,17 +169,42 @@ projection::optional_text projection::text_of(const json& of, data::arena& memor
     return memory.copy(text_);
 }
 
+// The same, with the bytes of the input where they are not UTF-8.
+result<projection::optional_text> projection::restored(const json& of, int at,
+                                                       data::arena& memory) {
+    if (of.kind == WEIR_NULL) return std::nullopt;
+    const bool is_string = of.kind == WEIR_STRING;
+    const auto bytes = row_->replaced().restore(is_string ? data::text(of) : *text_of(of, memory));
+    if (!bytes)
+        return refuse(at,
+                      "the result is computed from bytes that are not UTF-8 and would damage them; "
+                      "pass them on unchanged, or use _key_bytes or _value_bytes");
+    return is_string ? memory.copy(*bytes) : *bytes;
+}
+
+// A column that is only passed on keeps the placeholder of an unchanged TOAST value.
+result<json> projection::json_of(sql::row_expression& of, row_cells row,
+                                 const sql::evaluation& in) {
+    const auto value = of.run(row, in);
+    if (!value) return std::unexpected(value.error());
+    if (!value->is_unchanged()) return json_of_value(*value, of, in.memory);
+    if (std::ranges::count(passed_on_, value->unchanged) == 0) {
+        passed_on_.push_back(value->unchanged);
+        row_->warn(of.at, "the output has a placeholder: " + value->unchanged->error);
+    }
+    return *value->unchanged->placeholder;
+}
+
 result<projection::optional_text> projection::bytes_of(part which, row_cells row,
                                                        const sql::evaluation& in) {
     auto& expression = *parts_[which];
-    if (expression.is == sql::type{type_id::bytea}) {
-        const auto bytes = expression.run(row, in);
-        if (!bytes) return std::unexpected(bytes.error());
-        return bytes->is_null ? optional_text() : in.memory.copy(bytes->text());
-    }
-    const auto made = json_of(expression, row, in);
+    const auto value = known_value(expression, row, in);
+    if (!value) return std::unexpected(value.error());
+    if (expression.is == sql::type{type_id::bytea})
+        return value->is_null ? optional_text() : in.memory.copy(value->text());
+    const auto made = json_of_value(*value, expression, in.memory);
     if (!made) return std::unexpected(made.error());
-    return text_of(*made, in.memory);
+    return restored(*made, expression.at, in.memory);
 }
 
 result<void> projection::set_target(row_cells row, const sql::evaluation& in, topic_record& into) {
@@ -169,17 +228,26 @@ result<void> projection::set_details(row_cells row, const sql::evaluation& in, t
     if (parts_[part::timestamp]) {
         if (auto set = set_timestamp(*parts_[part::timestamp], row, in, into); !set) return set;
     }
-    if (!parts_[part::headers]) return {};
-    const auto made = json_of(*parts_[part::headers], row, in);
+    return parts_[part::headers] ? set_headers(row, in, into) : result<void>();
+}
+
+result<void> projection::set_headers(row_cells row, const sql::evaluation& in, topic_record& into) {
+    auto& expression = *parts_[part::headers];
+    const auto object = known_value(expression, row, in);
+    if (!object) return std::unexpected(object.error());
+    const auto made = json_of_value(*object, expression, in.memory);
     if (!made) return std::unexpected(made.error());
     if (made->kind != WEIR_MAP && made->kind != WEIR_NULL)
-        return refuse(parts_[part::headers]->at, "_headers must be a JSON object");
+        return refuse(expression.at, "_headers must be a JSON object");
     const auto list = in.memory.take_array<data::record_header>(made->count);
     for (std::size_t index = 0; index < list.size(); ++index) {
         const auto* pair = made->of.items + index * 2;
-        list[index] = {in.memory.copy(data::text(pair[0])), text_of(pair[1], in.memory)};
+        const auto name = restored(pair[0], expression.at, in.memory);
+        const auto value = name ? restored(pair[1], expression.at, in.memory) : name;
+        if (!value) return std::unexpected(value.error());
+        list[index] = {**name, *value};
     }
-    into.headers = list;
+    into.headers = reads_headers_ ? with_repeated_headers(list, into.headers, in.memory) : list;
     return {};
 }
 
@@ -188,11 +256,17 @@ result<void> projection::set_value(row_cells row, const sql::evaluation& in, top
         const auto bytes = bytes_of(part::value, row, in);
         if (!bytes) return std::unexpected(bytes.error());
         into.value = *bytes;
-        return {};
+    } else {
+        const auto made = object(row, in, false);
+        if (!made) return std::unexpected(made.error());
+        into.value = text_of(*made, in.memory);
     }
-    const auto made = object(row, in, false);
-    if (!made) return std::unexpected(made.error());
-    into.value = text_of(*made, in.memory);
+    const auto members = has_raw_value() ? std::string_view() : *into.value;
+    if (has_warned_of_bytes_ || !row_->replaced().may_be_lost(members)) return {};
+    has_warned_of_bytes_ = true;
+    row_->warn(-1,
+               "a key, value or header is not UTF-8, so as text it has U+FFFD in place of some "
+               "bytes; _key_bytes and _value_bytes are exact");
     return {};
 }
 
@@ -219,9 +293,12 @@ result<json> projection::object(row_cells row, const sql::evaluation& in, bool e
     bool may_repeat = false;
     for (auto& each : columns_) {
         const auto* copied = each.is_copied ? row_->member(each.value.columns.front()) : nullptr;
+        if (copied != nullptr && row[each.value.columns.front()].is_unchanged()) copied = nullptr;
         auto made = copied != nullptr ? *copied : json_of(each.value, row, in);
-        if (made && each.is_all && made->kind != WEIR_MAP && made->kind != WEIR_NULL)
-            made = refuse(each.value.at, ".* needs a JSON object");
+        if (made && each.is_all && made->kind != WEIR_MAP && made->kind != WEIR_NULL) {
+            const auto known = known_value(each.value, row, in);
+            made = refuse(each.value.at, known ? ".* needs a JSON object" : known.error().text);
+        }
         if (!made && !errors_are_null) return made;
         auto cell = made.value_or(data::make_null());
         if (each.is_string && cell.kind != WEIR_NULL)

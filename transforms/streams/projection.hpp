@@ -32,6 +32,16 @@ class projection {
     std::vector<output_column>& columns() { return columns_; }
     bool has_raw_value() const { return parts_[part::value].has_value(); }
     bool replaces_headers() const { return parts_[part::headers].has_value(); }
+    // Whether the value is the input's, byte for byte.
+    bool copies_value() const;
+    const sql::row_expression* key_part() const {
+        return parts_[part::key] ? &*parts_[part::key] : nullptr;
+    }
+    const sql::row_expression* topic_part() const {
+        return parts_[part::topic] ? &*parts_[part::topic] : nullptr;
+    }
+    // The types of the members of the value; empty if they vary, or if JSON alone preserves them.
+    data::typed_columns declared_columns() const;
     // Whether the topic or the key is computed from a column that is null in this row.
     bool target_reads_null(row_cells row) const;
 
@@ -47,17 +57,23 @@ class projection {
     enum part : std::uint8_t { key, topic, timestamp, headers, value, count };
     using optional_text = std::optional<std::string_view>;
 
-    explicit projection(const sql::record_row& row) : row_(&row) {}
+    explicit projection(sql::record_row& row) : row_(&row) {}
     result<void> add_part(part which, sql::expression bound, sql::binder& with);
     result<void> add_column(const sql::select_output& written, const sql::expression& bound);
     result<optional_text> bytes_of(part which, row_cells row, const sql::evaluation& in);
+    result<optional_text> restored(const json& of, int at, data::arena& memory);
+    result<void> set_headers(row_cells row, const sql::evaluation& in, topic_record& into);
+    result<json> json_of(sql::row_expression& of, row_cells row, const sql::evaluation& in);
     optional_text text_of(const json& of, data::arena& memory);
     void drop_repeated_members();
 
-    const sql::record_row* row_;
+    sql::record_row* row_;
     std::vector<output_column> columns_;
     std::array<std::optional<sql::row_expression>, part::count> parts_;
     std::string default_topic_;
+    bool reads_headers_ = false;
+    std::vector<const sql::unchanged_value*> passed_on_;  // those that have had their warning
+    bool has_warned_of_bytes_ = false;
     // Reused from row to row.
     struct member {
         json name;

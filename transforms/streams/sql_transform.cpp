@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/text/glob.hpp"
 #include "transforms/sql/parser.hpp"
@@ -21,31 +22,32 @@ struct statement {
     data::stream_route route;
     plan_result untyped;
     std::map<sql::schema_pointer, plan_result> typed = {};
+    sql::schema_pointer last_schema = {};  // of the last row
 };
 
-bool selects(const sql::select_statement& of, std::string_view name) {
-    return std::ranges::count(of.outputs, name, &sql::select_output::name) > 0;
+std::vector<const sql::record_row*> rows_of(const statement& of) {
+    std::vector<const sql::record_row*> out;
+    if (of.untyped) out.push_back(&(*of.untyped)->row());
+    for (const auto& [schema, plan] : of.typed) {
+        if (plan) out.push_back(&(*plan)->row());
+    }
+    return out;
 }
 
 result<void> refuse_state(const sql::select_statement& of) {
-    const auto refused = [](int at, std::string_view what) {
-        return refuse(at, fmt::format("{} is not supported in a transform, which handles one "
-                                      "record at a time; `weir sql` supports it",
-                                      what));
-    };
-    if (!of.group_by.empty()) return refused(of.group_by.front().at, "GROUP BY");
-    if (of.having) return refused(of.having->at, "HAVING");
-    if (!of.order_by.empty()) return refused(of.order_by.front().by.at, "ORDER BY");
-    if (of.limit) return refused(of.limit->at, "LIMIT");
-    if (of.offset) return refused(of.offset->at, "OFFSET");
-    if (of.is_distinct) return refused(of.at, "DISTINCT");
-    return {};
+    const auto clause = sql::clause_over_rows(of);
+    if (!clause) return {};
+    return refuse(clause->at, fmt::format("{} is not supported in a transform, which handles one "
+                                          "record at a time; `weir sql` supports it",
+                                          clause->name));
 }
 
 class sql_transform final : public data::stream_transform {
   public:
     explicit sql_transform(data::stream_definition definition)
-        : definition_(std::move(definition)) {}
+        : definition_(std::move(definition)) {
+        decoder_.set_input(definition_.input);
+    }
 
     result<void> add(sql::select_statement syntax) {
         if (auto stateless = refuse_state(syntax); !stateless) return stateless;
@@ -58,9 +60,9 @@ class sql_transform final : public data::stream_transform {
                           "the statement has no output topic: set to = \"...\", write INSERT INTO "
                           "\"...\" SELECT, or select a column AS _topic");
         }
-        data::stream_route route{.from = syntax.from.front().name,
+        data::stream_route route{.from = sql::topic_of(syntax)->name,
                                  .to = is_routed ? "" : syntax.into,
-                                 .at = syntax.from.front().at};
+                                 .at = sql::topic_of(syntax)->at};
         if (!plan) route.needs_types = {plan.error().at, plan.error().text};
         statements_.push_back({std::move(syntax), std::move(route), std::move(plan)});
         return {};
@@ -79,8 +81,12 @@ class sql_transform final : public data::stream_transform {
         const auto first = out.size();
         const plan_input input{decoded, decoder_, {.memory = memory, .now_us = now_us}, out};
         for (auto* each : readers_of(record.topic)) {
+            const auto own_first = out.size();
             auto done = run(*each, input);
             if (done) continue;
+            // Logs have blank lines. A statement that cannot read one skips it.
+            out.resize(own_first);
+            if (decoded.is_blank) continue;
             out.resize(first);
             return done;
         }
@@ -93,11 +99,25 @@ class sql_transform final : public data::stream_transform {
     }
 
     std::vector<data::stream_problem> missing_columns() const override {
+        auto out = missing_everywhere(&sql::record_row::missing);
+        for (auto& each : out)
+            each.reason += missing_hint;
+        return out;
+    }
+
+    std::vector<data::stream_problem> missing_members() const override {
+        return missing_everywhere(&sql::record_row::missing_members);
+    }
+
+    std::vector<data::stream_problem> take_warnings() override {
         std::vector<data::stream_problem> out;
         for (const auto& each : statements_) {
-            if (!each.untyped || definition_.missing_is_null) continue;
-            for (const auto& problem : (*each.untyped)->missing_columns())
-                out.push_back({problem.at, problem.text + missing_hint});
+            for (const auto* row : rows_of(each)) {
+                for (const auto& warning : row->warnings()) {
+                    if (warned_.insert(warning.text).second)
+                        out.push_back({warning.at, warning.text});
+                }
+            }
         }
         return out;
     }
@@ -110,15 +130,57 @@ class sql_transform final : public data::stream_transform {
     };
 
     plan_result bind(const sql::select_statement& syntax, const sql::schema_pointer& schema) const {
-        return statement_plan::bind(syntax, {schema, definition_.missing_is_null},
-                                    definition_.format);
+        return statement_plan::bind(
+            syntax, {schema, definition_.missing_is_null, definition_.input}, definition_.format);
     }
 
     plan_result& plan_for(statement& of, const sql::schema_pointer& schema) const {
         if (!schema) return of.untyped;
-        if (const auto known = of.typed.find(schema); known != of.typed.end()) return known->second;
-        if (of.typed.size() >= plans_max) of.typed.clear();
-        return of.typed.emplace(schema, bind(of.syntax, schema)).first->second;
+        auto known = of.typed.find(schema);
+        if (known == of.typed.end()) {
+            if (of.typed.size() >= plans_max) of.typed.clear();
+            known = of.typed.emplace(schema, bind(of.syntax, schema)).first;
+            if (const auto& plan = known->second; falls_back(of, plan, *schema))
+                (*of.untyped)
+                    ->row()
+                    .warn(plan.error().at,
+                          plan.error().text + "; the input is read without its types");
+        }
+        return falls_back(of, known->second, *schema) ? of.untyped : known->second;
+    }
+
+    // A statement that was written for the untyped output of a transform keeps working.
+    static bool falls_back(const statement& of, const plan_result& typed,
+                           const sql::row_schema& schema) {
+        return !typed && of.untyped && schema.is_of_transform();
+    }
+
+    // A tombstone has no types of its own.
+    plan_result& plan_for(statement& of, const sql::decoded_record& record) const {
+        if (record.row != nullptr && of.last_schema != record.schema)
+            of.last_schema = record.schema;
+        const bool borrows =
+            record.is_tombstone() && record.is_of_view && !base::is_glob(of.route.from);
+        return plan_for(of, borrows ? of.last_schema : record.schema);
+    }
+
+    // A name is missing only if the records of every schema lack it.
+    std::vector<data::stream_problem> missing_everywhere(
+        std::vector<sql::problem> (sql::record_row::*missing)() const) const {
+        std::vector<data::stream_problem> out;
+        if (definition_.missing_is_null) return out;
+        for (const auto& each : statements_) {
+            auto rows = rows_of(each);
+            std::erase_if(rows, [](const auto* row) { return !row->has_sample(); });
+            if (rows.empty()) continue;
+            for (const auto& problem : (rows.back()->*missing)()) {
+                const auto lacks = [&](const auto* row) {
+                    return std::ranges::count((row->*missing)(), problem.at, &sql::problem::at) > 0;
+                };
+                if (std::ranges::all_of(rows, lacks)) out.push_back({problem.at, problem.text});
+            }
+        }
+        return out;
     }
 
     const std::vector<statement*>& readers_of(std::string_view topic) {
@@ -141,7 +203,7 @@ class sql_transform final : public data::stream_transform {
     }
 
     applied run(statement& of, const plan_input& input) const {
-        auto& plan = plan_for(of, input.record.schema);
+        auto& plan = plan_for(of, input.record);
         if (!plan) return run_unbound(of, plan.error(), input);
         const auto first = input.out.size();
         if (auto done = (*plan)->apply(input); !done)
@@ -178,6 +240,7 @@ class sql_transform final : public data::stream_transform {
     data::stream_definition definition_;
     std::vector<statement> statements_;
     sql::value_decoder decoder_;
+    std::set<std::string> warned_;
     std::string topic_;  // of the last record
     std::vector<statement*> readers_;
     std::map<std::string, std::map<std::int32_t, last_delete>, std::less<>> deletes_;

@@ -1,6 +1,10 @@
 #include "transforms/streams/statement_plan.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "transforms/streams/output_headers.hpp"
 
 namespace weir::transforms::streams {
 namespace {
@@ -17,13 +21,18 @@ auto target_of(const topic_record& of) {
 topic_record inherited_from(const topic_record& input, data::arena& memory) {
     auto out = input;
     out.value.reset();
-    if (input.headers.empty()) return out;
-    const auto headers = memory.take_array<data::record_header>(input.headers.size());
-    const auto end = std::ranges::remove_copy(input.headers, headers.begin(), data::types_header,
-                                              &data::record_header::key)
-                         .out;
-    out.headers = {headers.begin(), end};
+    out.headers = without_types(input.headers, memory);
     return out;
+}
+
+// A back-fill reads rows again that the view may have in an older state. A flat record does not
+// say whether it is of a back-fill.
+bool may_replace_row(const sql::decoded_record& of) {
+    if (of.change != "r") return of.change == "u";
+    if (of.event == nullptr) return true;
+    const auto* source = sql::json_member(*of.event, "source");
+    const auto* marker = source == nullptr ? nullptr : sql::json_member(*source, "snapshot");
+    return marker != nullptr && marker->kind == WEIR_STRING && data::text(*marker) == "incremental";
 }
 
 // Whether the old row of a delete may hold defaults in place of unknown values. Debezium's
@@ -31,7 +40,8 @@ topic_record inherited_from(const topic_record& input, data::arena& memory) {
 bool may_hold_defaults(const sql::decoded_record& of) {
     if (of.change != "d") return false;
     if (of.event == nullptr) return !of.schema || !of.schema->text.empty();
-    const auto* version = sql::json_member(*sql::json_member(*of.event, "source"), "version");
+    const auto* source = sql::json_member(*of.event, "source");
+    const auto* version = source == nullptr ? nullptr : sql::json_member(*source, "version");
     return version != nullptr && version->kind == WEIR_STRING &&
            data::text(*version).find_first_not_of("0123456789.") != std::string_view::npos;
 }
@@ -57,17 +67,58 @@ result<std::unique_ptr<statement_plan>> statement_plan::bind(sql::select_stateme
     if (!columns) return std::unexpected(columns.error());
     std::unique_ptr<statement_plan> out(
         new statement_plan(std::move(*source), std::move(*columns)));
-    out->is_log_ = out->source_->row().uses("_op");
-    if (format == data::stream_format::rows) return out;
-    if (syntax.from.size() > 1)
-        return refuse(syntax.from[1].at,
-                      "format = \"debezium\" does not support unnest() or functions in FROM");
+    out->is_log_ = out->source_->row().uses("_op") || out->row().reads_old_row();
+    if (format == data::stream_format::rows) {
+        out->declare_types();
+        return out;
+    }
+    if (const auto at = out->source_->multiplies_at())
+        return refuse(*at, "format = \"debezium\" does not support unnest() or functions in FROM");
     if (out->projection_.has_raw_value())
         return refuse(syntax.at, "format = \"debezium\" does not support AS _value");
     auto events = event_format::bind(out->projection_.columns(), out->source_->row());
     if (!events) return std::unexpected(events.error());
     out->events_ = std::move(*events);
     return out;
+}
+
+void statement_plan::declare_types() {
+    copies_value_ = projection_.copies_value();
+    auto types = output_types(projection_.declared_columns(), row());
+    const auto header = [&](data::record_role role) {
+        types.role = role;
+        return data::write_types_headers(types).back();
+    };
+    if (!types.columns.empty()) result_types_ = header(data::record_role::result);
+    insert_types_ = header(data::record_role::insert);
+    upsert_types_ = header(data::record_role::upsert);
+    const bool has_star = std::ranges::any_of(projection_.columns(), &output_column::is_from_star);
+    for (const auto& each : has_star ? types.omitted : std::vector<std::string>())
+        row().warn(-1,
+                   fmt::format("the output lacks \"{}\" where an update left that large (TOAST) "
+                               "value unchanged; set REPLICA IDENTITY FULL on the table",
+                               each));
+    types = {};
+    removal_types_ = header(data::record_role::removal);
+}
+
+// The role tells the next transform whether the row may replace one that it has seen.
+void statement_plan::add_types(const plan_input& input, topic_record& into) const {
+    const auto& record = input.record;
+    auto& memory = input.in.memory;
+    if (copies_value_) {
+        for (const auto& [name, value] : record.record->headers) {
+            if (name == data::types_header && value)
+                into.headers = with_types(into.headers, *value, memory);
+        }
+        return;
+    }
+    const bool is_view = !record.change.empty() && !is_log_;
+    const auto& types = !is_view ? result_types_
+                        : projection_.key_part() != nullptr || may_replace_row(record)
+                            ? upsert_types_
+                            : insert_types_;
+    if (!types.empty()) into.headers = with_types(into.headers, types, memory);
 }
 
 result<void> statement_plan::apply(const plan_input& input) {
@@ -81,14 +132,30 @@ result<void> statement_plan::apply(const plan_input& input) {
     const bool removes = record.is_tombstone() || record.change == "d";
     const bool is_truncate = !removes && record.row == nullptr;
     if (events_ && (is_log_ || is_truncate)) return write_logged_event(input);
-    if (is_truncate && !is_log_) return {};
-    if (is_log_ || (!removes && record.change != "u")) return write_rows(input);
+    if (is_truncate && !is_log_) {
+        if (record.change == "t")
+            row().warn(-1,
+                       "the table was truncated, but its rows stay in the output; format = "
+                       "\"debezium\" passes a truncate on");
+        return {};
+    }
+    if (is_log_ || (!removes && record.change.empty())) return write_rows(input);
+    if (record.row != nullptr) targets_check_.take(record, input.decoder, input.in.memory);
+    return removes || may_replace_row(record) ? write_change(input) : write_rows(input);
+}
 
-    key_row_ = input.decoder.key_columns(*record.record, input.in.memory);
+result<void> statement_plan::write_change(const plan_input& input) {
+    const auto& record = input.record;
+    const bool removes = record.is_tombstone() || record.change == "d";
+    // A view keeps the key of its input, which may encode the columns differently than its rows.
+    const bool reads_key = !record.is_of_view || (removes && targets_check_.reads_members());
+    key_row_ = reads_key ? input.decoder.key_columns(*record.record, input.in.memory) : nullptr;
+    const bool is_trusted = !record.is_of_view && !may_hold_defaults(record);
     const auto first = input.out.size();
-    auto done =
-        find_former_rows(input, record.before != nullptr ? record.before : key_row_,
-                         may_hold_defaults(record) ? row_trust::none : row_trust::nulls_unknown);
+    auto done = find_former_rows(input, record.before != nullptr ? record.before : key_row_,
+                                 is_trusted ? row_trust::nulls_unknown : row_trust::none);
+    if (target_is_unknown_ && record.event != nullptr && record.change == "u")
+        targets_check_.note_unknown_old_target();
     if (done && !removes) done = write_rows(input);
     if (done && target_is_unknown_ && record.change == "d") {
         return refuse(-1,
@@ -109,7 +176,9 @@ result<void> statement_plan::write_rows(const plan_input& input) {
         if (auto set = projection_.set_details(row, input.in, made); !set) return set;
         if (input.in.memory.size_bytes() > result_bytes_max)
             return refuse(-1, "the results of one record need more than 1 GiB");
-        return events_ ? write_event(input, row, made) : projection_.set_value(row, input.in, made);
+        if (events_) return write_event(input, row, made);
+        add_types(input, made);
+        return projection_.set_value(row, input.in, made);
     };
     return source_->for_each(input.record, input.record.row, row_trust::complete, input.in,
                              std::ref(write));
@@ -155,7 +224,7 @@ result<void> statement_plan::write_logged_event(const plan_input& input) {
 
 // The select list over an old row. A bad old value must not hold up the change that mends it.
 json statement_plan::columns_of(const plan_input& input, const json* object) {
-    if (!source_->row().load(input.record, object, input.in.memory)) return data::make_null();
+    if (!source_->load(input.record, object, input.in.memory)) return data::make_null();
     return *projection_.object(source_->row().cells(), input.in, true);
 }
 
@@ -194,7 +263,10 @@ void statement_plan::retract(const plan_input& input, std::size_t first) {
             events_->write(*input.record.event, {.op = "d", .before = each.columns},
                            input.in.memory, out.emplace_back(each.record));
         }
-        if (each.record.key) out.push_back(each.record);
+        if (!each.record.key) continue;
+        auto& tombstone = out.emplace_back(each.record);
+        if (!events_ && (input.record.is_of_view || !input.record.change.empty()))
+            tombstone.headers = with_types(tombstone.headers, removal_types_, input.in.memory);
     }
     std::rotate(out.data() + first, out.data() + written, out.data() + out.size());
 }

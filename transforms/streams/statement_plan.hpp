@@ -4,6 +4,7 @@
 
 #include "connect/data/stream_transform.hpp"
 #include "transforms/streams/event_format.hpp"
+#include "transforms/streams/target_check.hpp"
 
 namespace weir::transforms::streams {
 
@@ -22,7 +23,7 @@ class statement_plan {
 
     // Results for the statement's own topic have an empty one.
     result<void> apply(const plan_input& input);
-    std::vector<sql::problem> missing_columns() const { return source_->row().missing(); }
+    sql::record_row& row() const { return source_->row(); }
 
   private:
     // Where an old row was written.
@@ -33,7 +34,12 @@ class statement_plan {
     };
 
     statement_plan(std::unique_ptr<sql::row_source> source, projection columns)
-        : source_(std::move(source)), projection_(std::move(columns)) {}
+        : source_(std::move(source)),
+          projection_(std::move(columns)),
+          targets_check_(projection_, source_->row()) {}
+    void declare_types();
+    void add_types(const plan_input& input, topic_record& into) const;
+    result<void> write_change(const plan_input& input);
     result<void> write_rows(const plan_input& input);
     result<void> write_event(const plan_input& input, row_cells row, topic_record& into);
     result<void> write_logged_event(const plan_input& input);
@@ -44,8 +50,15 @@ class statement_plan {
 
     std::unique_ptr<sql::row_source> source_;
     projection projection_;
+    target_check targets_check_;
     std::optional<event_format> events_;
-    bool is_log_ = false;  // it reads _op: each change is a row
+    bool is_log_ = false;  // it reads _op or _before: each change is a row
+    bool copies_value_ = false;
+    // The types header of a row, by its role; empty: none.
+    std::string result_types_;
+    std::string insert_types_;
+    std::string upsert_types_;
+    std::string removal_types_;
     // Of the record at hand.
     topic_record inherited_;
     const json* key_row_ = nullptr;

@@ -2,60 +2,11 @@
 
 #include <array>
 
+#include "connectors/postgres/types/oids.hpp"
+#include "connectors/postgres/types/sql_hints.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
-
-namespace oids {
-enum : oid {
-    boolean = 16,
-    bytea = 17,
-    single_char = 18,
-    name = 19,
-    int8 = 20,
-    int2 = 21,
-    int2vector = 22,
-    int4 = 23,
-    text = 25,
-    oid_type = 26,
-    oidvector = 30,
-    json = 114,
-    xml = 142,
-    point = 600,
-    lseg = 601,
-    path = 602,
-    box = 603,
-    polygon = 604,
-    line = 628,
-    cidr = 650,
-    float4 = 700,
-    float8 = 701,
-    circle = 718,
-    macaddr8 = 774,
-    money = 790,
-    macaddr = 829,
-    inet = 869,
-    bpchar = 1042,
-    varchar = 1043,
-    date = 1082,
-    time = 1083,
-    timestamp = 1114,
-    timestamptz = 1184,
-    interval = 1186,
-    timetz = 1266,
-    bit = 1560,
-    varbit = 1562,
-    numeric = 1700,
-    uuid = 2950,
-    tsvector = 3614,
-    jsonb = 3802,
-    int4range = 3904,
-    numrange = 3906,
-    tsrange = 3908,
-    tstzrange = 3910,
-    daterange = 3912,
-    int8range = 3926,
-};
-}  // namespace oids
 
 constexpr int domains_max = 32;  // a domain of a domain of ...
 
@@ -72,6 +23,15 @@ class codec_maker {
             of.type = known->base;
             known = find(of.type);
         }
+        auto made = of_base_type(of, known);
+        if (!made || made->is == form::array) return made;
+        const auto hints = column_hints(*made, of, known == nullptr ? "" : known->name);
+        if (!hints.parameters.empty()) made->schema = book_.variant(*made->schema, hints);
+        return made;
+    }
+
+  private:
+    std::optional<codec> of_base_type(const column_type& of, const type* known) const {
         if (auto made = built_in(of)) return made;
         if (known == nullptr) return unknown();
         if (known->category == 'A' && known->element != 0 && of.type != oids::int2vector &&
@@ -82,7 +42,6 @@ class codec_maker {
         return unknown();
     }
 
-  private:
     const type* find(oid id) const {
         const auto found = types_.find(id);
         return found == types_.end() ? nullptr : &found->second;
@@ -238,17 +197,15 @@ class codec_maker {
         }
     }
 
-    // The modifier has the precision in its upper half and the scale in 11 bits with a sign.
     codec numeric(std::int32_t modifier) const {
         if (options_.decimal == decimal_mode::as_double) return plain(form::real, WEIR_FLOAT64);
-        if (options_.decimal == decimal_mode::string) return plain(form::text, WEIR_STRING);
-        if (modifier < 4) return variable_decimal();
-        const auto bits = modifier - 4;
-        const int scale = ((bits & 0x7ff) ^ 1024) - 1024;
-        codec out{.is = form::decimal_fixed, .scale = scale};
+        if (options_.decimal == decimal_mode::string) return plain(form::decimal_text, WEIR_STRING);
+        const auto digits = numeric_digits_of(modifier);
+        if (!digits) return variable_decimal();
+        codec out{.is = form::decimal_fixed, .scale = digits->scale};
         out.schema =
-            decimal_schema({{"scale", std::to_string(scale)},
-                            {"connect.decimal.precision", std::to_string(bits >> 16 & 0xffff)}});
+            decimal_schema({{"scale", std::to_string(digits->scale)},
+                            {"connect.decimal.precision", std::to_string(digits->precision)}});
         return out;
     }
 
@@ -409,7 +366,7 @@ class codec_maker {
     }
 
     std::optional<codec> array(const column_type& of, oid element) const {
-        auto made = make({.type = element, .modifier = of.modifier});
+        auto made = make({.type = element, .modifier = of.modifier, .collation = of.collation});
         if (!made || made->is == form::array) return unknown();
         codec out{.is = form::array,
                   .dimensions = of.dimensions,

@@ -30,6 +30,7 @@ enum class form : std::uint8_t {
     real,
     decimal_fixed,
     decimal_variable,
+    decimal_text,
     money,
     money_real,
     money_text,
@@ -84,11 +85,16 @@ struct codec {
 struct column_type {
     oid type = 0;
     std::int32_t modifier = -1;
-    int dimensions = 1;  // of its arrays
+    int dimensions = 1;    // of its arrays
+    char collation = 'b';  // as in model/relation.hpp
 };
 // Nothing: the column is left out (of an unknown type, and the options say so).
 std::optional<codec> make_codec(const column_type& of, const type_map& types,
                                 const value_options& options, schema_book& book);
+// The parameters of a row's schema that tell SQL about unchanged TOAST values. `omitted` are the
+// names of the fields that the row lacks.
+std::vector<std::pair<std::string, std::string>> row_hints(const std::vector<std::string>& omitted,
+                                                           const value_options& options);
 // Text whatever the type is: for columns that are masked or hashed.
 codec text_codec(schema_book& book);
 

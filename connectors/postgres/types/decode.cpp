@@ -52,6 +52,8 @@ class decoding {
             case form::decimal_fixed:
             case form::decimal_variable:
                 return decimals(text);
+            case form::decimal_text:
+                return decimal_text(text);
             case form::money:
             case form::money_real:
             case form::money_text:
@@ -165,6 +167,13 @@ class decoding {
         fields[0] = sdk::integer_value(WEIR_INT32, read->scale, with_.schema->fields[0].schema);
         fields[1] = sdk::text_value(WEIR_BYTES, read->unscaled, with_.schema->fields[1].schema);
         return give_struct(fields);
+    }
+
+    // Debezium has its own words for what is no number.
+    failure decimal_text(std::string_view text) {
+        if (text == "NaN") return give_text("NAN");
+        if (text == "Infinity") return give_text("POSITIVE_INFINITY");
+        return give_text(text == "-Infinity" ? "NEGATIVE_INFINITY" : memory_.copy(text));
     }
 
     failure money(std::string_view text) {

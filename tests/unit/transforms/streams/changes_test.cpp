@@ -36,7 +36,7 @@ TEST(changes, remove_a_row_that_may_have_been_in_the_view) {
     EXPECT_THAT(as_rows(event('u', "30", "20")), IsEmpty());
     EXPECT_THAT(as_rows(event('d', "30", "")), IsEmpty());
     EXPECT_THAT(as_rows(event('c', "", "30")), IsEmpty());
-    EXPECT_THAT(as_rows(event('t', "", "")), IsEmpty());
+    EXPECT_THAT(as_rows(event('t', "", "")), ElementsAre(HasSubstr("? the table was truncated")));
     // 30 may be the column's default, filled in by Debezium.
     EXPECT_THAT(as_rows(R"({"before":{"id":1,"v":30},"op":"d","source":{"version":"3.Final"}})"),
                 ElementsAre(tombstone));
@@ -63,6 +63,54 @@ TEST(changes, follow_a_computed_key) {
                 ElementsAre("out 5 -", R"(out 6 {"id":1})"));
 }
 
+TEST(changes, warn_of_a_key_that_they_cannot_follow) {
+    const auto* sql = "SELECT id, v AS _key FROM t";
+    const auto warns = [](const char* text) {
+        return ElementsAre(R"(out 2 {"id":1})", HasSubstr(text));
+    };
+    EXPECT_THAT(as_rows(event('u', "", "2"), sql), warns("REPLICA IDENTITY FULL"));
+    EXPECT_THAT(as_rows(R"({"id":1,"v":2,"__op":"r"})", sql), warns("flat records"));
+    const auto insert = event('c', "", "2");
+    const data::topic_record record{.partition = 1, .key = key, .value = insert};
+    EXPECT_THAT(transformed({sql}, {record}), warns("late tombstone"));
+    EXPECT_THAT(transformed({"SELECT v, id AS _key FROM t"}, {record}),
+                ElementsAre(R"(out 1 {"v":2})"));
+    EXPECT_THAT(transformed({"INSERT INTO mid SELECT * FROM t; SELECT id, v AS _key FROM mid"},
+                            {{.key = key, .value = insert}}),
+                warns("of a view have no old row"));
+}
+
+TEST(changes, remove_a_row_that_a_back_fill_finds_changed) {
+    EXPECT_THAT(
+        as_rows(R"({"after":{"id":1,"v":30},"op":"r","source":{"snapshot":"incremental"}})"),
+        ElementsAre(tombstone));
+    EXPECT_THAT(as_rows(R"({"id":1,"v":30,"__op":"r"})"), ElementsAre(tombstone));
+    EXPECT_THAT(as_rows(event('r', "", "30")), IsEmpty());
+}
+
+TEST(changes, pass_through_a_chain_of_views) {
+    for (const std::string first : {"id, v", "*"}) {
+        const auto sql = "INSERT INTO mid SELECT " + first +
+                         " FROM t WHERE v < 100; "
+                         "SELECT id, v FROM mid WHERE v < 10";
+        EXPECT_THAT(as_rows(event('c', "", "2"), sql.c_str()), ElementsAre(written(row("2"))));
+        EXPECT_THAT(as_rows(event('c', "", "20"), sql.c_str()), IsEmpty());
+        EXPECT_THAT(as_rows(event('u', "2", "20"), sql.c_str()), ElementsAre(tombstone));
+        EXPECT_THAT(as_rows(event('u', "2", "200"), sql.c_str()), ElementsAre(tombstone));
+        EXPECT_THAT(as_rows(event('d', "2", ""), sql.c_str()), ElementsAre(tombstone));
+    }
+}
+
+TEST(changes, have_their_old_row_and_source_as_columns) {
+    const auto* sql = "SELECT _before.v AS was, _source FROM t WHERE _before.v <> v";
+    EXPECT_THAT(as_rows(event('u', "1", "2"), sql),
+                ElementsAre(written(R"({"was":1,"_source":{}})")));
+    EXPECT_THAT(as_rows(event('u', "2", "2"), sql), IsEmpty());
+    EXPECT_THAT(as_rows(event('u', "", "2"), sql), ElementsAre(HasSubstr("? _before is null")));
+    EXPECT_THAT(over("SELECT _source.a FROM t", R"({"_source":{"a":1}})"),
+                ElementsAre(R"(out - {"a":1})"));
+}
+
 TEST(changes, enter_and_leave_the_view_as_events) {
     EXPECT_THAT(as_events(event('u', "1", "2")), ElementsAre(written(event('u', "1", "2"))));
     EXPECT_THAT(as_events(event('u', "", "2")), ElementsAre(written(event('u', "", "2"))));
@@ -76,8 +124,9 @@ TEST(changes, enter_and_leave_the_view_as_events) {
 }
 
 TEST(changes, have_the_types_of_their_header) {
-    const auto types = data::write_types_header(
-        {{"id", {data::encoding::int32}}, {"v", {data::encoding::decimal, 2}}});
+    const auto types = data::write_types_headers(
+                           {{{"id", {data::encoding::int32}}, {"v", {data::encoding::decimal, 2}}}})
+                           .front();
     const data::record_header headers[] = {{data::types_header, types}};
     const auto typed = [&](const data::stream_definition& definition, const std::string& value) {
         return transformed(definition, {{.value = value, .headers = headers}});

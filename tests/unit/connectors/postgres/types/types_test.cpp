@@ -53,7 +53,9 @@ TEST_F(types, reads_decimals_in_each_mode) {
     constexpr std::int32_t five_minus_two = (5 << 16) + (-2 & 0x7ff) + 4;
     EXPECT_EQ(read(numeric, "12300", five_minus_two), R"("ew==")");
     options_.decimal = decimal_mode::string;
-    EXPECT_EQ(read(numeric, "NaN"), R"("NaN")");
+    EXPECT_EQ(read(numeric, "NaN"), R"("NAN")");
+    EXPECT_EQ(read(numeric, "Infinity"), R"("POSITIVE_INFINITY")");
+    EXPECT_EQ(read(numeric, "-Infinity"), R"("NEGATIVE_INFINITY")");
     EXPECT_EQ(read(numeric, "12.50", ten_two), R"("12.50")");
     options_.decimal = decimal_mode::as_double;
     EXPECT_EQ(read(numeric, "12.50", ten_two), "12.5");

@@ -1,0 +1,26 @@
+// toast_placeholder: recognises what a change has in place of an unchanged TOAST value, in every
+// form that Debezium gives it. Pure.
+#pragma once
+
+#include <array>
+#include <string>
+
+#include "transforms/sql/json_value.hpp"
+
+namespace weir::transforms::sql {
+
+class toast_placeholder {
+  public:
+    // Empty: Debezium's.
+    explicit toast_placeholder(std::string_view text = {});
+
+    std::string_view text() const { return forms_.front(); }
+    bool matches(const json& value) const;
+
+  private:
+    bool is_character_codes(const json& array) const;
+
+    std::array<std::string, 5> forms_;  // as text, as the encodings of a bytea, as an hstore
+};
+
+}  // namespace weir::transforms::sql
