@@ -7,6 +7,7 @@
 #include "base/text/nearest_name.hpp"
 #include "base/text/numbers.hpp"
 #include "transforms/sql/resolution.hpp"
+#include "transforms/sql/stack_room.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -55,6 +56,7 @@ std::optional<result<expression>> binder::replaced(const node&) {
 }
 
 result<expression> binder::bind(const node& of) {
+    if (stack_room_bytes() == 0) return refuse(of.at, too_deep);
     if (is_binding_) return bind_node(of);
     constexpr double growth_max = 20;
     constexpr double always_allowed = 10'000;
@@ -116,10 +118,8 @@ result<expression> binder::bind_node(const node& of) {
         case node_kind::array_select:
         case node_kind::exists:
             return names_.bind_subquery(of, of.at);
-        case node_kind::field: {
-            auto value = bind(of.arguments.front());
-            return value ? bind_member(std::move(*value), of.text, of.at) : value;
-        }
+        case node_kind::field:
+            return bind_field(of);
         case node_kind::subscript:
         case node_kind::slice:
             return bind_subscript(of);
@@ -193,6 +193,21 @@ result<expression> binder::bind_member(expression of, const std::string& name, i
             at, fmt::format("a value of type {} has no field \"{}\"", name_of(of.type), name));
     if (name == "*") return of;
     return bind_call_of("(member)", at, list_of(std::move(of), text_constant(name, at)));
+}
+
+// Of a whole row, (e).key is the column e.key and has its type.
+result<expression> binder::bind_field(const node& of) {
+    const auto& object = of.arguments.front();
+    if (object.kind == node_kind::column && object.names.back() != "*") {
+        const auto found = names_.find(object.names, object.at);
+        if (found && found->value && found->value->is_row) {
+            auto column = object;
+            column.names.push_back(of.text);
+            return bind(column);
+        }
+    }
+    auto value = bind(object);
+    return value ? bind_member(std::move(*value), of.text, of.at) : value;
 }
 
 result<expression> binder::bind_subscript(const node& of) {

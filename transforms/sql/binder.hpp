@@ -68,6 +68,7 @@ class binder {
     result<expression> bind_try_cast(expression of, const written_type& into, bool is_test);
     result<expression> bind_input_test(const syntax_node& of);
     result<expression> bind_collate(const syntax_node& of);
+    result<expression> bind_field(const syntax_node& of);
     result<expression> bind_subscript(const syntax_node& of);
     result<expressions> bind_all(std::span<const syntax_node> of);
     result<expression> with_common_type(expression_kind kind, int at, expressions of,

@@ -253,6 +253,9 @@ result<expression> binder::bind_call_of(std::string_view name, int at, expressio
     if (!found)
         return refuse_types({at, found.error() + (is_operator ? "" : suggestion_for(name))},
                             results > 0);
+    if (found->of->mixes_types && found->result == text_type &&
+        std::ranges::any_of(arguments, &expression::is_certain_row))
+        return refuse(at, fmt::format("{} does not take a whole row; use to_jsonb() first", name));
     expression out;
     out.kind = expression_kind::call;
     out.type = found->result;

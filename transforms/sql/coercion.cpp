@@ -98,7 +98,9 @@ result<expression> binder::coerce(expression of, type to, cast_context context) 
     const auto value = program(made).run({}, {.memory = memory_});
     if (!value) return refuse(made.at, value.error());
     if (reads_clock(made, *value, memory_)) return made;
-    return constant_expression(to, made.at, *value);
+    auto out = constant_expression(to, made.at, *value);
+    names_.complete_constant(out);
+    return out;
 }
 
 result<expression> binder::bind_cast(const syntax_node& of) {

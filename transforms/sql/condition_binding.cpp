@@ -14,6 +14,10 @@ bool is_quoted_literal(const expression& of) {
     return of.type == unknown_type && !of.constant.is_null;
 }
 
+bool is_float(type of) {
+    return of == type{type_id::float4} || of == type{type_id::float8};
+}
+
 }  // namespace
 
 result<expression> binder::bind_logic(const syntax_node& of) {
@@ -43,6 +47,8 @@ result<expression> binder::bind_truth(const syntax_node& of) {
                                                          fmt::format("argument of IS {}", of.text))
                                                : bind(of.arguments.front());
     if (!value) return value;
+    if (value->is_certain_row())
+        return refuse(of.at, "IS NULL is not supported for a whole row; test one of its columns");
     if (of.kind == node_kind::negated) return negation(std::move(*value), of.at);
     if (of.text == "FALSE") value = negation(std::move(*value), of.at);
     const bool is_null = of.kind == node_kind::is_null || of.text == "UNKNOWN";
@@ -82,6 +88,7 @@ result<expression> binder::bind_between(const syntax_node& of) {
 result<expression> binder::bind_in_list(const syntax_node& of) {
     auto arguments = bind_all(of.arguments);
     if (!arguments) return std::unexpected(arguments.error());
+    if (arguments->size() == 2) return bind_call_of(of.text, of.at, std::move(*arguments), true);
     names_.note_call("=", *arguments);
     const auto types = types_of(*arguments);
     auto common = common_type(types);
@@ -92,12 +99,17 @@ result<expression> binder::bind_in_list(const syntax_node& of) {
             common_type(open_types_of(*arguments)).has_value());
     if (common->is_dynamic() && std::ranges::any_of(*arguments, is_quoted_literal))
         common = text_type;
-    const type both[] = {*common, *common};
+    // As in Postgres, only the items get the common type. A number is compared as it is.
+    const bool is_number = category_of(types.front()) == type_category::number;
+    const type both[] = {is_number ? types.front() : *common, *common};
     auto equal = resolve_call("=", both, true);
     if (!equal) return refuse(of.at, equal.error());
     for (std::size_t index = 0; index < arguments->size(); ++index) {
-        auto fitting = coerce(std::move((*arguments)[index]), equal->arguments.front(),
-                              cast_context::implicit);
+        const std::size_t side = index == 0 ? 0 : 1;
+        result<expression> fitting = std::move((*arguments)[index]);
+        if (is_number) fitting = coerce(std::move(*fitting), both[side], cast_context::implicit);
+        if (fitting)
+            fitting = coerce(std::move(*fitting), equal->arguments[side], cast_context::implicit);
         if (!fitting) return refuse_types(fitting.error(), is_open);
         (*arguments)[index] = std::move(*fitting);
     }
@@ -157,13 +169,15 @@ result<expression> binder::bind_equality(const syntax_node& of) {
     expressions sides;
     const bool is_null_if = of.kind == node_kind::null_if;
     if (is_null_if) {
-        auto first = arguments->front();
-        if (first.type == unknown_type) {
-            auto text = coerce(std::move(first), text_type, cast_context::implicit);
-            if (!text) return text;
-            first = std::move(*text);
-        }
-        sides.push_back(std::move(first));
+        // The result is the first argument as Postgres's = takes it.
+        auto is = arguments->front().type;
+        if (is == unknown_type) is = found->arguments.front();
+        if (category_of(is) == type_category::number && !is_float(is) &&
+            is_float(found->arguments.front()))
+            is = found->arguments.front();
+        auto first = coerce(arguments->front(), is, cast_context::implicit);
+        if (!first) return refuse_types(first.error(), is_open);
+        sides.push_back(std::move(*first));
     }
     for (std::size_t index = 0; index < arguments->size(); ++index) {
         auto side =

@@ -56,6 +56,8 @@ struct expression {
 
     bool has_open_type() const { return is_type_guessed || type.id == type_id::dynamic; }
     bool is_constant() const { return kind == expression_kind::constant; }
+    // A dynamic one may turn out to be a member that has the name of its table.
+    bool is_certain_row() const { return is_row && !type.is_dynamic(); }
     // A constant text that is not null.
     bool is_literal_text() const {
         return is_constant() && !constant.is_null && (type == unknown_type || type == text_type);

@@ -117,11 +117,13 @@ table_column from_scope::computed_column(const expression& value) {
     return {.value = std::move(out), .owner = &steps, .level = steps.last_level()};
 }
 
-result<std::vector<table_column>> from_scope::record_columns(int at) {
+result<std::vector<table_column>> from_scope::record_columns(int at, bool needs_all) {
     std::vector<table_column> out;
     if (const auto& schema = state.row.schema()) {
         for (const auto& each : schema->columns)
             out.push_back({.name = each.name, .is_from_star = true});
+        for (std::size_t index = 0; needs_all && index < schema->omitted.size(); ++index)
+            out.push_back({.name = schema->omitted[index]});
     } else {
         out.push_back({.kind = column_kind::members, .name = std::string(all_columns)});
     }
@@ -139,7 +141,7 @@ result<expression> from_scope::whole_row(const from_table& table, int at) {
     if (table.kind == table_kind::value || is_scalar) return *use(table.columns.front()).value;
     std::vector<table_column> columns;
     for (const auto& each : table.columns) {
-        auto more = each.kind == column_kind::record ? record_columns(at) : std::vector{each};
+        auto more = each.kind == column_kind::record ? record_columns(at, true) : std::vector{each};
         if (!more) return std::unexpected(more.error());
         columns.insert(columns.end(), more->begin(), more->end());
         if (auto fits = state.grow(more->size(), at); !fits) return std::unexpected(fits.error());
@@ -202,8 +204,12 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
     const auto& name = names.front();
     if (name == "*") return refuse(at, "* is allowed only as an item of the select list");
     if (const auto* known = reference_of(name)) {
-        auto out = use(known->column);
-        out.names_used = 2;
+        const auto& fields = known->fields;
+        const auto field = names.size() > 2 && fields.size() > 1
+                               ? std::ranges::find(fields, names[2], &table_column::name)
+                               : fields.end();
+        auto out = use(field == fields.end() ? known->column : *field);
+        out.names_used = field == fields.end() ? 2 : 3;
         return out;
     }
     const auto* table = table_named(name);
@@ -314,10 +320,10 @@ from_scope::lookup from_scope::find_open(tables_view tables, names_view names, i
     if (sees_record && (objects == 0 || name.starts_with('_'))) {
         auto found = find_in_record(names, at);
         // With a schema, the caller's error also suggests the names of the other tables.
-        const bool is_final =
+        const bool is_decided =
             found ? objects == 0 || state.row.member_name(found->value->index).empty()
                   : !state.row.schema() || name.starts_with('_');
-        if (is_final) return found;
+        if (is_decided) return found;
     }
     if (objects == 0) return std::nullopt;
     auto object = merged.columns.size() == 1 ? use(merged.columns.front())

@@ -86,6 +86,7 @@ class from_scope final : public scope {
     result<found_column> find_row(std::span<const std::string> names, int at) override;
     result<expression> bind_subquery(const syntax_node& of, int at) override;
     void note_call(std::string_view name, std::span<const expression> arguments) override;
+    void complete_constant(expression& of) override { state.row.complete_constant(of); }
 
     result<void> add_table(from_table table, int at);
     // The columns of * or table.*; nothing if `of` is something else.
@@ -95,8 +96,9 @@ class from_scope final : public scope {
     syntax_node reference_to(table_column column, int at, std::vector<table_column> fields = {});
     // A column that is computed at most once for each row of the loops so far.
     table_column computed_column(const expression& value);
-    // What a column of kind `record` stands for.
-    result<std::vector<table_column>> record_columns(int at);
+    // What a column of kind `record` stands for. `needs_all` adds the unchanged values that the
+    // source has omitted, so that reading them fails.
+    result<std::vector<table_column>> record_columns(int at, bool needs_all = false);
     result<expression> whole_row(const from_table& table, int at);
 
     statement_state& state;

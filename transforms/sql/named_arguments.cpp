@@ -68,6 +68,7 @@ result<parameter_list> matched_parameters(const function& of, const syntax_node&
 bool accepts_types(std::string_view name, const parameter_list& parameters,
                    std::span<const expression> arguments) {
     std::vector<type> types;
+    types.reserve(parameters.size());
     for (const auto& each : parameters)
         types.push_back(each.argument ? arguments[*each.argument].type : unknown_type);
     return resolve_call(name, types, false).has_value();

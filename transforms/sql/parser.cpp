@@ -28,6 +28,12 @@ int byte_of(const std::string& text, int character) {
     return static_cast<int>(byte_of_character(text, static_cast<std::size_t>(character - 1)));
 }
 
+std::unexpected<problem> refuse_text(const std::string& text, const PgQueryError& error) {
+    // The grammar's own stack has a fixed limit.
+    const bool is_deep = std::string_view(error.message).starts_with("memory exhausted");
+    return refuse(byte_of(text, error.cursorpos), is_deep ? too_deep : error.message);
+}
+
 std::uint32_t take_varint(std::string_view& rest) {
     std::uint64_t out = 0;
     for (unsigned shift = 0; !rest.empty() && shift < 64; shift += 7) {
@@ -71,8 +77,7 @@ void add_token(std::string_view message, std::string_view text, std::vector<toke
 result<std::vector<token>> tokens_of(const std::string& text) {
     constexpr std::uint32_t token_field = 2;
     const library_result<pg_query_scan, pg_query_free_scan_result> scanned(text);
-    if (const auto* error = scanned.of.error)
-        return refuse(byte_of(text, error->cursorpos), error->message);
+    if (scanned.of.error != nullptr) return refuse_text(text, *scanned.of.error);
     std::vector<token> out;
     for (std::string_view rest(scanned.of.pbuf.data, scanned.of.pbuf.len); !rest.empty();) {
         const auto field = take_varint(rest) >> 3;
@@ -109,8 +114,7 @@ result<std::vector<select_statement>> parse(const std::string& text) {
     auto rewritten = text;
     const auto try_casts = replace_try_casts(*tokens, rewritten);
     const library_result<pg_query_parse, pg_query_free_parse_result> parsed(rewritten);
-    if (const auto* error = parsed.of.error)
-        return refuse(byte_of(text, error->cursorpos), error->message);
+    if (parsed.of.error != nullptr) return refuse_text(text, *parsed.of.error);
     const auto parts = parse_in_parts(parsed.of.parse_tree);
     return read_statements({text, *tokens, try_casts, parts});
 }

@@ -16,6 +16,8 @@ struct problem {
 template <class T>
 using result = std::expected<T, problem>;
 
+inline constexpr const char* too_deep = "the expression is nested too deep";
+
 inline std::unexpected<problem> refuse(int at, std::string text) {
     return std::unexpected(problem{.at = at, .text = std::move(text)});
 }

@@ -21,6 +21,19 @@ bool has_aggregate(const syntax_node& of) {
     return is_aggregate_call(of) || std::ranges::any_of(of.arguments, has_aggregate);
 }
 
+// Bit 0: it reads a column of its own select; bit 1: one of a select around it.
+unsigned levels_read(const syntax_node& of, scope& names) {
+    if (of.select) return 1;
+    if (of.kind == node_kind::column) {
+        const auto found = names.find(of.names, of.at);
+        return found && found->is_outer ? 2 : 1;
+    }
+    unsigned out = 0;
+    for (const auto& each : of.arguments)
+        out |= levels_read(each, names);
+    return out;
+}
+
 // Of two names, such as t.a.b and a.b.
 bool is_same_column(const expression& left, const expression& right) {
     if (left.is_literal_text() && right.is_literal_text())
@@ -130,6 +143,9 @@ class result_rows::group_binder final : public binder {
                 of.at, fmt::format("{} takes {} argument{}", name, wanted, wanted == 1 ? "" : "s"));
         if (!of.is_star && of.arguments.back().kind == node_kind::named_argument)
             return refuse(of.at, fmt::format("{} does not take named arguments", name));
+        // In Postgres, such an aggregate belongs to the outer select.
+        if (levels_read(of, scope_) == 2)
+            return refuse(of.at, "an aggregate in a subquery must read a column of that subquery");
         auto arguments = inner_.bind_arguments(name, of);
         if (!arguments) return std::unexpected(arguments.error());
         if (!of.is_star) scope_.note_call(name, std::span(*arguments).first(1));
@@ -142,7 +158,7 @@ class result_rows::group_binder final : public binder {
         bound_aggregate made{.call = std::move(*call)};
         for (auto& each : *arguments) {
             const auto is = made.arguments.empty() ? made.call.argument : *made.call.second;
-            const auto fitting = converted(std::move(each), is, made.call);
+            auto fitting = converted(std::move(each), is, made.call);
             if (!fitting) return fitting;
             made.arguments.emplace_back(*fitting);
         }

@@ -36,6 +36,8 @@ class scope {
     }
     // Sees the arguments of each function, operator and sort before they are converted.
     virtual void note_call(std::string_view, std::span<const expression>) {}
+    // Sees each quoted literal once it has its type.
+    virtual void complete_constant(expression&) {}
 };
 
 }  // namespace weir::transforms::sql

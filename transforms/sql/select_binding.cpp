@@ -7,6 +7,7 @@
 
 #include "transforms/sql/binder.hpp"
 #include "transforms/sql/set_function.hpp"
+#include "transforms/sql/stack_room.hpp"
 #include "transforms/sql/subquery.hpp"
 
 namespace weir::transforms::sql {
@@ -271,6 +272,7 @@ result<void> bind_origin(from_scope& names, const select_origin& origin) {
 }
 
 result<void> bind_from(from_scope& names, select_statement& select) {
+    if (stack_room_bytes() == 0) return refuse(select.at, too_deep);
     for (const auto& each : select.from) {
         if (auto bound = bind_origin(names, each); !bound) return bound;
     }

@@ -135,6 +135,7 @@ result<syntax_node> selected_set(from_scope& names, from_table table, const synt
     if (!value) return std::unexpected(value.error());
     column.name = call.names.back();
     column.value = std::move(*value);
+    column.value.is_row = table.columns.size() > 1;
     return names.reference_to(std::move(column), call.at, std::move(table.columns));
 }
 

@@ -1,14 +1,18 @@
 #include "transforms/sql/tokens.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text/ascii.hpp"
+#include "transforms/sql/stack_room.hpp"
 
 namespace weir::transforms::sql {
 namespace {
 
 // The estimate counts up to five tokens for a level, and tree_reader allows 500 levels.
-constexpr int estimated_depth_max = 2500;
+constexpr std::size_t estimated_depth_max = 2500;
+// Of stack, for a level in libpg_query. This is about twice what it needs.
+constexpr std::size_t level_bytes = 256;
 
 // After a dot or AS, every keyword is a name.
 bool is_label(std::span<const token> tokens, std::size_t index) {
@@ -81,6 +85,7 @@ bool token::is(std::string_view word) const {
 }
 
 result<void> check_nesting(std::span<const token> tokens) {
+    const auto depth_max = std::min(estimated_depth_max, stack_room_bytes() / level_bytes);
     for (std::size_t index = 0; index < tokens.size(); ++index) {
         const auto& first = tokens[index];
         depth_estimate estimate;
@@ -91,8 +96,7 @@ result<void> check_nesting(std::span<const token> tokens) {
                                                                   : each.kind != token_kind::sign;
             estimate.add(each, *previous, is_name);
         }
-        if (estimate.finish() > estimated_depth_max)
-            return refuse(first.at, "the expression is nested too deep");
+        if (std::cmp_greater(estimate.finish(), depth_max)) return refuse(first.at, too_deep);
     }
     return {};
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/text/ascii.hpp"
+#include "transforms/sql/stack_room.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -57,8 +58,11 @@ std::span<const token> tree_reader::tokens_from(int at) const {
 
 bool tree_reader::reaches(int levels) {
     deepest_ = std::max(deepest_, depth_ + levels);
-    if (depth_ + levels <= depth_max) return true;
-    refused(begin_, "the expression is nested too deep");
+    // These levels are read without recursion, but later walks of the tree recurse.
+    constexpr std::size_t level_bytes = 1024;
+    const bool has_room = stack_room_bytes() > static_cast<std::size_t>(levels) * level_bytes;
+    if (depth_ + levels <= depth_max && has_room) return true;
+    refused(begin_, too_deep);
     return false;
 }
 

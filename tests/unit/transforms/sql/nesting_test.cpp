@@ -72,9 +72,22 @@ TEST(deep_chains, are_refused_before_anything_recurses) {
         {"CASE WHEN a THEN 1 ELSE ", "a", " END"},
     };
     for (const auto& each : shapes) {
-        EXPECT_EQ(selected_on_small_stack("SELECT " + each.text(3000)),
+        EXPECT_EQ(selected_on_small_stack("SELECT " + each.text(2600)),
                   "[SEL] the expression is nested too deep")
             << each.text(1);
+    }
+    const chain_shape parentheses = {"(", "a", ")"};
+    EXPECT_THAT(selected_on_small_stack("SELECT " + parentheses.text(20'000)),
+                HasSubstr("too deep"));
+}
+
+TEST(chains_within_the_limit, are_evaluated_or_refused_on_a_small_stack) {
+    const chain_shape shapes[] = {{"", "a", "+0"}, {"abs(", "a", ")"}, {"(SELECT ", "a", ")"}};
+    for (const auto& each : shapes) {
+        for (const int links : {20, 80, 490, 700}) {
+            EXPECT_THAT(selected_on_small_stack("SELECT " + each.text(links) + " FROM t"),
+                        testing::AnyOf("1", HasSubstr("too deep")));
+        }
     }
 }
 

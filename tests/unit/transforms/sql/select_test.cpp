@@ -60,8 +60,12 @@ TEST(whole_row, has_the_types_of_the_columns) {
         "payload": {"id": 7, "value": "v", "day": 1}})"};
     check_cases(R"x(
         SELECT to_jsonb(u) - 'value' FROM t u ==> {"id": 7, "day": "1970-01-02"};
+        SELECT u ->> 'days' FROM t u ==> [->>] field "days" does not exist;
+        SELECT (u).day + 1 FROM t u ==> 1970-01-03;
+        SELECT u IS NOT NULL FROM t u ==> [IS ] IS NULL is not supported for a whole row;
+        SELECT concat(u) FROM t u ==> [con] concat does not take a whole row;
         SELECT t ->> 'day' FROM t ==> 1970-01-02;
-        SELECT (u).days FROM t u ==> [u).] field "days" does not exist; did you mean "day"?;
+        SELECT (u).days FROM t u ==> [u).] column "days" does not exist in "u"; did you mean "day"?;
         WITH a AS (SELECT * FROM t) SELECT day + 1, _offset FROM a ==> 1970-01-03 0;
         WITH a AS (SELECT *, id * 2 AS id FROM t) SELECT * FROM a ==> 14 v 1970-01-02;
         WITH a AS (SELECT *, 1 AS total FROM t) SELECT totl FROM a
@@ -96,7 +100,7 @@ TEST(try_cast, is_null_where_the_cast_fails) {
         )x");
 }
 
-TEST(subqueries_in_from, name_values) {
+TEST(subqueries_in_from, give_names_to_values) {
     check_cases(R"x(
         WITH a AS (SELECT id + 1 AS n FROM t), b(m) AS (SELECT n * n FROM a) SELECT * FROM b ==> 64;
         WITH t AS (SELECT id + 1 AS id FROM t) SELECT id FROM t ==> 8;
@@ -163,11 +167,12 @@ TEST(functions_in_from, have_the_columns_of_postgres) {
         )x");
 }
 
-TEST(functions_in_the_select_list, advance_together) {
+TEST(functions_in_the_select_list, advance_side_by_side) {
     check_cases(R"x(
         SELECT jsonb_object_keys(labels), generate_series(1, 2) FROM t ==> a 1, c 2, bb -;
         SELECT (jsonb_each_text(labels)).* FROM t ==> a x, c -, bb 2;
-        SELECT (jsonb_each(labels)).key FROM t ==> a, c, bb;
+        SELECT (jsonb_each(labels)).key, (jsonb_each(labels)).value FROM t
+            ==> a "x", c null, bb 2;
         SELECT jsonb_object_keys(jsonb_array_elements(items)) FROM t ==> n, sku, n, sku, tags;
         SELECT (regexp_matches(line, '\w+', 'g'))[1] FROM t ==> GET, 200;
         SELECT unnest(tags), count(*) FROM t GROUP BY unnest(tags) ORDER BY unnest ==> a 1, b 2;
@@ -186,7 +191,8 @@ TEST(subqueries_in_expressions, run_for_each_row) {
             ==> b 2, a 1, b 2;
         SELECT x FROM t, unnest(tags) x WHERE EXISTS (SELECT FROM unnest(items) i WHERE i.sku = x
             AND i.n = 2) ==> a;
-        SELECT EXISTS (SELECT 1 / 0 FROM unnest(ARRAY['1', 'x']) v WHERE v::int > 0) FROM t ==> true;
+        SELECT EXISTS (SELECT 1 / 0 FROM unnest(ARRAY['1', 'x']) v WHERE v::int > 0) FROM t
+            ==> true;
         SELECT 'a' IN (SELECT unnest(tags)), 1 NOT IN (SELECT NULL::int), 9 > ALL (SELECT id) FROM t
             ==> true - true;
         SELECT (SELECT jsonb_object_agg(upper(key), value) FROM jsonb_each(labels) WHERE key < 'c'),
@@ -196,6 +202,7 @@ TEST(subqueries_in_expressions, run_for_each_row) {
         SELECT CASE WHEN kind = 'i' THEN ARRAY(SELECT unnest(id)) END FROM t ==> -;
         SELECT sum((SELECT count(*) FROM unnest(tags))) FROM t ==> 3;
         SELECT (SELECT unnest(tags)) FROM t ==> ! more than one row returned by a subquery;
+        SELECT (SELECT max(id)) FROM t ==> [max] an aggregate in a subquery must read a column;
         SELECT (SELECT 1, 2) FROM t ==> [(SE] subquery must return only one column;
         )x");
 }
@@ -244,6 +251,15 @@ TEST(subscripts_of_jsonb, are_keys_or_indexes) {
             ==> 8 3 7;
         SELECT ('5'::jsonb)[0], ('[7]'::jsonb)['a'], ('[7]'::jsonb)[NULL] FROM t ==> - - -;
         SELECT ('[7]'::jsonb)[1.0] FROM t ==> [1.0] subscript type numeric is not supported;
+        )x");
+}
+
+TEST(comparisons_in_lists, convert_numbers_like_the_operator) {
+    check_cases(R"x(
+        SELECT 0.1::real IN (0.1), 0.1 IN (0.1::real, 0.1::real), 0.1::real IN (0.1, 2) FROM t
+            ==> false false true;
+        SELECT nullif(9007199254740993, 1.1::float8), nullif(0.1::real, 2::float8) FROM t
+            ==> 9.007199254740992e+15 0.1;
         )x");
 }
 
