@@ -15,6 +15,7 @@ weir_connector(postgres
   source/snapshot/chunk_reader.cpp source/snapshot/copy_text.cpp source/snapshot/progress.cpp
   source/snapshot/reader.cpp source/snapshot/row_order.cpp source/snapshot/snapshot.cpp
   source/snapshot/window.cpp source/stream/assembler.cpp source/stream/spill_disk.cpp
+  source/events/encoding_repair.cpp source/stream/key_collisions.cpp
   source/stream/transaction_log.cpp types/codec.cpp types/decode.cpp types/initial.cpp
   types/placeholder.cpp types/schema_book.cpp types/shape_values.cpp types/text_bytes.cpp
   types/text_decimal.cpp types/text_nested.cpp types/text_time.cpp
@@ -29,6 +30,10 @@ weir_connector(postgres
   source/rules/name_pattern.cpp source/slot/statements.cpp source/slot/verdict.cpp
   source/snapshot/chunk_query.cpp source/snapshot/key_order.cpp source/snapshot/mode.cpp
   source/snapshot/plan.cpp source/snapshot/table_probe.cpp
+  types/sql_hints.cpp
+  source/source_tables.cpp source/publication/column_memory.cpp
+  source/publication/name_findings.cpp source/publication/server_findings.cpp
+  source/publication/table_drift.cpp
   LINK weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp

@@ -111,6 +111,7 @@ void check_position(input& in) {
     if (!taken || !*taken) return;
     stored_position again;
     if (at.log) require(take_position(log_partition, offset_of(*at.log), again).value());
+    require(take_position(columns_partition, offset_of(at.columns), again).value());
     if (at.tables) require(take_position(tables_partition, offset_of(*at.tables), again).value());
     require(at == again);
 }

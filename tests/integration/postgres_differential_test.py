@@ -181,7 +181,8 @@ def run(rounds, seed):
         changes = Changes(server, chance)
         for _ in range(TRANSACTIONS):
             changes.transaction()  # for the snapshot
-        with Capture({**debezium_access(server, "differential"), **SETTINGS}) as capture:
+        with Capture({**debezium_access(server, "differential"), **SETTINGS,
+                      "snapshot.repair": False}) as capture:  # the stream alone must suffice
             capture.wait_streaming(server, "differential")
             rebuilt = {f"d.public.{table.name}": Rebuilt(table, changes.wanted)
                        for table in changes.tables}

@@ -91,6 +91,7 @@ class Case:
             # Debezium's defaults, where ours are others.
             "publication.autocreate.mode": "all_tables", "snapshot.max.threads": "1",
             "include.unknown.datatypes": "false",
+            "snapshot.repair": False,  # Debezium does not read a table again after DDL
             "value.converter.replace.null.with.default": True,
             "key_converter": converter, **self.spec["connector"]}
         return Capture(options, broker='"message.max.bytes" = 33554432\n')

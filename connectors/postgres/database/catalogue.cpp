@@ -76,7 +76,8 @@ database_result<server_facts> read_server_facts(sql_session& on) {
         "(SELECT count(*) FROM pg_stat_get_wal_senders()) AS senders_used, "
         "(SELECT setting::int8 FROM pg_settings WHERE name = 'max_slot_wal_keep_size') "
         "AS keep_mebibytes, current_setting('block_size') AS block_size, "
-        "current_setting('synchronous_standby_names') AS standbys, pg_backend_pid() AS pid");
+        "current_setting('synchronous_standby_names') AS standbys, pg_backend_pid() AS pid, "
+        "current_setting('server_encoding') AS encoding");
     if (!got) return std::unexpected(got.error());
     const auto& row = *got;
     server_facts out;
@@ -86,6 +87,7 @@ database_result<server_facts> read_server_facts(sql_session& on) {
     out.now = row.log_position("wal_now");
     out.database = row.text("database");
     out.wal_level = row.text("wal_level");
+    out.lacks_encoding = row.text("encoding") == "SQL_ASCII";
     out.slots_max = row.number<std::int32_t>("slots_max");
     out.slots_used = row.number<std::int32_t>("slots_used");
     out.senders_max = row.number<std::int32_t>("senders_max");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "connectors/postgres/database/session.hpp"
@@ -29,7 +30,8 @@ struct server_facts {
     lsn now;                      // of the write position; of a standby: replayed
     std::string database;
     std::string wal_level;
-    std::int32_t slots_max = 0;  // max_replication_slots
+    bool lacks_encoding = false;  // SQL_ASCII: text may contain any bytes
+    std::int32_t slots_max = 0;   // max_replication_slots
     std::int32_t slots_used = 0;
     std::int32_t senders_max = 0;  // max_wal_senders
     std::int32_t senders_used = 0;
@@ -104,8 +106,11 @@ struct publication_facts {
     bool updates = true;
     bool deletes = true;
     bool truncates = true;
-    std::vector<table> tables;  // as they are published: leaves, or roots if via_root
-    std::vector<oid> members;   // that were added by name
+    std::vector<table> tables;        // as they are published: leaves, or roots if via_root
+    std::vector<oid> members;         // that were added by name
+    bool has_generated = false;       // PG18: publish_generated_columns = stored
+    std::uint32_t written_by = 0;     // the transaction that created or last altered it
+    std::uint32_t other_options = 0;  // checksum of all but the three row operations
 };
 inline constexpr std::string_view publication_comment = "made by Weir";
 database_result<std::optional<publication_facts>> read_publication(sql_session& on,
@@ -123,10 +128,14 @@ struct published_table {
     std::uint32_t published_since = 0;
     std::uint32_t made_by = 0;
     bool is_published_whole = false;
+    bool has_children = false;    // by INHERITS
+    bool lacks_identity = false;  // it holds rows and has no replica identity
+    std::string stamp = {};       // changes with its definition and privileges
 };
 struct published_list {
     std::vector<published_table> tables;
     std::uint32_t listed_at = 0;  // transactions from this one on had not begun
+    std::string stamp;            // changes with the publication's options and with enum labels
 };
 // Tables and partitioned tables outside of the system's schemas, by OID.
 database_result<published_list> read_published(sql_session& on, const std::string& publication);
@@ -139,6 +148,19 @@ struct table_facts {
     struct generated_column {
         std::size_t place = 0;  // among the columns of `of`
         column is;
+    };
+    struct column_version {
+        std::string name;
+        std::int16_t number = 0;
+        std::uint32_t written_by = 0;  // the transaction that created or last altered it
+        bool fills_old_rows = false;   // it was added with a default, without a rewrite
+    };
+    // A partitioned table above it, or a table that it inherits from.
+    struct ancestor {
+        oid id = 0;
+        std::string schema;
+        std::string table;
+        std::vector<std::pair<std::string, std::int16_t>> columns;  // name and attnum
     };
     relation of;                            // without generated columns
     std::vector<std::string> generated;     // names of generated columns
@@ -167,7 +189,24 @@ struct table_facts {
     std::uint32_t made_by = 0;  // the transaction that made it
     // As it was made, and published from that moment on: all that ever was in it was published.
     bool is_published_whole = false;
+    bool is_member = false;             // of the publication, by its own name
+    bool has_children = false;          // by INHERITS
+    bool hides_rows = false;            // row security applies to the user
+    bool is_unique_deferrable = false;  // the index of unique_key
+    // PG18 rejects updates unless these columns of the replica identity are published.
+    std::vector<std::string> generated_identity;
+    std::vector<ancestor> ancestors;
+    // These come from one query, so they describe the same moment.
+    std::vector<column_version> versions;
+    std::uint32_t versions_file = 0;
+    oid toast = 0;
 
+    std::vector<std::uint32_t> label_writers;  // transactions, oldest enum label first
+
+    bool defers_key() const {
+        if (!primary_key.empty()) return is_key_deferrable;
+        return identity_key.empty() && is_unique_deferrable;
+    }
     std::string name() const { return of.schema + "." + of.table; }
 };
 

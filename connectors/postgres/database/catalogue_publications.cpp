@@ -27,6 +27,17 @@ database_result<void> read_lists(sql_session& on, publication_facts& into) {
     return {};
 }
 
+// Columns of pg_class c. The sums change with any DDL on the table's columns or indexes.
+constexpr std::string_view definition_columns =
+    "c.relkind = 'r' AND c.relhassubclass AS has_children, "
+    "c.relkind = 'r' AND c.relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index i "
+    "WHERE i.indrelid = c.oid AND i.indisvalid AND i.indimmediate AND (c.relreplident = 'd' "
+    "AND i.indisprimary OR c.relreplident = 'i' AND i.indisreplident)) AS lacks_identity, "
+    "concat_ws(' ', c.xmin, row_security_active(c.oid), has_schema_privilege(n.oid, 'USAGE'), "
+    "(SELECT sum(a.xmin::text::int8) FROM pg_attribute a WHERE a.attrelid = c.oid "
+    "AND a.attnum > 0), (SELECT sum(i.xmin::text::int8) FROM pg_index i "
+    "WHERE i.indrelid = c.oid)) AS stamp, ";
+
 // The transaction of a row of the catalogue is that which wrote it (also when it is frozen), and
 // the row of a table's system column is never written again: it says who made the table. A
 // partition is published since the last of the links up to a member was made; of several members
@@ -44,7 +55,8 @@ string published_query(std::int32_t version) {
     return "WITH RECURSIVE publication AS MATERIALIZED "
            "(SELECT oid, xmin AS since, puballtables FROM pg_publication WHERE pubname = $1), "
            "listed AS MATERIALIZED "
-           "(SELECT c.oid, c.xmin AS written, n.nspname, c.relname, c.relispartition, "
+           "(SELECT c.oid, c.xmin AS written, n.nspname, c.relname, c.relispartition, " +
+           string(definition_columns) +
            "c.relpersistence = 'p' AS logged, (SELECT a.xmin FROM pg_attribute a "
            "WHERE a.attrelid = c.oid AND a.attname = 'tableoid') AS made "
            "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
@@ -66,7 +78,9 @@ string published_query(std::int32_t version) {
            "l.written = l.made AND l.logged AND "
            "age(CASE WHEN a.puballtables THEN a.since ELSE p.since END) >= age(l.made) AS whole, "
            "(SELECT pg_snapshot_xmin(pg_current_snapshot())::text::int8 & 4294967295) "
-           "AS listed_at, has_table_privilege(l.oid, 'SELECT') AS can_select, l.logged "
+           "AS listed_at, has_table_privilege(l.oid, 'SELECT') AS can_select, l.logged, "
+           "l.has_children, l.lacks_identity, l.stamp, concat_ws(' ', a.since, "
+           "(SELECT sum(xmin::text::int8) FROM pg_enum)) AS common_stamp "
            "FROM listed l LEFT JOIN published p ON p.id = l.oid LEFT JOIN publication a ON true "
            "ORDER BY l.oid";
 }
@@ -78,7 +92,9 @@ database_result<std::optional<publication_facts>> read_publication(sql_session& 
     const auto got = on.query(
         "SELECT pg_has_role(pubowner, 'USAGE') AS owned, puballtables, pubviaroot, pubinsert, "
         "pubupdate, pubdelete, pubtruncate, oid, obj_description(oid, 'pg_publication') AS "
-        "comment, "
+        "comment, xmin, to_jsonb(p) ->> 'pubgencols' = 's' AS has_generated, "
+        "hashtext((to_jsonb(p) - '{pubinsert,pubupdate,pubdelete}'::text[])::text) & 2147483647 "
+        "AS other_options, "
         "ARRAY(SELECT prrelid FROM pg_publication_rel WHERE prpubid = p.oid) AS members "
         "FROM pg_publication p WHERE pubname = $1",
         {name});
@@ -96,7 +112,10 @@ database_result<std::optional<publication_facts>> read_publication(sql_session& 
                              .deletes = row.is_true("pubdelete"),
                              .truncates = row.is_true("pubtruncate"),
                              .tables = {},
-                             .members = {}};
+                             .members = {},
+                             .has_generated = row.is_true("has_generated"),
+                             .written_by = row.number<std::uint32_t>("xmin"),
+                             .other_options = row.number<std::uint32_t>("other_options")};
     for (const auto& each : row.array("members"))
         out.members.push_back(static_cast<oid>(std::stoul(each)));
     if (const auto read = read_lists(on, out); !read) return std::unexpected(read.error());
@@ -116,7 +135,11 @@ database_result<published_list> read_published(sql_session& on, const string& pu
                               .can_select = row.is_true("can_select"),
                               .published_since = row.number<std::uint32_t>("since"),
                               .made_by = row.number<std::uint32_t>("made"),
-                              .is_published_whole = row.is_true("whole")});
+                              .is_published_whole = row.is_true("whole"),
+                              .has_children = row.is_true("has_children"),
+                              .lacks_identity = row.is_true("lacks_identity"),
+                              .stamp = row.string("stamp")});
+        out.stamp = row.text("common_stamp");
         out.listed_at = row.number<std::uint32_t>("listed_at");
     }
     return out;

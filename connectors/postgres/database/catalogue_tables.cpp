@@ -14,11 +14,21 @@ using std::string;
 constexpr std::string_view table_columns =
     "c.oid, n.nspname, c.relname, c.relkind, c.relispartition, c.relreplident, c.relpersistence, "
     "c.reltuples, has_schema_privilege(n.oid, 'USAGE') AS may_enter, "
-    "pg_has_role(c.relowner, 'USAGE') AS owned, "
+    "pg_has_role(c.relowner, 'USAGE') AS owned, row_security_active(c.oid) AS hides_rows, "
+    "c.relkind = 'r' AND c.relhassubclass AS has_children, "
     "CASE WHEN c.relispartition THEN ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid)) "
     "END AS ancestors ";
 constexpr std::string_view table_sources =
     "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('r', 'p') ";
+
+// column::collation of pg_attribute a.
+constexpr std::string_view collation_column =
+    "CASE WHEN a.attcollation = 0 THEN 'b' ELSE (SELECT CASE WHEN NOT o.collisdeterministic "
+    "THEN 'n' WHEN CASE o.collprovider WHEN 'b' THEN 'C' WHEN 'd' THEN (SELECT "
+    "CASE to_jsonb(db) ->> 'datlocprovider' WHEN 'b' THEN 'C' WHEN 'i' THEN '' "
+    "ELSE db.datcollate::text END FROM pg_database db WHERE db.datname = current_database()) "
+    "WHEN 'c' THEN o.collcollate::text END ~* '^(C|POSIX|C[.]utf-?8)$' THEN 'b' ELSE 'l' END "
+    "FROM pg_collation o WHERE o.oid = a.attcollation) END AS collation, ";
 
 // A table before it is known whether it is of interest.
 struct listed_table {
@@ -55,6 +65,8 @@ listed_table listed_from(const named_row& row) {
     facts.may_enter = row.is_true("may_enter");
     facts.can_select = facts.may_enter;
     facts.owned = row.is_true("owned");
+    facts.hides_rows = row.is_true("hides_rows");
+    facts.has_children = row.is_true("has_children");
     out.ancestors = row.array("ancestors");
     return out;
 }
@@ -88,12 +100,16 @@ database_result<void> read_sizes(sql_session& on, const string& ids, const table
 
 database_result<void> read_columns(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
-        "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, "
-        "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
-        "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute a "
-        "LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum "
-        "WHERE a.attrelid = ANY ($1::oid[]) AND a.attnum > 0 AND NOT a.attisdropped "
-        "ORDER BY a.attrelid, a.attnum",
+        "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, a.attnum, a.xmin, "
+        "a.atthasmissing, c.relfilenode, c.reltoastrelid, " +
+            string(collation_column) +
+            "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
+            "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute "
+            "a "
+            "JOIN pg_class c ON c.oid = a.attrelid "
+            "LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum "
+            "WHERE a.attrelid = ANY ($1::oid[]) AND a.attnum > 0 AND NOT a.attisdropped "
+            "ORDER BY a.attrelid, a.attnum",
         {ids});
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got) {
@@ -105,6 +121,14 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
         each.modifier = row.number<std::int32_t>("atttypmod", -1);
         each.not_null = row.is_true("attnotnull");
         auto& table = *found->second;
+        each.collation = row.letter("collation", 'b');
+        each.number = row.number<std::int16_t>("attnum");
+        table.versions.push_back({.name = each.name,
+                                  .number = each.number,
+                                  .written_by = row.number<std::uint32_t>("xmin"),
+                                  .fills_old_rows = row.is_true("atthasmissing")});
+        table.versions_file = row.number<std::uint32_t>("relfilenode");
+        table.toast = row.number<oid>("reltoastrelid");
         const auto generated = row.text("attgenerated");
         if (!generated.empty()) {
             each.generated = true;
@@ -118,6 +142,44 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
             table.can_select = false;
         }
         table.of.columns.push_back(std::move(each));
+    }
+    return {};
+}
+
+// Of enum columns, including arrays and domains of an enum.
+database_result<void> read_labels(sql_session& on, const string& ids, const tables_by_id& into) {
+    const auto got = on.query(
+        "SELECT DISTINCT a.attrelid, e.oid, e.xmin::text FROM pg_attribute a "
+        "JOIN pg_type t ON t.oid = a.atttypid JOIN pg_enum e "
+        "ON e.enumtypid = coalesce(nullif(t.typelem, 0), nullif(t.typbasetype, 0), t.oid) "
+        "WHERE a.attrelid = ANY ($1::oid[]) ORDER BY a.attrelid, e.oid",
+        {ids});
+    if (!got) return std::unexpected(got.error());
+    for (const auto& row : *got)
+        into.at(row.number<oid>("attrelid"))
+            ->label_writers.push_back(row.number<std::uint32_t>("xmin"));
+    return {};
+}
+
+database_result<void> read_ancestors(sql_session& on, const string& ids, const tables_by_id& into) {
+    const auto got = on.query(
+        "WITH RECURSIVE up(id, above) AS (SELECT inhrelid, inhparent FROM pg_inherits "
+        "WHERE inhrelid = ANY ($1::oid[]) UNION SELECT up.id, i.inhparent FROM up "
+        "JOIN pg_inherits i ON i.inhrelid = up.above) "
+        "SELECT up.id, c.oid, n.nspname, c.relname, ARRAY(SELECT attnum || ' ' || attname "
+        "FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns "
+        "FROM up JOIN pg_class c ON c.oid = up.above "
+        "JOIN pg_namespace n ON n.oid = c.relnamespace ORDER BY c.oid",
+        {ids});
+    if (!got) return std::unexpected(got.error());
+    for (const auto& row : *got) {
+        auto& above = into.at(row.number<oid>("id"))->ancestors.emplace_back();
+        above.id = row.number<oid>("oid");
+        above.schema = row.text("nspname");
+        above.table = row.text("relname");
+        for (const auto& each : row.array("columns"))
+            above.columns.emplace_back(each.substr(each.find(' ') + 1),
+                                       number_from<std::int16_t>(each));
     }
     return {};
 }
@@ -137,16 +199,20 @@ std::vector<std::uint16_t> places_of(const std::vector<string>& names, const rel
     return out;
 }
 
+bool is_in_identity(const table_facts& table, const string& name) {
+    const auto identity = table.of.identity;
+    const auto& key = identity == replica_identity::index ? table.identity_key : table.primary_key;
+    return identity == replica_identity::full ||
+           (identity != replica_identity::nothing && has(key, name));
+}
+
 // After each change of the columns.
 void mark_keys(table_facts& table) {
     auto& of = table.of;
     const auto& key = table.primary_key.empty() ? table.identity_key : table.primary_key;
-    const auto& identity =
-        of.identity == replica_identity::index ? table.identity_key : table.primary_key;
     for (auto& each : of.columns) {
         each.in_key = has(key, each.name);
-        each.in_identity = of.identity == replica_identity::full ||
-                           (of.identity != replica_identity::nothing && has(identity, each.name));
+        each.in_identity = is_in_identity(table, each.name);
     }
     of.key = places_of(key.empty() ? table.unique_key : key, of);
     of.version = relation_version(of);
@@ -179,11 +245,17 @@ database_result<void> read_keys(sql_session& on, const string& ids, const tables
         if (row.is_true("indisreplident")) table.identity_key.push_back(name);
         if (is_primary || !row.is_true("is_unique")) continue;
         const auto index = row.number<oid>("indexrelid");
-        if (first_unique.try_emplace(found->first, index).first->second == index)
-            table.unique_key.push_back(name);
+        if (first_unique.try_emplace(found->first, index).first->second != index) continue;
+        table.unique_key.push_back(name);
+        table.is_unique_deferrable = !row.is_true("indimmediate");
     }
-    for (const auto& [id, table] : into)
+    for (const auto& [id, table] : into) {
         mark_keys(*table);
+        if (on.server_version() < 180000) continue;
+        for (const auto& each : table->generated) {
+            if (is_in_identity(*table, each)) table->generated_identity.push_back(each);
+        }
+    }
     return {};
 }
 
@@ -193,7 +265,7 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
     for (auto& each : tables)
         by_id.emplace(each.of.id, &each);
     const auto ids = oid_array(tables);
-    for (auto* read : {read_sizes, read_columns, read_keys}) {
+    for (auto* read : {read_sizes, read_columns, read_keys, read_labels, read_ancestors}) {
         if (auto done = read(on, ids, by_id); !done) return done;
     }
     return {};
@@ -309,8 +381,11 @@ std::uint64_t relation_version(const relation& of) {
         add_number(static_cast<std::uint64_t>(each.modifier));
         add_byte(
             static_cast<unsigned char>(each.in_key + 2 * each.not_null + 4 * each.in_identity));
+        add_byte(static_cast<unsigned char>(each.collation));
         add_byte(each.initial ? 1 : 0);
         if (each.initial) add_text(*each.initial);
+        for (const auto& alias : each.aliases)
+            add_text(alias.text());
     }
     for (const auto each : of.key)
         add_number(each);

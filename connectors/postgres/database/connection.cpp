@@ -23,7 +23,10 @@ constexpr auto forever = clock::time_point::max();
 constexpr std::string_view session =
     "SET datestyle = 'ISO, YMD'; SET intervalstyle = 'postgres'; SET extra_float_digits = 3; "
     "SET bytea_output = 'hex'; SET timezone = 'UTC'; SET lc_monetary = 'C'; "
-    "SET xmlbinary = 'base64'; SET standard_conforming_strings = on; SET search_path = ''";
+    "SET xmlbinary = 'base64'; SET standard_conforming_strings = on; SET search_path = ''; "
+    // Otherwise one invalid byte ends the stream for good. The event writer checks such text.
+    "SELECT pg_catalog.set_config('client_encoding', 'SQL_ASCII', false) "
+    "WHERE pg_catalog.current_setting('server_encoding') = 'SQL_ASCII'";
 
 // Nothing of theirs ends a long snapshot or a session that waits; nor does a commit of ours wait
 // for standbys, of which this source may be one (synchronous_standby_names = '*'). What the user

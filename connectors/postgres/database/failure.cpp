@@ -27,7 +27,7 @@ std::optional<std::size_t> sqlstate_in(std::string_view text) {
 }
 
 // What libpq itself refuses, and no repetition changes.
-constexpr std::array for_good = {
+constexpr std::array permanent_texts = {
     std::string_view("no password supplied"),
     std::string_view("does not support SSL"),
     std::string_view("certificate"),
@@ -53,6 +53,20 @@ bool heals(std::string_view sqlstate) {
            sqlstate == "25006" ||  // a standby, until it is promoted
            sqlstate == "55006" ||  // a slot in use
            sqlstate == "55P03";    // a lock
+}
+
+bool awaits_administrator(const database_error& error) {
+    constexpr std::array<std::string_view, 7> states = {
+        "28000",  // NOLOGIN, an unknown role, pg_hba.conf
+        "28P01",  // a wrong or expired password
+        "3D000",  // the database was renamed or is being restored
+        "42501",  // a missing privilege
+        "53400",  // no free replication slot
+        "55000",  // ALLOW_CONNECTIONS false
+        "57P04",  // the database was dropped on the primary
+    };
+    return std::ranges::find(states, error.sqlstate) != states.end() ||
+           error.text.contains("no password supplied");
 }
 
 std::string one_line(std::string_view text, std::span<const std::string> secrets) {
@@ -85,7 +99,7 @@ database_error failure_of(std::string_view message, std::span<const std::string>
         out.retriable = heals(out.sqlstate);
     } else {
         out.retriable = std::ranges::none_of(
-            for_good, [&](std::string_view each) { return text.find(each) != text.npos; });
+            permanent_texts, [&](std::string_view each) { return text.find(each) != text.npos; });
     }
     out.text = one_line(text, secrets);
     if (out.text.empty()) out.text = "the connection failed for an unknown reason";

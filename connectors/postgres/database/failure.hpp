@@ -15,6 +15,10 @@ namespace weir::connectors::postgres {
 // May an error of this SQLSTATE heal by itself?
 bool heals(std::string_view sqlstate);
 
+// Can an administrator resolve it on the server, for example with a GRANT or by reopening the
+// database? A source then waits instead of failing.
+bool awaits_administrator(const database_error& error);
+
 // The error of a session that could not be opened, or that broke: `message` is libpq's in verbose
 // form ("FATAL:  28P01: password authentication failed ..."), from which the SQLSTATE is taken.
 database_error failure_of(std::string_view message, std::span<const std::string> secrets);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,10 +12,35 @@
 
 namespace weir::connectors::postgres {
 
+// A summary of a table's definition, to detect DDL that changes rows without events.
+struct table_shape {
+    std::uint32_t file = 0;  // relfilenode; 0: the shape is not known
+    std::uint32_t last_column = 0;
+    std::uint32_t columns = 0;  // checksum of the transactions that last altered each column
+    std::uint32_t toast = 0;    // checksum of the TOAST table's OID; 0: there is none
+    std::uint32_t label_count = 0;
+    std::uint32_t labels = 0;  // checksum of the transactions that wrote its enum labels
+    bool has_identity = false;
+    bool had_key_collision = false;  // two rows shared a deferrable key
+
+    auto operator<=>(const table_shape&) const = default;
+};
+
+// A summary of a publication's options, to detect operations that were not published for a while.
+struct publication_shape {
+    oid id = 0;  // 0: not known
+    std::uint32_t written_by = 0;
+    std::uint32_t operations = 0;  // bits: 1 insert, 2 update, 4 delete
+    std::uint32_t others = 0;      // checksum of its name, owner and other options
+
+    bool operator==(const publication_shape&) const = default;
+};
+
 struct known_table {
     std::string name;         // "schema.table" of its records: a partition's may be its root's
     oid id = 0;               // of the relation that holds the rows; 0: not known (version 1)
     std::uint32_t since = 0;  // the transaction that published it; 0: it is not published
+    table_shape shape = {};
 
     auto operator<=>(const known_table&) const = default;
 };
@@ -25,12 +51,28 @@ struct known_tables {
     std::uint32_t listed_at = 0;
     std::string filter;      // what was captured then: another text is another filter
     std::vector<oid> added;  // members of the publication that Weir has added
+    publication_shape publication = {};
 
     bool operator==(const known_tables&) const = default;
     bool has(std::string_view name) const {
         return std::ranges::binary_search(
             tables, name, {}, [](const known_table& each) { return std::string_view(each.name); });
     }
+};
+
+struct column_id {
+    oid table = 0;
+    std::int16_t number = 0;
+
+    auto operator<=>(const column_id&) const = default;
+};
+
+// The columns that column rules apply to, with the names by which the rules matched them.
+struct ruled_columns {
+    std::map<column_id, std::vector<column_name>> names;
+    std::string key_secret;  // salt for hidden key columns; empty: none was needed yet
+
+    bool operator==(const ruled_columns&) const = default;
 };
 
 }  // namespace weir::connectors::postgres

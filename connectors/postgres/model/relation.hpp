@@ -13,6 +13,15 @@ namespace weir::connectors::postgres {
 
 using oid = std::uint32_t;
 
+struct column_name {
+    std::string schema;
+    std::string table;
+    std::string column;
+
+    std::string text() const { return schema + "." + table + "." + column; }
+    auto operator<=>(const column_name&) const = default;
+};
+
 struct column {
     std::string name;
     oid type = 0;
@@ -23,6 +32,10 @@ struct column {
     // What pgoutput does not say; from the catalogue, if the column is still there.
     bool not_null = false;
     std::optional<std::string> initial = {};  // pg_get_expr of the default
+    char collation = 'b';                     // b: by bytes, l: by a language, n: nondeterministic
+    std::int16_t number = 0;                  // attnum, which survives renames; 0: not known
+    // Further names by which column rules match it: former ones, and those in parent tables.
+    std::vector<column_name> aliases = {};
 };
 
 enum class replica_identity : char {

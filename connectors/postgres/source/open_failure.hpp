@@ -14,7 +14,6 @@ struct open_failure {
     bool retriable = false;
     bool is_in_use = false;          // somebody else reads the slot
     bool lacks_publication = false;  // at that place of the stream there was none of that name
-    bool is_for_owner = false;       // there is none at all, which its owner may change
 };
 
 // With advice (explain()) where the error is a usual one.
@@ -25,6 +24,10 @@ inline std::unexpected<open_failure> failed(const database_error& error, std::st
 }
 inline std::unexpected<open_failure> for_good(std::string text) {
     return std::unexpected(open_failure{.text = std::move(text)});
+}
+// The source waits and continues once somebody has changed the server.
+inline std::unexpected<open_failure> for_administrator(std::string text) {
+    return std::unexpected(open_failure{.text = std::move(text), .retriable = true});
 }
 
 }  // namespace weir::connectors::postgres

@@ -6,8 +6,8 @@
 #include <thread>
 #include <utility>
 
-#include "base/text/ascii.hpp"
 #include "base/time/clock.hpp"
+#include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/check.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
@@ -24,15 +24,6 @@ constexpr std::chrono::seconds slot_wait_max{20};
 constexpr std::chrono::milliseconds slot_wait_step{200};
 
 using step = std::expected<void, open_failure>;
-
-// A name as one writes it: quoted where it must be.
-std::string written(std::string_view name) {
-    const bool is_plain =
-        !name.empty() &&
-        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_0123456789") == name.npos &&
-        !base::is_digit(name[0]);
-    return is_plain ? std::string(name) : connection::identifier(name);
-}
 
 // One that another session's leftover does not have.
 std::string name_for_reading(const std::string& slot) {
@@ -92,66 +83,37 @@ class opener {
 
     step connect() {
         if (auto unknown = mark_.unknown_format(); !unknown.empty()) return for_good(unknown);
-        auto server = server_of(settings_, request_.stop);
-        auto plain = sql_session::open(server);
+        auto plain = sql_session::open(server_of(settings_, request_.stop));
         if (!plain) return failed(plain.error(), "no connection");
-        auto rights = read_rights(**plain);
-        if (!rights) return failed(rights.error(), "cannot read the user's privileges");
-        user_ = rights->user;
-        if (!rights->replication)
-            return for_good("user \"" + user_ +
-                            "\" lacks the REPLICATION attribute; a DBA must run: ALTER ROLE " +
-                            written(user_) + " REPLICATION");
-        server.replication = true;
-        server.at = (*plain)->place();
-        auto replication = connection::open(server);
-        if (!replication) return failed(replication.error(), "no replication connection");
         out_.catalogue = std::move(*plain);
-        out_.replication = std::move(*replication);
-        return {};
+        // Without the REPLICATION attribute, the survey explains more than the server's refusal.
+        auto replication = connect_for_replication();
+        if (replication) out_.replication = std::move(*replication);
+        if (replication || replication.error().sqlstate == "42501") return {};
+        return failed(replication.error(), "no replication connection");
+    }
+
+    database_result<std::unique_ptr<connection>> connect_for_replication() const {
+        auto server = server_of(settings_, request_.stop, out_.catalogue->place());
+        server.replication = true;
+        return connection::open(server);
     }
 
     step survey() {
-        auto server = read_server_facts(*out_.catalogue);
-        if (!server) return failed(server.error(), "cannot read the server's settings");
-        out_.server = std::move(*server);
-        if (out_.server.version < oldest_version)
-            return for_good("Postgres " + out_.server.version_text +
-                            " is not supported; 13 or newer is needed");
-        if (out_.server.wal_level != "logical")
-            return for_good("wal_level is \"" + out_.server.wal_level +
-                            "\"; a DBA must run: ALTER SYSTEM SET wal_level = 'logical'; and "
-                            "restart the server");
+        auto found = survey_tables(host_, settings_, *out_.catalogue, request_.history);
+        if (!found) return std::unexpected(std::move(found.error()));
+        if (!out_.replication)
+            return for_administrator("no replication connection: the user may not replicate");
+        out_.captured = std::move(*found);
+        out_.server = out_.captured.server;
         auto identity = identify_system(*out_.replication);
         if (!identity) return failed(identity.error(), "IDENTIFY_SYSTEM");
         out_.server.system_id = identity->system_id;
         out_.server.timeline = identity->timeline;
         out_.server.now = identity->now;
-        if (auto ready = wait_for_promotion(); !ready) return ready;
         auto types = read_types(*out_.catalogue);
         if (!types) return failed(types.error(), "cannot read the data types");
         out_.types = std::move(*types);
-        return survey_tables();
-    }
-
-    // Before anything is written, as the publication.
-    step wait_for_promotion() {
-        if (!out_.server.in_recovery) return {};
-        const auto slot = read_slot(*out_.catalogue, settings_.slot.name);
-        if (!slot) return failed(slot.error(), "cannot read the state of the slot");
-        const auto problem = standby_problem(settings_, out_.server, *slot ? &**slot : nullptr);
-        if (!problem) return {};
-        return std::unexpected(open_failure{.text = *problem, .retriable = true});
-    }
-
-    step survey_tables() {
-        auto found = postgres::survey_tables(host_, settings_, *out_.catalogue, request_.added);
-        if (!found) {
-            // A source that streamed before waits until it is made again.
-            if (request_.at && found.error().is_for_owner) found.error().retriable = true;
-            return std::unexpected(std::move(found.error()));
-        }
-        out_.captured = std::move(*found);
         return {};
     }
 
@@ -162,11 +124,6 @@ class opener {
         if (!slot) return failed(slot.error(), "cannot read the state of the slot");
         has_slot_ = slot->has_value();
         if (has_slot_) out_.flushed = (*slot)->confirmed_flush;
-        if (request_.is_first) {
-            for (const auto& each : notes_on(out_.server, has_slot_ ? &**slot : nullptr))
-                host_.warn((each.option.empty() ? "" : std::string(each.option) + ": ") +
-                           each.text);
-        }
         server_situation now = {.system_id = out_.server.system_id,
                                 .timeline = out_.server.timeline,
                                 .in_recovery = out_.server.in_recovery,
@@ -322,14 +279,9 @@ class opener {
             if (each.kind != 'r') continue;
             if (each.can_select && can_wait) return {};
             if (each.can_select) continue;
-            missing += (missing.empty() ? "" : ", ") + written(each.of.schema) + "." +
-                       written(each.of.table);
+            missing += (missing.empty() ? "" : ". ") + why_unreadable(each, out_.captured.user);
         }
-        if (missing.empty()) return {};
-        return for_good(
-            "user \"" + user_ +
-            "\" lacks the SELECT privilege on captured tables; a DBA must run: GRANT SELECT ON " +
-            missing + " TO " + written(user_));
+        return missing.empty() ? step() : for_administrator(missing);
     }
 
     step make_slot(bool exported) {
@@ -384,8 +336,8 @@ class opener {
         const auto made = by.query(statement, patience);
         if (!made) {
             if (made.error().sqlstate == "53400" || made.error().sqlstate.starts_with("42"))
-                return for_good(made.error().text +
-                                "; ask a DBA to allow this command: " + statement);
+                return for_administrator(made.error().text +
+                                         "; ask a DBA to allow this command: " + statement);
             return failed(made.error(), "cannot create the slot");
         }
         const auto begin = lsn_from(made->text(0, 1));
@@ -394,7 +346,8 @@ class opener {
         out_.exported = made->text(0, 2);
         out_.exported_at = *begin;
         if (auto seen = look_at_snapshot(); !seen) return std::unexpected(std::move(seen.error()));
-        const auto again = read_again(settings_, *out_.catalogue, out_.captured);
+        const auto again =
+            read_again(settings_, *out_.catalogue, *request_.history.columns, out_.captured);
         if (!again) return failed(again.error(), "cannot read the table definitions");
         return *begin;
     }
@@ -402,10 +355,7 @@ class opener {
     // The stream goes on from the slot; a second one, which nobody streams, has the snapshot.
     step export_beside() {
         if (auto readable = check_grants(); !readable) return readable;
-        auto server = server_of(settings_, request_.stop);
-        server.replication = true;
-        server.at = out_.catalogue->place();
-        auto exporter = connection::open(server);
+        auto exporter = connect_for_replication();
         if (!exporter) return failed(exporter.error(), "no replication connection");
         out_.exporter = std::move(*exporter);
         std::stop_callback interrupts(request_.stop, [this] { out_.exporter->interrupt(); });
@@ -456,7 +406,6 @@ class opener {
     const open_request& request_;
     opened_stream& out_;
     slot_mark mark_;
-    std::string user_;
     std::optional<position> stored_;
     streamed_publication streamed_;
     bool has_slot_ = false;
@@ -477,7 +426,7 @@ connection_options server_of(const source_settings& settings, std::stop_token st
 
 open_failure failure_from(const database_error& error, std::string_view doing) {
     return {.text = std::string(doing) + ": " + explain(error),
-            .retriable = error.retriable,
+            .retriable = error.retriable || awaits_administrator(error),
             .lacks_publication = error.sqlstate == sqlstate_of_no_publication};
 }
 
@@ -492,8 +441,10 @@ std::expected<opened_stream, open_failure> open_stream(const sdk::host& host,
 
 std::expected<void, open_failure> make_claimed_slot(const sdk::host& host,
                                                     const source_settings& settings,
-                                                    opened_stream& opened, std::stop_token stop) {
+                                                    column_memory& columns, opened_stream& opened,
+                                                    std::stop_token stop) {
     open_request request;
+    request.history.columns = &columns;
     request.stop = std::move(stop);
     return opener(host, settings, request, opened).run_after_claim();
 }

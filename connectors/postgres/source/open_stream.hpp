@@ -24,10 +24,10 @@ struct open_request {
     // What was given up to now, by this task or those before; none: nothing ever.
     std::optional<position> at;
     std::optional<slot_claim> claim;  // committed
-    std::vector<oid> added;           // to the publication, by Weir
-    bool is_first = true;             // of this task, not after a loss of the connection
-    bool lacks_publication = false;   // the server did not know the publication at the position
-    bool waits_for_slot = false;      // if an earlier run of this source still holds it
+    survey_history history;
+    bool is_first = true;            // of this task, not after a loss of the connection
+    bool lacks_publication = false;  // the server did not know the publication at the position
+    bool waits_for_slot = false;     // if an earlier run of this source still holds it
     std::stop_token stop;
 };
 
@@ -65,7 +65,8 @@ std::expected<opened_stream, open_failure> open_stream(const sdk::host& host,
 // Creates the slot and exports its snapshot.
 std::expected<void, open_failure> make_claimed_slot(const sdk::host& host,
                                                     const source_settings& settings,
-                                                    opened_stream& opened, std::stop_token stop);
+                                                    column_memory& columns, opened_stream& opened,
+                                                    std::stop_token stop);
 
 // START_REPLICATION at a position.
 std::expected<void, open_failure> start_stream(const source_settings& settings,

@@ -2,6 +2,7 @@
 // Debezium's options that have no effect, and those that are rejected, each with its alternative
 // (refused_options).
 #include <array>
+#include <string>
 
 #include "connectors/postgres/source/option_table.hpp"
 
@@ -62,8 +63,8 @@ constexpr option rows[] = {
     {.name = "publication.mode",
      .valid = "auto|all_tables|existing",
      .text = "auto (default): create the publication and add the captured tables to it; "
-             "all_tables: create it FOR ALL TABLES; existing: use it unchanged. Postgres rejects "
-             "UPDATE and DELETE on a published table that has no replica identity."},
+             "all_tables: create it FOR ALL TABLES; existing: use it unchanged. Weir does not "
+             "publish a table that has no replica identity."},
     {.name = "publication.name", .text = "Name of the publication. Default: the slot's name."},
     {.name = "snapshot.mode",
      .initial = "initial",
@@ -87,6 +88,11 @@ constexpr option rows[] = {
      .type = map,
      .text = "Restricts the rows in the snapshot: \"schema.table\" = \"WHERE condition\", without "
              "the keyword WHERE."},
+    {.name = "snapshot.repair",
+     .type = boolean,
+     .initial = "true",
+     .text = "Whether a table is back-filled when its rows have changed without events, for "
+             "example by ADD COLUMN with a default. If false, Weir only logs a warning."},
     {.name = "heartbeat.every",
      .type = duration,
      .initial = "10s",
@@ -113,6 +119,10 @@ constexpr option rows[] = {
     {.name = "columns.truncate",
      .type = map,
      .text = "Maximum number of characters per column: \"public.notes.body\" = 100."},
+    {.name = "columns.distinct_keys",
+     .type = boolean,
+     .text = "Whether a masked, truncated or excluded key column appears in the record key as a "
+             "salted hash. Default: true for a new source; an existing source keeps its keys."},
     {.name = "transaction.memory",
      .type = bytes,
      .initial = "64MiB",
@@ -521,13 +531,17 @@ std::span<const refused_option> refused_options() {
 }
 
 std::span<const sdk::option> option_table() {
+    static const auto texts = [] {
+        std::array<std::string, std::size(refusals)> out;
+        for (std::size_t index = 0; index < out.size(); ++index)
+            out[index] = "Not supported: " + std::string(refusals[index].instead) + ".";
+        return out;
+    }();
     static const auto all = [] {
         std::array<option, std::size(rows) + std::size(refusals)> out = {};
         std::copy(std::begin(rows), std::end(rows), out.begin());
         for (std::size_t index = 0; index < std::size(refusals); ++index)
-            out[std::size(rows) + index] = {
-                .name = refusals[index].name,
-                .text = "Not supported; weir check reports what to use instead."};
+            out[std::size(rows) + index] = {.name = refusals[index].name, .text = texts[index]};
         return out;
     }();
     return all;

@@ -153,7 +153,7 @@ class settings_reader {
 
     std::optional<name_pattern> pattern(std::string_view option, std::string_view text,
                                         language of) const {
-        auto made = name_pattern::compile(text, of);
+        auto made = name_pattern::compile(text, of, option);
         if (made) return std::move(*made);
         wrong(option, made.error());
         return std::nullopt;
@@ -286,6 +286,7 @@ class settings_reader {
         to.threads = static_cast<int>(
             from_.has("snapshot.max.threads") ? from_.integer("snapshot.max.threads") : threads);
         to.chunk_rows = from_.integer("snapshot.chunk_rows");
+        to.repairs = !from_.has("snapshot.repair") || from_.boolean("snapshot.repair");
         add_tables("snapshot.include.collection.list", {}, to.only);
         to.filters = from_.map("snapshot.filter");
         for (auto& [key, statement] : from_.map("snapshot.select.statement")) {
@@ -452,6 +453,8 @@ class settings_reader {
                         .algorithm = from_.text("columns.hash_algorithm"),
                         .salt = from_.text("columns.hash_salt"),
                         .second_version = true});
+        if (from_.has("columns.distinct_keys"))
+            out_.distinct_keys = from_.boolean("columns.distinct_keys");
         named_rules();
         for (const auto& [name, text] : from_.map("columns.truncate")) {
             auto made = pattern("columns.truncate", name, language::glob);

@@ -48,7 +48,8 @@ struct snapshot_settings {
     snapshot_mode mode = snapshot_mode::initial;
     int threads = 1;
     std::int64_t chunk_rows = 0;
-    table_filter only;  // snapshot.include.collection.list
+    bool repairs = true;  // snapshot.repair
+    table_filter only;    // snapshot.include.collection.list
     // "schema.table" and the condition of its WHERE.
     std::vector<std::pair<std::string, std::string>> filters;
     // "schema.table" and a whole SELECT: snapshot.select.statement.overrides.
@@ -63,8 +64,9 @@ struct source_settings {
     std::string dsn;  // libpq's; a secret
     std::vector<std::string> initial_statements;
     table_filter tables;
-    event_options events;             // database is left empty
-    std::optional<record_form> form;  // records.version; none: as the position has it
+    event_options events;               // database is left empty
+    std::optional<record_form> form;    // records.version; none: as the position has it
+    std::optional<bool> distinct_keys;  // columns.distinct_keys; none: as the position has it
     slot_settings slot;
     publication_settings publication;
     snapshot_settings snapshot;

@@ -17,8 +17,8 @@ using std::chrono::milliseconds;
 constexpr milliseconds snapshot_unit_max{10'000};
 // How often a position without records is worth a commit.
 constexpr milliseconds idle_position{5'000};
-// How often is asked again for what may come by itself.
-constexpr milliseconds tables_again{10'000};
+// How often a source that streams a former publication checks whether it can switch.
+constexpr milliseconds former_again{10'000};
 // The host commits between two polls, so a poll that waits for a commit returns soon.
 constexpr milliseconds claim_wait{5};
 constexpr std::size_t snapshot_records = 8192;
@@ -52,6 +52,8 @@ postgres_source::postgres_source(const sdk::host& host, source_settings settings
     : host_(host),
       settings_(std::move(settings)),
       stored_(std::move(stored)),
+      columns_(settings_.events.columns, std::move(stored_.columns)),
+      distinct_keys_(settings_.distinct_keys.value_or(!stored_.log || stored_.log->distinct_keys)),
       metrics_(host, settings_.events.prefix),
       watch_(host, settings_),
       given_(stored_.log),
@@ -159,7 +161,7 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
     metrics_.publish(base::wall_us());
     if (const auto* reads = events_ ? events_->backfilling() : nullptr)
         metrics_.publish_backfill(reads->progress());
-    host_.set_problem(backfill_problem());
+    host_.set_problem(current_problem());
     return sdk::ok();
 }
 
@@ -181,7 +183,7 @@ void postgres_source::choose_record_form() {
 void postgres_source::tell_notices() {
     if (!writer_) return;
     for (const auto& each : writer_->take_notices())
-        host_.warn(each);
+        if (!findings_.contains(each)) host_.warn(each);
 }
 
 // ---- opening -----------------------------------------------------------------------------------
@@ -193,10 +195,11 @@ sdk::outcome postgres_source::open() {
         phase_ = phase::ended;
         return sdk::ok();
     }
+    if (auto chosen = choose_key_hash(); !chosen.is_ok()) return chosen;
     auto opened = open_stream(host_, settings_,
                               {.at = given_,
                                .claim = stored_.claim,
-                               .added = stored_.tables ? stored_.tables->added : std::vector<oid>(),
+                               .history = history(),
                                .is_first = !was_opened_,
                                .lacks_publication = std::exchange(lacks_publication_, false),
                                .waits_for_slot = slot_tries_ > 0 && !settings_.slot.retries,
@@ -204,6 +207,7 @@ sdk::outcome postgres_source::open() {
     if (!opened) return fail(count_try(std::move(opened.error())));
     opened_ = std::move(*opened);
     slot_tries_ = 0;
+    report(opened_.captured.findings);
     return opened_.claim ? await_claim() : begin_reading();
 }
 
@@ -224,32 +228,35 @@ void postgres_source::poll_claim(milliseconds timeout, sdk::source_batch& into) 
     claimed_in_ = batches_ + 1;
     claim_offset_ = offset_of(*stored_.claim);
     positions_.push_back({sdk::text(claim_partition), sdk::text(claim_offset_)});
+    // A snapshot that starts over must produce the same keys.
+    give_columns();
 }
 
 sdk::outcome postgres_source::make_slot() {
-    const auto made = make_claimed_slot(host_, settings_, opened_, stop_.get_token());
+    const auto made = make_claimed_slot(host_, settings_, columns_, opened_, stop_.get_token());
     return made ? begin_reading() : fail(made.error());
 }
 
 sdk::outcome postgres_source::begin_reading() {
     if (!opened_.continues) forget_confirmed();
     confirmed_ = std::max(confirmed_, opened_.flushed);
-    report(opened_.captured.findings);
     if (stored_.tables && given_) pass_gap(*given_, opened_, *stored_.tables);
     watch_.know(opened_.captured.state);
     watch_.start(opened_.catalogue->place());
     types_ = std::move(opened_.types);
     if (!writer_) {
         settings_.events.database = opened_.server.database;
+        settings_.events.checks_encoding = opened_.server.lacks_encoding;
         choose_record_form();
         writer_ = std::make_unique<event_writer>(settings_.events, types_);
     } else {
         writer_->types_changed();
     }
     opened_.at.records = static_cast<std::uint32_t>(settings_.events.form);
+    opened_.at.distinct_keys = distinct_keys_;
     if (!events_) {
         events_ = std::make_unique<stream_events>(
-            stream_events::tools{host_, &settings_, writer_.get(), &types_, &metrics_});
+            stream_events::tools{host_, &settings_, writer_.get(), &types_, &metrics_, &columns_});
         events_->start(opened_.at);
     } else if (!events_->is_open() &&
                (opened_.at.at != events_->resume_at() || events_->is_at_stop())) {
@@ -283,25 +290,6 @@ open_failure postgres_source::count_try(open_failure why) {
         wait(settings_.slot.retry_delay);
     }
     return why;
-}
-
-// Each once, however often the tables are looked at.
-void postgres_source::report(const std::vector<finding>& findings) {
-    for (const auto& each : findings) {
-        if (reported_.insert(each.reason).second) host_.warn(each.reason);
-    }
-}
-
-std::string postgres_source::backfill_problem() const {
-    if (const auto* reads = events_ ? events_->backfilling() : nullptr) {
-        if (const auto trouble = reads->trouble(); !trouble.empty())
-            return "cannot back-fill a table: " + trouble;
-    }
-    if (forbidden_.empty()) return {};
-    const auto more = forbidden_.size() - 1;
-    return "cannot read the existing rows of " + forbidden_.front() +
-           (more > 0 ? " and " + std::to_string(more) + " more" : "") +
-           ": the role lacks SELECT on the table or USAGE on its schema";
 }
 
 // The former publication's stream is where the configured one has everything: a stream of that goes
@@ -383,53 +371,6 @@ sdk::outcome postgres_source::begin_stream() {
     metrics_.counts().connected = true;
     host_.info("streaming from " + to_text(opened_.at.at) + " of slot " + settings_.slot.name);
     return sdk::ok();
-}
-
-// Tables whose rows are owed are read beside the stream; so are those that a run before was
-// reading.
-void postgres_source::begin_backfill() {
-    // One that is under way goes on by itself; tables that came meanwhile are for the next one.
-    if (const auto* reads = events_->backfilling(); reads != nullptr && !reads->ended()) return;
-    const auto left = backfill_state::from_text(events_->reached().backfill);
-    auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()));
-    tables_are_due_ |= stored_.tables != owed.known;
-    stored_.tables = std::move(owed.known);
-    forbidden_ = std::move(owed.forbidden);
-    for (const auto& each : owed.unread)
-        report({{true, "tables",
-                 "table " + each +
-                     " was created or published after the source started: its changes are "
-                     "captured, but its existing rows are not read. To read them, upgrade to "
-                     "Postgres 14 or take a snapshot with a separate source"}});
-    if (owed.to_read.empty() || opened_.server.version < 140000) return;
-    events_->set_backfill(std::make_unique<backfill>(host_, options_of_backfill(settings_, opened_),
-                                                     std::move(owed.to_read)));
-}
-
-std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
-    auto session =
-        sql_session::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
-    if (!session) return failed(session.error(), "no connection");
-    const std::stop_callback interrupts(stop_.get_token(), [&] { (*session)->interrupt(); });
-    return survey_tables(host_, settings_, **session,
-                         stored_.tables ? stored_.tables->added : std::vector<oid>());
-}
-
-// Others than the stream began with: as if it began now.
-void postgres_source::take_other_tables() {
-    if (opened_.is_former || clock::now() < tables_due_) return;
-    if (const auto* reads = events_->backfilling(); reads != nullptr && !reads->ended()) return;
-    // With a session of its own: that of the stream is for others to interrupt.
-    auto now = survey_beside();
-    if (!now) {
-        tables_due_ = clock::now() + tables_again;
-        report({{true, "tables", "cannot check the tables: " + now.error().text}});
-        return;
-    }
-    opened_.captured = std::move(*now);
-    report(opened_.captured.findings);
-    watch_.know(opened_.captured.state);
-    begin_backfill();
 }
 
 // ---- the snapshot ------------------------------------------------------------------------------
@@ -548,10 +489,10 @@ sdk::outcome postgres_source::end_snapshot(sdk::source_batch& into) {
 // ---- the stream --------------------------------------------------------------------------------
 
 sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batch& into) {
-    if (watch_.has_other_tables() && !events_->is_open()) take_other_tables();
+    if ((needs_survey_ || watch_.has_other_tables()) && !events_->is_open()) take_other_tables();
     // A transaction held back the publication that is to follow.
     const bool asks_again = opened_.is_former && !opened_.former_until && !events_->is_open() &&
-                            clock::now() - former_since_ >= tables_again;
+                            clock::now() - former_since_ >= former_again;
     if (asks_again) {
         close();
         if (auto opened = open(); !opened.is_ok()) return opened;
@@ -568,10 +509,12 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
         events_->fill(timeout, static_cast<std::size_t>(settings_.batch_records_max));
     into.open = events_->is_open();
     into.drained = !into.open && !events_->has_more();
+    note_key_collisions();
+    if (events_->reached().at >= opened_.captured.server.now) columns_.forget_dropped();
     const bool has_records = !writer_->records().empty();
     const bool is_behind = given_ && given_->at != events_->reached().at;
     const bool is_due =
-        has_records || tables_are_due_ ||
+        has_records || tables_are_due_ || columns_.has_changed() ||
         (is_behind && (watch_.server_ends() || clock::now() - position_given_at_ >= idle_position));
     if (!into.open && is_due) give(events_->reached());
     if (failed && !has_records) return fail(*failed);
@@ -587,6 +530,7 @@ void postgres_source::give(const position& at) {
     // From now on the position identifies the slot. An empty offset deletes the claim.
     if (std::exchange(stored_.claim, std::nullopt))
         positions_.push_back({sdk::text(claim_partition), sdk::text("")});
+    give_columns();
     if (!tables_are_due_ || !stored_.tables) return;
     tables_are_due_ = false;
     tables_offset_ = offset_of(*stored_.tables);

@@ -68,11 +68,18 @@ class postgres_source : public sdk::source {
     sdk::outcome begin_rest();
     sdk::outcome end_former();
     sdk::outcome begin_stream();
+    // In source_tables.cpp.
+    survey_history history();
     void begin_backfill();
     std::expected<surveyed_tables, open_failure> survey_beside();
     void take_other_tables();
+    void note_key_collisions();
     void report(const std::vector<finding>& findings);
-    std::string backfill_problem() const;
+    void warn_once(const std::string& text);
+    std::string current_problem() const;
+    sdk::outcome choose_key_hash();
+    void give_columns();
+
     void close();
     void choose_record_form();
     void tell_notices();
@@ -92,6 +99,8 @@ class postgres_source : public sdk::source {
     sdk::host host_;
     source_settings settings_;
     stored_position stored_;  // what the host gave at the beginning
+    column_memory columns_;
+    bool distinct_keys_;
     metrics metrics_;
     server_watch watch_;
     std::stop_source stop_;
@@ -133,17 +142,21 @@ class postgres_source : public sdk::source {
     std::string log_offset_;
     std::string tables_offset_;
     std::string claim_offset_;
+    std::string columns_offset_;
     std::vector<weir_position> positions_;
     bool tables_are_due_ = false;
     clock::time_point position_given_at_;
     clock::time_point heartbeat_given_at_ = clock::now();
     std::int64_t slot_tries_ = 0;  // while somebody else had it
     std::set<std::string, std::less<>> reported_;
-    std::vector<std::string> forbidden_;  // tables whose back-fill waits for a privilege
-    clock::time_point tables_due_;        // after a look that failed
-    clock::time_point former_since_;      // when the stream of a former publication began
-    bool lacks_publication_ = false;      // for the next open()
-    bool lacked_publication_ = false;     // it was looked for
+    std::set<std::string, std::less<>> findings_;  // of the last survey
+    std::vector<std::string> problems_;            // likewise
+    bool needs_survey_ = false;                    // although the watch has seen no change
+    std::vector<std::string> forbidden_;           // tables whose back-fill waits for a privilege
+    clock::time_point tables_due_;                 // after a look that failed
+    clock::time_point former_since_;               // when the stream of a former publication began
+    bool lacks_publication_ = false;               // for the next open()
+    bool lacked_publication_ = false;              // it was looked for
 };
 
 }  // namespace weir::connectors::postgres

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
 #include "connectors/postgres/database/copy_message.hpp"
+#include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
 
 namespace weir::connectors::postgres {
@@ -51,6 +53,7 @@ void stream_events::attach(replication& stream, sql_session& catalogue,
     assembler_.restart();
     relations_.forget();
     captured_.clear();
+    first_tables_.emplace();
     tables_.clear();
     last_relation_ = nullptr;
     for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
@@ -105,8 +108,7 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
         const bool waits = !stream_->has_next();
         const auto message = stream_->next(waits ? patience(until) : milliseconds(0));
         if (!message) {
-            if (auto failed = stream_->error())
-                return failure_from(*failed, "the replication stream failed");
+            if (auto failed = stream_->error()) return failure_of_stream(*failed);
             break;
         }
         if (waits) now_us_ = base::wall_us();
@@ -118,6 +120,18 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
     counts.spilled_transactions = assembler_.log().spilled_transactions();
     counts.spilled_bytes = assembler_.log().spilled_bytes();
     return std::nullopt;
+}
+
+// The server does not name the table of a value that it cannot convert. A new stream describes each
+// table before its first row, so a stream that begins with the failing transaction reveals it.
+open_failure stream_events::failure_of_stream(const database_error& error) const {
+    const bool is_encoding = error.sqlstate == "22P05" || error.sqlstate == "22021";
+    std::string doing = "the replication stream failed";
+    if (is_encoding && first_tables_ && !first_tables_->empty())
+        doing += " in a transaction that changed " + base::join(*first_tables_, ", ");
+    auto out = failure_from(error, doing);
+    out.retriable |= is_encoding && !first_tables_;
+    return out;
 }
 
 milliseconds stream_events::patience(clock::time_point until) const {
@@ -186,6 +200,8 @@ std::optional<open_failure> stream_events::handle(const stream_item& item) {
 void stream_events::end(const stream_item& item) {
     with_.writer->end(*item.in);
     auto& counts = with_.counted->counts();
+    collisions_.end_transaction();
+    first_tables_.reset();
     ++counts.transactions;
     counts.last_commit_us = item.in->committed_us;
     reached_.at = item.end;
@@ -196,7 +212,8 @@ void stream_events::end(const stream_item& item) {
 
 std::optional<open_failure> stream_events::content(const stream_item& item) {
     if (const auto* of = std::get_if<pgoutput::change>(item.what)) return change(*of, item);
-    if (const auto* of = std::get_if<pgoutput::relation_message>(item.what)) return describe(*of);
+    if (const auto* of = std::get_if<pgoutput::relation_message>(item.what))
+        return describe(*of, item);
     if (const auto* of = std::get_if<pgoutput::truncate>(item.what)) return truncate(*of, item);
     if (const auto* of = std::get_if<pgoutput::type_message>(item.what)) {
         if (!with_.types->contains(of->id)) types_are_stale_ = true;
@@ -251,6 +268,7 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
         ++counts.filtered;
         return;
     }
+    if (table.defers_key) collisions_.see(row);
     const auto problem = with_.writer->row(row, item.in, {.at = item.at, .now_us = now_us_});
     ++*table.count;
     ++counts.events;
@@ -283,7 +301,8 @@ bool stream_events::read_labels() {
     return true;
 }
 
-std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of) {
+std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of,
+                                                    const stream_item& item) {
     auto live = read_table(*catalogue_, of.id);
     if (!live) return failure_from(live.error(), "cannot read the table definition");
     for (const auto& each : of.columns)
@@ -296,14 +315,26 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
     }
     pgoutput::catalogue_view view;
     if (*live) {
+        with_.columns->follow(**live);
         add_generated(**live);
         view = {.table = &(*live)->of,
                 .primary_key = (*live)->primary_key,
                 .identity_key = (*live)->identity_key,
                 .unique_key = (*live)->unique_key};
     }
-    relations_.update(of, view);
+    view.add_aliases = [&](relation& streamed) {
+        with_.columns->follow_streamed(streamed, view.table);
+    };
+    const auto& described = relations_.update(of, view);
+    if (first_tables_ && item.in != nullptr) {
+        // Transactions that were delivered before describe their tables again, but do not end.
+        if (std::exchange(first_transaction_, item.in->id) != item.in->id) first_tables_->clear();
+        first_tables_->insert(described.schema + "." + described.table);
+    }
     last_relation_ = nullptr;
+    if (*live && (*live)->defers_key())
+        state_of(described).defers_key =
+            record_key(described, with_.settings->events) == described.key;
     return std::nullopt;
 }
 

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -20,6 +21,7 @@
 #include "connectors/postgres/source/pgoutput/relation_cache.hpp"
 #include "connectors/postgres/source/snapshot/backfill.hpp"
 #include "connectors/postgres/source/stream/assembler.hpp"
+#include "connectors/postgres/source/stream/key_collisions.hpp"
 #include "connectors/postgres/source/stream/spill_disk.hpp"
 
 namespace weir::connectors::postgres {
@@ -33,6 +35,7 @@ class stream_events {
         event_writer* writer = nullptr;
         type_map* types = nullptr;
         metrics* counted = nullptr;
+        column_memory* columns = nullptr;
     };
     explicit stream_events(const tools& with);
 
@@ -53,6 +56,7 @@ class stream_events {
         reached_.backfill = backfill_->state().to_text();
     }
     backfill* backfilling() { return backfill_.get(); }
+    key_collisions& collisions() { return collisions_; }
 
     // Puts events into the writer's batch: waits for the first at most until `timeout`, and for no
     // others. What was put before an error is good.
@@ -70,9 +74,11 @@ class stream_events {
 
     struct table_state {
         bool captured = false;
+        bool defers_key = false;
         std::uint64_t* count = nullptr;
     };
 
+    open_failure failure_of_stream(const database_error& error) const;
     std::optional<open_failure> take(std::string_view message);
     void be_alive(lsn sent);
     std::optional<open_failure> handle(const stream_item& item);
@@ -81,7 +87,8 @@ class stream_events {
     std::optional<open_failure> truncate(const pgoutput::truncate& of, const stream_item& item);
     // Postgres does not tell of labels that were added to an enum; the writer asks.
     bool read_labels();
-    std::optional<open_failure> describe(const pgoutput::relation_message& of);
+    std::optional<open_failure> describe(const pgoutput::relation_message& of,
+                                         const stream_item& item);
     void message(const pgoutput::message& of, const stream_item& item);
     void write(const row_change& row, const stream_item& item, table_state& table);
     void end(const stream_item& item);
@@ -95,12 +102,16 @@ class stream_events {
     assembler assembler_;
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
+    key_collisions collisions_;
     replication* stream_ = nullptr;
     sql_session* catalogue_ = nullptr;
     std::unordered_set<oid> captured_;
     std::unordered_map<const relation*, table_state> tables_;
     const relation* last_relation_ = nullptr;
     table_state* last_table_ = nullptr;
+    // The tables of this stream's first transaction; none once that has ended.
+    std::optional<std::set<std::string>> first_tables_;
+    std::uint32_t first_transaction_ = 0;
     bool types_are_stale_ = false;
     position reached_;
     lsn stop_;

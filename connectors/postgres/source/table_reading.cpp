@@ -16,6 +16,13 @@ std::function<bool(const relation&, const column&)> kept_columns(const source_se
     };
 }
 
+// Row security would fail the whole snapshot. Such a table is back-filled once it can be read.
+bool is_hidden(const std::vector<table_facts>& tables, const std::string& name) {
+    return std::ranges::any_of(tables, [&](const table_facts& each) {
+        return each.hides_rows && each.kind == 'r' && each.name() == name;
+    });
+}
+
 }  // namespace
 
 snapshot_plan plan_rows(const source_settings& settings, const opened_stream& opened,
@@ -39,7 +46,7 @@ snapshot_plan plan_rows(const source_settings& settings, const opened_stream& op
         const bool is_due = only.empty() || std::ranges::any_of(tables, [&](const auto& each) {
                                 return each.name() == name && std::ranges::count(only, each.of.id);
                             });
-        return !was_given && is_due &&
+        return !was_given && is_due && !is_hidden(tables, name) &&
                (wanted.only.captures_all() || wanted.only.captures(schema, table));
     };
     return plan_snapshot(tables, options);
@@ -48,6 +55,9 @@ snapshot_plan plan_rows(const source_settings& settings, const opened_stream& op
 known_tables tables_of_snapshot(const opened_stream& opened) {
     auto out = opened.captured.listed;
     out.tables = list_tables(opened.captured.tables, opened.captured.via_root).tables;
+    std::erase_if(out.tables, [&](const known_table& each) {
+        return is_hidden(opened.captured.tables, each.name);
+    });
     out.listed_at = opened.begins_after;
     return out;
 }
@@ -62,7 +72,9 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
                                              opened.at.snapshot == snapshot_state::complete,
                                .can_read = opened.server.version >= version_with_ranges,
                                .only = {},
-                               .by_statement = {}};
+                               .by_statement = {},
+                               .repairs = wanted.repairs,
+                               .keep = kept_columns(settings)};
     if (!wanted.only.captures_all()) {
         history.only = [&](std::string_view schema, std::string_view table) {
             return wanted.only.captures(schema, table);
@@ -75,7 +87,8 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
     return find_owed(now.tables, now.via_root, now.listed, std::move(history));
 }
 
-backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened) {
+backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened,
+                                     const column_memory& columns) {
     const auto& wanted = settings.snapshot;
     const auto& now = opened.captured;
     backfill_options out = {.server = server_of(settings, {}),
@@ -84,6 +97,8 @@ backfill_options options_of_backfill(const source_settings& settings, const open
                             .publication = settings.publication.name,
                             .roots = now.via_root ? roots_of(now.tables) : partition_roots(),
                             .keep = kept_columns(settings)};
+    // The reader's thread works on its own copy.
+    out.add_aliases = [own = columns](table_facts& table) mutable { own.follow(table); };
     // A chunk is held in memory.
     if (wanted.chunk_rows > 0)
         out.chunk_rows = std::min(out.chunk_rows, static_cast<std::uint64_t>(wanted.chunk_rows));

@@ -23,7 +23,8 @@ known_tables tables_of_snapshot(const opened_stream& opened);
 // Tables whose rows are to be read beside the stream. `left`: those that a run before was reading.
 owed_tables find_owed_rows(const source_settings& settings, const opened_stream& opened,
                            const std::optional<known_tables>& known, const backfill_state& left);
-backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened);
+backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened,
+                                     const column_memory& columns);
 
 // What stays known of tables when the stream does not continue at `given`.
 void pass_gap(const position& given, const opened_stream& opened, known_tables& known);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,9 @@ struct event_options {
     name_adjustment field_names = name_adjustment::none;
     std::vector<key_rule> keys;  // message.key.columns
     column_rules columns;
+    // Replaces rules that would merge record keys or reveal a value in them; none: as in the row.
+    std::optional<column_change> key_hash;
+    bool checks_encoding = false;                        // the server does not guarantee UTF-8
     std::vector<std::string> message_prefixes_included;  // regular expressions
     std::vector<std::string> message_prefixes_excluded;
 };

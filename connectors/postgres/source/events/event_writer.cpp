@@ -6,6 +6,7 @@
 #include <functional>
 #include <unordered_map>
 
+#include "connectors/postgres/source/events/encoding_repair.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/events/row_reader.hpp"
 #include "connectors/postgres/source/events/source_block.hpp"
@@ -66,7 +67,14 @@ class event_writer::state {
     std::string_view row(const row_change& change, const transaction_context* in,
                          const change_place& place) {
         const auto op = operation_text(change.op);
-        if (options_.skipped.find(op) != std::string::npos) return {};
+        const bool is_skipped = options_.skipped.find(op) != std::string::npos;
+        // A flat row has no form for a truncate.
+        if (change.op == operation::truncate &&
+            (is_skipped || options_.format == event_format::flat)) {
+            notices_.skipped_truncate(*change.of);
+            return {};
+        }
+        if (is_skipped) return {};
         ++rows_;
         relation_ = change.of;
         takes_any_label_ = false;
@@ -75,6 +83,8 @@ class event_writer::state {
         in_ = in;
         place_ = &place;
         if (change.op == operation::truncate) return truncate();
+        if (options_.checks_encoding)
+            return write_row(repair_encoding(change, *table_, memory_, notices_));
         return write_row(change);
     }
 
@@ -394,8 +404,6 @@ class event_writer::state {
     }
 
     std::string_view truncate() {
-        // A flat row has no form for it.
-        if (table_->rows().flat != nullptr) return {};
         add(table_->topic(), sdk::null_value(),
             event(operation::truncate, nullptr, false, nullptr));
         return {};

@@ -53,7 +53,7 @@ std::vector<std::uint16_t> record_key(const relation& of, const event_options& b
 }
 
 bool has_column(const relation& of, const column& is, const event_options& by) {
-    if (by.columns.captures(of.schema, of.table, is.name)) return true;
+    if (by.columns.captures(of, is)) return true;
     return std::ranges::any_of(record_key(of, by),
                                [&](auto place) { return of.columns[place].name == is.name; });
 }

@@ -51,7 +51,7 @@ std::string_view row_reader::changed_text(const place& at, std::string_view text
         case column_change::kind::mask:
             return mask(at.change->characters);
         case column_change::kind::truncate:
-            return at.with.is == form::text ? first_characters(text, at.change->characters) : text;
+            return can_truncate(at.with) ? first_characters(text, at.change->characters) : text;
         case column_change::kind::hash: {
             const auto hash = hash_text(*at.change, text);
             if (!hash) return mask(8);

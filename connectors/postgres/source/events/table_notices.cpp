@@ -38,6 +38,31 @@ std::optional<std::string> topic_owners::add(const relation& of, const event_opt
 void table_notices::begins(const table_schema& table) {
     if (auto shared = topics_.add(table.of(), options_)) texts_.push_back(std::move(*shared));
     look_at_key(table);
+    look_at_rules(table);
+}
+
+void table_notices::look_at_rules(const table_schema& table) {
+    const auto& of = table.of();
+    for (const auto& each : table.rows().columns) {
+        if (each.change == nullptr || can_truncate(each.with)) continue;
+        texts_.push_back(name_of(of) + ", column " + of.columns[each.index].name +
+                         ": only text can be truncated, so its values are complete; mask, hash or "
+                         "exclude the column instead");
+    }
+    if (options_.key_hash) return;
+    for (const auto& each : table.key()) {
+        const auto& column = of.columns[each.index];
+        const bool merges = each.change != nullptr && can_truncate(each.with) &&
+                            each.change->is != column_change::kind::hash;
+        const bool reveals = each.change == nullptr && options_.columns.excludes(of, column);
+        if (!merges && !reveals) continue;
+        texts_.push_back(name_of(of) + ", key column " + column.name +
+                         (merges ? ": it is masked or truncated, so different rows can have the "
+                                   "same record key"
+                                 : ": it is excluded, but its value is in the record key") +
+                         ". Set columns.distinct_keys = true to put a salted hash in the key; this "
+                         "changes the table's keys");
+    }
 }
 
 void table_notices::look_at_key(const table_schema& table) {
@@ -59,14 +84,32 @@ void table_notices::look_at_key(const table_schema& table) {
                      name + " REPLICA IDENTITY " + (is_primary ? "DEFAULT" : "FULL"));
 }
 
-void table_notices::lost(const table_schema& of, const lost_cell& what, std::string_view instead) {
-    const auto name = name_of(of.of());
-    const auto count = ++lost_[{name, what.column}];
+void table_notices::count(const std::string& subject, std::string text) {
+    const auto count = ++counts_[subject];
     if (!is_power_of_ten(count)) return;
-    auto text = name + ", column " + of.of().columns[what.column].name + ": " + what.why + "; " +
-                std::string(instead);
     if (count > 1) text += " (" + std::to_string(count) + " times so far)";
     texts_.push_back(std::move(text));
+}
+
+void table_notices::lost(const table_schema& of, const lost_cell& what, std::string_view instead) {
+    const auto subject = name_of(of.of()) + ", column " + of.of().columns[what.column].name;
+    count(subject, subject + ": " + what.why + "; " + std::string(instead));
+}
+
+void table_notices::skipped_truncate(const relation& table) {
+    const auto subject = "table " + name_of(table) + " was truncated";
+    count(subject, subject + ", but its topic keeps the old rows and gets no event. Use DELETE " +
+                       (options_.format == event_format::flat
+                            ? "instead: format = \"flat\" has no truncate events"
+                            : "instead, or set skipped.operations = \"none\" for truncate events"));
+}
+
+void table_notices::invalid_text(const relation& table, std::size_t column) {
+    const auto subject =
+        name_of(table) + ", column " + table.columns[column].name + ": a value is not valid UTF-8";
+    count(subject, subject +
+                       ", which the database's encoding SQL_ASCII allows; its event has U+FFFD for "
+                       "the invalid bytes. UPDATE the row with UTF-8 text to correct the topic");
 }
 
 }  // namespace weir::connectors::postgres

@@ -31,15 +31,22 @@ class table_notices {
     void begins(const table_schema& table);
     // A value that has no form in an event; `instead` says what became of it.
     void lost(const table_schema& of, const lost_cell& what, std::string_view instead);
+    // A TRUNCATE for which no event is written.
+    void skipped_truncate(const relation& table);
+    // A value whose invalid bytes were replaced.
+    void invalid_text(const relation& table, std::size_t column);
     // Since the last call.
     std::vector<std::string> take() { return std::exchange(texts_, {}); }
 
   private:
     void look_at_key(const table_schema& table);
+    void look_at_rules(const table_schema& table);
+    // Reports the 1st, 10th, 100th ... occurrence of `subject`.
+    void count(const std::string& subject, std::string text);
 
     const event_options& options_;
     topic_owners topics_;
-    std::map<std::pair<std::string, std::size_t>, std::uint64_t> lost_;
+    std::map<std::string, std::uint64_t> counts_;
     std::vector<std::string> texts_;
 };
 

@@ -34,8 +34,10 @@ std::string fingerprint(const relation& of, const type_map& types) {
     for (const auto& each : of.columns) {
         out += '\n' + each.name + '\0' + std::to_string(each.type) + ' ' +
                std::to_string(each.modifier) + (each.in_key ? 'k' : ' ') +
-               (each.in_identity ? 'i' : ' ') + (each.not_null ? 'n' : ' ');
+               (each.in_identity ? 'i' : ' ') + (each.not_null ? 'n' : ' ') + each.collation;
         if (each.initial) out += *each.initial;
+        for (const auto& alias : each.aliases)
+            out += '\0' + alias.text();
         add_type(each.type, types, 0, out);
     }
     return out;
@@ -70,17 +72,18 @@ bool table_schema::is_required(const column& of) const {
     return of.not_null || (of.in_key && of_.identity != replica_identity::full);
 }
 
-std::optional<column_plan> table_schema::plan_of(std::size_t index, int dimensions) const {
+std::optional<column_plan> table_schema::plan_of(std::size_t index, int dimensions,
+                                                 const column_change* change) const {
     const auto& column = of_.columns[index];
-    const auto* change = with_.options.columns.change_of(of_.schema, of_.table, column.name);
     // What is masked or hashed is a text, whatever it was.
     const bool hidden = change != nullptr && (change->is == column_change::kind::mask ||
                                               change->is == column_change::kind::hash);
-    auto made =
-        hidden ? text_codec(with_.book)
-               : make_codec(
-                     {.type = column.type, .modifier = column.modifier, .dimensions = dimensions},
-                     with_.types, with_.options.values, with_.book);
+    auto made = hidden ? text_codec(with_.book)
+                       : make_codec({.type = column.type,
+                                     .modifier = column.modifier,
+                                     .dimensions = dimensions,
+                                     .collation = column.collation},
+                                    with_.types, with_.options.values, with_.book);
     if (!made) return std::nullopt;
     return column_plan{.index = index,
                        .with = std::move(*made),
@@ -88,6 +91,25 @@ std::optional<column_plan> table_schema::plan_of(std::size_t index, int dimensio
                        .length = declared_length(column),
                        .required = is_required(column),
                        .in_identity = column.in_identity};
+}
+
+// Different rows need different keys, and a key must not reveal what the row hides.
+std::optional<column_plan> table_schema::key_plan_of(std::size_t index) const {
+    constexpr std::uint32_t hash_digits_min = 32;
+    const auto& options = with_.options;
+    const auto& column = of_.columns[index];
+    auto out = plan_of(index, 1, options.columns.change_of(of_, column));
+    if (!out || !options.key_hash) return out;
+    const auto kind = out->change == nullptr ? column_change::kind::none : out->change->is;
+    if (kind == column_change::kind::hash) {
+        if (out->length < hash_digits_min) out->length = 0;
+        return out;
+    }
+    const bool merges = kind != column_change::kind::none && can_truncate(out->with);
+    if (!merges && !options.columns.excludes(of_, column)) return out;
+    out = plan_of(index, 1, &*options.key_hash);
+    out->length = 0;
+    return out;
 }
 
 // `known`: null is no value that is missing, so that the column's own NOT NULL and default hold.
@@ -107,7 +129,7 @@ void table_schema::make_key() {
     std::vector<std::pair<std::string_view, const weir_schema*>> fields;
     std::vector<std::pair<std::string_view, const weir_schema*>> open_fields;
     for (const auto index : record_key(of_, with_.options)) {
-        auto made = plan_of(index, 1);
+        auto made = key_plan_of(index);
         if (!made) continue;
         const auto& plan = key_.emplace_back(std::move(*made));
         const auto name = with_.book.keep(field_name(of_.columns[index].name));
@@ -128,8 +150,8 @@ std::unique_ptr<row_schemas> table_schema::make_rows() const {
         const auto& column = of_.columns[index];
         const auto& rules = with_.options.columns;
         const auto shape = shape_[index];
-        if (shape == 0 || !rules.captures(of_.schema, of_.table, column.name)) continue;
-        auto made = plan_of(index, shape & ~has_null);
+        if (shape == 0 || !rules.captures(of_, column)) continue;
+        auto made = plan_of(index, shape & ~has_null, rules.change_of(of_, column));
         if (!made) continue;
         made->required = made->required && (shape & has_null) == 0;
         out->columns.push_back(std::move(*made));
@@ -147,6 +169,16 @@ std::unique_ptr<row_schemas> table_schema::make_rows() const {
     return out;
 }
 
+std::vector<std::string> table_schema::omitted_fields() const {
+    std::vector<std::string> out;
+    for (std::size_t index = 0; index < of_.columns.size(); ++index) {
+        const auto& column = of_.columns[index];
+        if (shape_[index] == 0 && with_.options.columns.captures(of_, column))
+            out.push_back(field_name(column.name));
+    }
+    return out;
+}
+
 const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) const {
     std::vector<std::pair<std::string_view, const weir_schema*>> fields;
     fields.reserve(rows.columns.size());
@@ -156,6 +188,7 @@ const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) c
     return with_.book.add({.type = WEIR_STRUCT,
                            .optional = true,
                            .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
+                           .parameters = row_hints(omitted_fields(), with_.options.values),
                            .fields = std::move(fields)});
 }
 
@@ -194,6 +227,7 @@ const weir_schema* table_schema::make_flat(const row_schemas& rows) const {
     fields.emplace_back("__source_ts_ms", fixed.int64_optional);
     return with_.book.add({.type = WEIR_STRUCT,
                            .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
+                           .parameters = row_hints(omitted_fields(), with_.options.values),
                            .fields = std::move(fields)});
 }
 

@@ -31,6 +31,10 @@ struct column_plan {
     bool in_identity = false;
 };
 
+inline bool can_truncate(const codec& with) {
+    return with.is == form::text || with.is == form::decimal_text;
+}
+
 // By column of the relation: dimensions of its arrays, with has_null if null is a value of it; 0:
 // left out.
 using row_shape = std::vector<std::uint8_t>;
@@ -80,11 +84,15 @@ class table_schema {
   private:
     std::unique_ptr<row_schemas> make_rows() const;
     void make_key();
+    // Captured columns that the current shape leaves out.
+    std::vector<std::string> omitted_fields() const;
     const weir_schema* make_row(const row_schemas& rows, bool known) const;
     const weir_schema* make_envelope(const weir_schema* before, const weir_schema* after) const;
     const weir_schema* make_flat(const row_schemas& rows) const;
     // Nothing: the column is left out.
-    std::optional<column_plan> plan_of(std::size_t index, int dimensions) const;
+    std::optional<column_plan> plan_of(std::size_t index, int dimensions,
+                                       const column_change* change) const;
+    std::optional<column_plan> key_plan_of(std::size_t index) const;
     const weir_schema* field_schema(const column_plan& of, bool known) const;
     bool is_required(const column& of) const;
     std::string field_name(std::string_view column) const;

@@ -144,9 +144,13 @@ relation relation_from(const relation_message& said, const known_columns& column
         made.modifier = each.modifier;
         made.in_identity = each.in_identity;
         const auto* const known = columns.of(at);
-        if (known == nullptr || known->type != each.type) continue;
+        if (known == nullptr) continue;
+        made.number = known->number;
+        made.aliases = known->aliases;
+        if (known->type != each.type) continue;
         made.not_null = known->not_null;
         made.initial = known->initial;
+        made.collation = known->collation;
     }
     return out;
 }
@@ -154,7 +158,8 @@ relation relation_from(const relation_message& said, const known_columns& column
 bool is_same(const column& one, const column& other) {
     return one.name == other.name && one.type == other.type && one.modifier == other.modifier &&
            one.in_key == other.in_key && one.in_identity == other.in_identity &&
-           one.not_null == other.not_null && one.initial == other.initial;
+           one.not_null == other.not_null && one.initial == other.initial &&
+           one.collation == other.collation && one.aliases == other.aliases;
 }
 
 bool is_same(const relation& one, const relation& other) {
@@ -173,6 +178,7 @@ const relation& relation_cache::update(const relation_message& said, const catal
     const known_columns columns(said, live.table);
     auto made = relation_from(said, columns);
     choose_key(made, said, columns, live, before);
+    if (live.add_aliases) live.add_aliases(made);
     if (before != nullptr && is_same(*before, made)) {
         current_[said.id] = before;
         return *before;

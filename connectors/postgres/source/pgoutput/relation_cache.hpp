@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -22,6 +23,8 @@ struct catalogue_view {
     std::span<const std::string> primary_key;
     std::span<const std::string> identity_key;
     std::span<const std::string> unique_key;
+    // Completes the aliases of the relation's columns; may be empty.
+    std::function<void(relation&)> add_aliases = {};
 };
 
 class relation_cache {

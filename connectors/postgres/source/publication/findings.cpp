@@ -4,6 +4,8 @@
 #include <unordered_set>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/source/events/record_key.hpp"
+#include "connectors/postgres/source/events/table_notices.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 
 namespace weir::connectors::postgres {
@@ -11,75 +13,113 @@ namespace {
 
 using std::string;
 
-class judgement {
+class capture_judgement {
   public:
-    explicit judgement(const capture_situation& now)
-        : settings_(now.settings),
+    capture_judgement(const source_settings& settings, const server_survey& now, finding_list& out)
+        : settings_(settings),
           now_(now),
-          user_(connection::identifier(now.rights.user)),
-          is_existing_(settings_.publication.mode == publication_mode::existing) {}
+          is_existing_(settings_.publication.mode == publication_mode::existing),
+          out_(out) {}
 
-    std::vector<finding> make() {
+    void make() {
         const auto captured = captured_tables(now_.tables, via_root());
-        for (const auto* each : captured)
+        if (captured.empty())
+            out_.error("tables", "no table in database " + now_.server.database + " matches");
+        topic_owners topics;
+        for (const auto* each : captured) {
             judge_table(*each);
+            if (const auto shared = topics.add(each->of, settings_.events))
+                out_.warn("topic", *shared);
+        }
+        for (const auto& each : now_.tables) {
+            if (each.captured || via_root()) judge_identity(each);
+        }
         if (!via_root()) judge_roots(captured);
         judge_publication();
-        return std::move(out_);
+        judge_other_tables();
     }
 
   private:
-    void error(string option, string reason) {
-        out_.push_back({false, std::move(option), std::move(reason)});
-    }
-    void warn(string option, string reason) {
-        out_.push_back({true, std::move(option), std::move(reason)});
-    }
-
     void judge_table(const table_facts& table) {
-        if (!table.can_select && settings_.snapshot.mode != snapshot_mode::never)
-            judge_grants(table);
+        if (!can_read(table) && settings_.snapshot.mode != snapshot_mode::never)
+            out_.error("tables", why_unreadable(table, now_.rights.user));
         if (!table.logged) {
-            warn("tables", table.name() +
-                               " is UNLOGGED, so snapshots read its rows but its changes are not "
-                               "captured; to capture them, run ALTER TABLE " +
-                               sql_name(table.of) + " SET LOGGED");
+            out_.warn("tables",
+                      table.name() +
+                          " is UNLOGGED, so snapshots read its rows but its changes are not "
+                          "captured; to capture them, run ALTER TABLE " +
+                          sql_name(table.of) + " SET LOGGED");
         }
-        judge_identity(table);
+        if (table.defers_key() && has_identity(table)) {
+            out_.warn("tables",
+                      table.name() +
+                          " has a deferrable key. If two rows share a key within a "
+                          "transaction, one is missing from the topic until the table is "
+                          "back-filled (snapshot.repair). To avoid this, make the key NOT "
+                          "DEFERRABLE or set message.key.columns");
+        }
     }
 
-    void judge_grants(const table_facts& table) {
-        const auto& missing = table.unreadable;
-        const bool is_part = !missing.empty() && missing.size() < table.of.columns.size();
-        if (!is_part) {
-            return error("tables", table.name() + " cannot be read: GRANT USAGE ON SCHEMA " +
-                                       connection::identifier(table.of.schema) + " TO " + user_ +
-                                       "; GRANT SELECT ON " + sql_name(table.of) + " TO " + user_);
-        }
-        const auto names = base::join(missing, ", ");
-        const auto grants = base::join(missing, ", ", connection::identifier);
-        error("tables", table.name() + " has columns that cannot be read (" + names +
-                            "): GRANT SELECT (" + grants + ") ON " + sql_name(table.of) + " TO " +
-                            user_ + ", or exclude them with columns.exclude");
+    // The policies of a partitioned table do not apply when its partitions are read directly.
+    bool can_read(const table_facts& table) const {
+        if (table.kind != 'p' || !table.hides_rows) return table.can_select;
+        return std::ranges::all_of(now_.tables, [&](const table_facts& each) {
+            return !each.is_leaf || each.root != table.of.id || each.can_select;
+        });
     }
 
     // The server rejects updates of a published table whose rows it cannot identify.
     void judge_identity(const table_facts& table) {
-        const auto identity = table.of.identity;
-        const bool has_key = !table.primary_key.empty() && !table.is_key_deferrable;
-        const bool has_none = identity == replica_identity::nothing ||
-                              (identity == replica_identity::by_default && !has_key) ||
-                              (identity == replica_identity::index && table.identity_key.empty());
-        if (has_none) {
-            const auto* remedy = identity == replica_identity::by_default
-                                     ? "add a primary key"
-                                     : "use REPLICA IDENTITY DEFAULT with a primary key";
-            warn("tables", table.name() +
-                               " has no replica identity: once it is published, Postgres refuses "
-                               "UPDATE and DELETE on it; " +
-                               remedy + (table.is_key_deferrable ? " that is not deferrable" : "") +
-                               ", or ALTER TABLE " + sql_name(table.of) + " REPLICA IDENTITY FULL");
+        if (!breaks_updates(table, now_.publication)) return;
+        string cause = " has no replica identity";
+        string remedy = table.of.identity == replica_identity::by_default
+                            ? "add a primary key"
+                            : "use REPLICA IDENTITY DEFAULT with a primary key";
+        if (table.is_key_deferrable) remedy += " that is not deferrable";
+        remedy += ", or ALTER TABLE " + sql_name(table.of) + " REPLICA IDENTITY FULL";
+        if (has_identity(table)) {
+            cause = " has unpublished generated columns in its replica identity (" +
+                    base::join(table.generated_identity, ", ") + ")";
+            remedy = "choose a replica identity without them, or run ALTER PUBLICATION " +
+                     connection::identifier(settings_.publication.name) +
+                     " SET (publish_generated_columns = stored) if they are stored";
         }
+        const bool is_withheld = settings_.publication.mode == publication_mode::automatic &&
+                                 table.published_since == 0 && table.logged;
+        out_.warn("tables",
+                  table.name() + cause +
+                      ": once it is published, Postgres refuses UPDATE and DELETE on it" +
+                      (is_withheld ? ". Weir therefore does not publish it or capture its changes: "
+                                     "exclude it from `tables`, "
+                                   : "; ") +
+                      remedy,
+                  is_withheld ? run_effect::problem : run_effect::warning);
+    }
+
+    // Tables without an identity that Weir's own publication has, or would have.
+    void judge_other_tables() {
+        const auto& there = now_.publication;
+        const bool creates_all =
+            !there && settings_.publication.mode == publication_mode::all_tables;
+        if (!creates_all && !(there && is_ours(settings_.publication, *there))) return;
+        std::vector<string> names;
+        for (const auto& each : now_.listed.tables) {
+            const bool is_other =
+                each.published_since != 0 && !settings_.tables.captures(each.schema, each.name);
+            if (each.lacks_identity && each.logged && (creates_all || is_other))
+                names.push_back(each.schema + "." + each.name);
+        }
+        if (names.empty()) return;
+        const auto tables = " tables that lack a replica identity (" + base::join(names, ", ") +
+                            "); Postgres refuses UPDATE and DELETE on such published tables. Give "
+                            "each a primary key or REPLICA IDENTITY FULL, or ";
+        if (creates_all)
+            return out_.error(
+                "publication.mode",
+                "FOR ALL TABLES would include" + tables + "use publication.mode = \"auto\"",
+                run_effect::wait);
+        out_.warn("publication.name", "publication " + there->name + " includes uncaptured" +
+                                          tables + "remove them from the publication");
     }
 
     void judge_roots(const std::vector<const table_facts*>& captured) {
@@ -89,10 +129,10 @@ class judgement {
         for (const auto& root : now_.tables) {
             if (root.kind != 'p' || !root.captured || root.root != 0) continue;
             if (with_leaf.contains(root.of.id)) continue;
-            warn("tables",
-                 root.name() +
-                     " is partitioned, and none of its partitions is captured: set "
-                     "publish.via.partition.root = true, or add the partitions to tables");
+            out_.warn("tables",
+                      root.name() +
+                          " is partitioned, and none of its partitions is captured: set "
+                          "publish.via.partition.root = true, or add the partitions to tables");
         }
     }
 
@@ -107,44 +147,48 @@ class judgement {
         }
         const auto missing = statement_for_owner(wanted, now_.tables, there);
         if (!there && is_existing_)
-            return error(
+            return out_.error(
                 "publication.name",
-                "there is no publication " + wanted.name +
+                "there is no publication " + connection::identifier(wanted.name) +
                     "; after checking that each table has a replica identity, a DBA must run: " +
-                    missing);
+                    missing,
+                run_effect::wait);
         if (missing.empty() || (!is_existing_ && may_publish())) return;
         if (there) {
-            return warn(
+            return out_.warn(
                 "publication.name",
                 "publication " + wanted.name +
                     " lacks some of the captured tables, so their changes are not received; after "
                     "checking that each table has a replica identity, a DBA must run: " +
                     missing);
         }
-        error("publication.name",
-              "the user cannot create the publication, which requires owning the tables and CREATE "
-              "on the database (a superuser for all_tables). After checking that each table has a "
-              "replica identity, a DBA must run: " +
-                  missing + "; then set publication.mode = \"existing\"");
+        out_.error(
+            "publication.name",
+            "the user cannot create the publication, which requires owning the tables and CREATE "
+            "on the database (a superuser for all_tables). After checking that each table has a "
+            "replica identity, a DBA must run: " +
+                missing + "; then set publication.mode = \"existing\"");
     }
 
     void judge_operations(const publication_facts& there) {
-        if (there.inserts && there.updates && there.deletes) return;
-        warn("publication.name",
-             "publication " + there.name +
-                 " does not publish all of insert, update and delete; after checking that each of "
-                 "its tables has a replica identity, run ALTER PUBLICATION " +
-                 connection::identifier(there.name) +
-                 " SET (publish = 'insert, update, delete, truncate')");
+        if (there.inserts && there.updates && there.deletes && there.truncates) return;
+        out_.warn("publication.name",
+                  "publication " + there.name +
+                      " does not publish all of insert, update, delete and truncate, so topics can "
+                      "differ from their tables; after checking that each of its tables has a "
+                      "replica identity, run ALTER PUBLICATION " +
+                      connection::identifier(there.name) +
+                      " SET (publish = 'insert, update, delete, truncate')");
     }
 
     void judge_root_option(const publication_facts& there) {
         if (!settings_.publication.via_partition_root || via_root()) return;
-        warn("publish.via.partition.root", "publication " + there.name +
-                                               " was not created by Weir and publishes partitions "
-                                               "under their own names; run ALTER PUBLICATION " +
-                                               connection::identifier(there.name) +
-                                               " SET (publish_via_partition_root = true)");
+        out_.warn("publish.via.partition.root",
+                  "publication " + there.name +
+                      " was not created by Weir and publishes partitions "
+                      "under their own names; run ALTER PUBLICATION " +
+                      connection::identifier(there.name) +
+                      " SET (publish_via_partition_root = true)");
     }
 
     bool may_publish() const {
@@ -158,16 +202,35 @@ class judgement {
     }
 
     const source_settings& settings_;
-    const capture_situation& now_;
-    string user_;
+    const server_survey& now_;
     bool is_existing_;
-    std::vector<finding> out_;
+    finding_list& out_;
 };
 
 }  // namespace
 
-std::vector<finding> judge_capture(const capture_situation& now) {
-    return judgement(now).make();
+std::vector<finding> judge(const source_settings& settings, const server_survey& found) {
+    finding_list out;
+    judge_server(settings, found, out);
+    if (found.server.version < oldest_version) return std::move(out.all);
+    judge_names(settings, found, out);
+    capture_judgement(settings, found, out).make();
+    return std::move(out.all);
+}
+
+string why_unreadable(const table_facts& table, const string& user) {
+    const auto role = connection::identifier(user);
+    const auto& missing = table.unreadable;
+    if (table.hides_rows && table.may_enter && missing.empty())
+        return table.name() + " has row security, which may hide rows from the user: ALTER ROLE " +
+               role + " BYPASSRLS, or exclude it from `tables`";
+    if (missing.empty() || missing.size() >= table.of.columns.size())
+        return table.name() + " cannot be read: GRANT USAGE ON SCHEMA " +
+               connection::identifier(table.of.schema) + " TO " + role + "; GRANT SELECT ON " +
+               sql_name(table.of) + " TO " + role;
+    return table.name() + " has columns that cannot be read (" + base::join(missing, ", ") +
+           "): GRANT SELECT (" + base::join(missing, ", ", connection::identifier) + ") ON " +
+           sql_name(table.of) + " TO " + role + ", or exclude them with columns.exclude";
 }
 
 void settle_rights(const source_settings& settings, std::vector<table_facts>& tables) {
@@ -175,11 +238,10 @@ void settle_rights(const source_settings& settings, std::vector<table_facts>& ta
         const auto is_needed = [&](const string& name) {
             const auto found = std::ranges::find(table.of.columns, name, &column::name);
             return found != table.of.columns.end() &&
-                   (found->in_key ||
-                    settings.events.columns.captures(table.of.schema, table.of.table, name));
+                   (found->in_key || has_column(table.of, *found, settings.events));
         };
         std::erase_if(table.unreadable, [&](const string& each) { return !is_needed(each); });
-        table.can_select = table.may_enter && table.unreadable.empty();
+        table.can_select = table.may_enter && table.unreadable.empty() && !table.hides_rows;
     }
 }
 

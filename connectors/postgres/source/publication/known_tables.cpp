@@ -1,8 +1,11 @@
 #include "connectors/postgres/source/publication/known_tables.hpp"
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 #include <utility>
+
+#include "connectors/postgres/source/publication/table_drift.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -13,7 +16,10 @@ struct holder {
     const table_facts* named = nullptr;
 
     known_table known() const {
-        return {.name = named->name(), .id = table->of.id, .since = table->published_since};
+        return {.name = named->name(),
+                .id = table->of.id,
+                .since = table->published_since,
+                .shape = shape_of(*table)};
     }
 };
 
@@ -39,6 +45,22 @@ bool is_before(std::uint32_t one, std::uint32_t other) {
     return static_cast<std::int32_t>(one - other) < 0;
 }
 
+std::string drift_warning(const holder& each, const table_drift& drift, bool is_read) {
+    auto out = "table " + each.table->name();
+    if (each.table != each.named) out += ", a partition of " + each.named->name() + ",";
+    out += " " + drift.cause;
+    if (is_read) {
+        out += ": Weir reads its rows again";
+    } else if (drift.needs_read) {
+        out +=
+            ": its topic may differ from the table. To read its rows again, enable snapshots for "
+            "it, remove it from `tables`, reload, and add it back";
+    }
+    if (drift.misses_deletes)
+        out += ". Rows that were deleted without an event remain in the topic; delete them there";
+    return out;
+}
+
 class comparison {
   public:
     comparison(known_tables now, capture_history history) : history_(std::move(history)) {
@@ -58,7 +80,14 @@ class comparison {
         const bool is_wanted =
             history_.wants_rows &&
             (!history_.only || history_.only(each.named->of.schema, each.named->of.table));
-        if (!is_wanted || !is_owed(*each.table, before)) return keep(now);
+        present_.emplace(now.name, now.id);
+        const auto drift = drift_of(each, before);
+        const bool is_due =
+            drift ? drift->needs_read && history_.repairs : is_owed(*each.table, before);
+        if (drift)
+            out_.warnings.push_back(
+                drift_warning(each, *drift, is_wanted && is_due && history_.can_read));
+        if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
             return out_.forbidden.push_back(now.name);
         if (history_.can_read) {
@@ -70,6 +99,7 @@ class comparison {
     }
 
     owed_tables take() {
+        warn_of_absent();
         auto& now = out_.known;
         std::ranges::sort(now.tables);
         // Then the time of the earlier list holds as well, and nothing has to be stored.
@@ -83,6 +113,34 @@ class comparison {
   private:
     void keep(known_table each) { out_.known.tables.push_back(std::move(each)); }
 
+    std::optional<table_drift> drift_of(const holder& each, const known_table* before) const {
+        if (before == nullptr || before->id != each.table->of.id) return std::nullopt;
+        return find_drift(*each.table, *before,
+                          {.is_under_root = each.table != each.named,
+                           .missed_operations = missed_operations(
+                               {history_.known->publication, out_.known.publication}),
+                           .keep = history_.keep});
+    }
+
+    // Postgres publishes nothing when rows leave together with their table.
+    void warn_of_absent() {
+        if (!history_.known || history_.known->filter != out_.known.filter) return;
+        std::set<std::string> names;
+        for (const auto& each : history_.known->tables) {
+            if (each.id != 0 && !present_.contains({each.name, each.id})) names.insert(each.name);
+        }
+        for (const auto& name : names) {
+            const auto next = present_.lower_bound({name, 0});
+            const bool exists = next != present_.end() && next->first == name;
+            out_.warnings.push_back(
+                "table " + name +
+                (exists ? " was replaced, or a partition of it was detached or dropped"
+                        : " was dropped, renamed or detached") +
+                ": its former rows remain in its topic. To get delete events, DELETE the rows "
+                "first");
+        }
+    }
+
     // The same relation; else one that had its name, or of which only the name is known.
     const known_table* find_known(const known_table& now) const {
         if (!history_.known) return nullptr;
@@ -95,10 +153,7 @@ class comparison {
 
     bool is_owed(const table_facts& table, const known_table* before) const {
         if (!history_.known || reading_.contains(table.name())) return false;
-        if (before != nullptr && before->id == 0) return false;
-        const bool is_same = before != nullptr && before->id == table.of.id;
-        const auto since = table.published_since;
-        if (is_same && (since == before->since || since == 0)) return false;
+        if (before != nullptr && (before->id == 0 || before->id == table.of.id)) return false;
         return !is_streamed_whole(table);
     }
 
@@ -126,13 +181,16 @@ class comparison {
         const bool as_root = is_part && (is_whole || by_statement || !each.table->can_select);
         const auto& of = as_root ? named : each.table->of;
         const auto index = out_.to_read.tables.size();
-        if (reading_.emplace(of.schema + "." + of.table, index).second)
+        const auto [place, is_added] = reading_.emplace(of.schema + "." + of.table, index);
+        if (is_added)
             out_.to_read.tables.push_back({.schema = of.schema, .name = of.table, .after = {}});
+        out_.to_read.tables[place->second].after.clear();
     }
 
     capture_history history_;
     owed_tables out_;
     std::unordered_map<std::string, std::size_t> reading_;  // place in out_.to_read
+    std::set<std::pair<std::string, oid>> present_;
 };
 
 }  // namespace

@@ -25,6 +25,8 @@ struct capture_history {
     bool can_read = true;               // beside a stream: from Postgres 14 on
     table_choice only;                  // whose rows are wanted; empty: all
     table_choice by_statement;          // read by a SELECT of the user's; empty: none
+    bool repairs = true;                // rows that changed without events are read again
+    std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
 };
 
 struct owed_tables {
@@ -34,6 +36,8 @@ struct owed_tables {
     std::vector<std::string> unread;
     // These are read once the role may read them.
     std::vector<std::string> forbidden;
+    // Topics that differ from their tables, and what is done about it.
+    std::vector<std::string> warnings;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

@@ -9,24 +9,39 @@ namespace weir::connectors::postgres {
 namespace {
 
 // What is published for the captured tables: each itself, or the topmost partitioned one that is
-// captured, since partitions that come later belong to it.
-std::vector<const table_facts*> wanted_members(const std::vector<table_facts>& all) {
+// captured, since partitions that come later belong to it. Nothing that breaks updates is.
+std::vector<const table_facts*> wanted_members(const publication_settings& settings,
+                                               const std::vector<table_facts>& all,
+                                               const std::optional<publication_facts>& found) {
+    const bool via_root = publishes_via_root(settings, found);
     std::unordered_set<oid> roots;
     for (const auto& each : all) {
-        if (each.captured && each.kind == 'p') roots.insert(each.of.id);
+        // Future partitions inherit a primary key, but not REPLICA IDENTITY FULL.
+        const bool has_key = !each.primary_key.empty() && !each.is_key_deferrable;
+        if (each.kind == 'p' && each.root == 0 && (has_key || via_root)) roots.insert(each.of.id);
+    }
+    for (const auto& each : all) {
+        if (breaks_updates(each, found)) roots.erase(each.root);
     }
     std::vector<const table_facts*> out;
     for (const auto& each : all) {
-        const bool is_within =
-            each.root != 0 && each.root != each.of.id && roots.contains(each.root);
-        if (each.captured && each.logged && !is_within) out.push_back(&each);
+        const bool is_within = each.root != 0 && (via_root || roots.contains(each.root));
+        const bool is_safe =
+            each.kind == 'p' ? roots.contains(each.of.id) : !breaks_updates(each, found);
+        if (each.captured && each.logged && is_safe && !is_within) out.push_back(&each);
     }
     std::ranges::sort(out, {}, [](const auto* each) { return sql_name(each->of); });
     return out;
 }
 
+// Without ONLY, Postgres also takes the tables that inherit from it.
+std::string member_name(const relation& table, bool has_children) {
+    return (has_children ? "ONLY " : "") + sql_name(table);
+}
+
 std::string list_of(const std::vector<const table_facts*>& tables) {
-    return base::join(tables, ", ", [](const auto* each) { return sql_name(each->of); });
+    return base::join(tables, ", ",
+                      [](const auto* each) { return member_name(each->of, each->has_children); });
 }
 
 std::vector<std::string> create(const publication_settings& settings,
@@ -55,11 +70,32 @@ std::string add_to(const publication_settings& settings,
            list_of(members);
 }
 
-// Members that we added and that are not captured any more, also not as a partition.
+// Tables that have come to break updates, and their roots. One that an earlier release published
+// without an identity stays: the application evidently only inserts into it.
+std::unordered_set<oid> harmful_members(const publication_situation& now) {
+    std::unordered_set<oid> tolerated;
+    for (const auto& each : now.known) {
+        if (each.since != 0 && !each.shape.has_identity) tolerated.insert(each.id);
+    }
+    std::unordered_set<oid> out;
+    for (const auto& each : now.captured) {
+        if (breaks_updates(each, now.found)) out.insert({each.of.id, each.root});
+    }
+    for (const auto& each : now.captured) {
+        if (!tolerated.contains(each.of.id) || has_identity(each)) continue;
+        out.erase(each.of.id);
+        out.erase(each.root);
+    }
+    return out;
+}
+
+// Members that we added and that are harmful, or not captured any more, also not as a partition.
 std::string unwanted(const publication_situation& now, std::vector<oid>& added) {
+    const auto harmful = harmful_members(now);
     std::unordered_set<oid> captured;
-    for (const auto& each : now.captured)
-        captured.insert(each.of.id);
+    for (const auto& each : now.captured) {
+        if (!harmful.contains(each.of.id)) captured.insert(each.of.id);
+    }
     const std::unordered_set<oid> members(now.found->members.begin(), now.found->members.end());
     std::string out;
     for (const auto id : now.added) {
@@ -70,19 +106,44 @@ std::string unwanted(const publication_situation& now, std::vector<oid>& added) 
         }
         const auto each = std::ranges::find(now.listed.tables, id, &published_table::id);
         if (each == now.listed.tables.end()) continue;
-        out += (out.empty() ? "" : ", ") + connection::identifier(each->schema) + "." +
-               connection::identifier(each->name);
+        const relation table = {.schema = each->schema, .table = each->name, .columns = {}};
+        out += (out.empty() ? "" : ", ") + member_name(table, each->has_children);
     }
     return out;
 }
 
-std::vector<const table_facts*> unpublished(const std::vector<table_facts>& captured) {
-    auto out = wanted_members(captured);
+std::vector<const table_facts*> unpublished(const publication_settings& settings,
+                                            const std::vector<table_facts>& captured,
+                                            const std::optional<publication_facts>& found) {
+    auto out = wanted_members(settings, captured, found);
     std::erase_if(out, [](const auto* each) { return each->published_since != 0; });
     return out;
 }
 
 }  // namespace
+
+bool has_identity(const table_facts& table) {
+    switch (table.of.identity) {
+        case replica_identity::by_default:
+            return !table.primary_key.empty() && !table.is_key_deferrable;
+        case replica_identity::index:
+            return !table.identity_key.empty();
+        default:
+            return table.of.identity == replica_identity::full;
+    }
+}
+
+bool breaks_updates(const table_facts& table, const std::optional<publication_facts>& publication) {
+    if (table.kind != 'r') return false;
+    const auto is_published = [&](const std::string& name) {
+        const auto is_it = [&](const auto& each) { return each.is.name == name; };
+        // apply_publication() moves published generated columns from `stored` to the others.
+        return (publication && publication->has_generated &&
+                std::ranges::any_of(table.stored, is_it)) ||
+               std::ranges::find(table.of.columns, name, &column::name) != table.of.columns.end();
+    };
+    return !has_identity(table) || !std::ranges::all_of(table.generated_identity, is_published);
+}
 
 publication_plan plan_publication(const publication_settings& settings,
                                   const publication_situation& now) {
@@ -90,7 +151,7 @@ publication_plan plan_publication(const publication_settings& settings,
     const bool may_alter = settings.mode == publication_mode::automatic &&
                            (!now.found || (now.found->owned && !now.found->all_tables));
     std::vector<const table_facts*> to_add;
-    for (const auto* each : unpublished(now.captured)) {
+    for (const auto* each : unpublished(settings, now.captured, now.found)) {
         if (may_alter && each->owned) to_add.push_back(each);
     }
     if (!now.found) {
@@ -114,7 +175,7 @@ publication_plan plan_publication(const publication_settings& settings,
 std::string statement_for_owner(const publication_settings& settings,
                                 const std::vector<table_facts>& captured,
                                 const std::optional<publication_facts>& found) {
-    const auto missing = unpublished(captured);
+    const auto missing = unpublished(settings, captured, found);
     if (!found) return create(settings, missing).front();
     return missing.empty() || found->all_tables ? std::string() : add_to(settings, missing);
 }

@@ -3,10 +3,12 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/model/known_table.hpp"
 #include "connectors/postgres/source/options.hpp"
 
 namespace weir::connectors::postgres {
@@ -21,11 +23,16 @@ struct publication_situation {
     const std::optional<publication_facts>& found;
     const published_list& listed;
     const std::vector<oid>& added;  // members that Weir added before
+    std::span<const known_table> known = {};
 };
 publication_plan plan_publication(const publication_settings& settings,
                                   const publication_situation& now);
 
-// What a DBA runs so that every captured table is published; empty: nothing.
+bool has_identity(const table_facts& table);
+// Whether Postgres rejects UPDATE and DELETE on the table once it is in this publication.
+bool breaks_updates(const table_facts& table, const std::optional<publication_facts>& publication);
+
+// What a DBA runs to publish the captured tables for which that is safe; empty: nothing.
 std::string statement_for_owner(const publication_settings& settings,
                                 const std::vector<table_facts>& captured,
                                 const std::optional<publication_facts>& found);

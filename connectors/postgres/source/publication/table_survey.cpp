@@ -4,9 +4,11 @@
 #include <array>
 #include <functional>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "connectors/postgres/source/publication/publication_plan.hpp"
+#include "connectors/postgres/source/publication/table_drift.hpp"
 #include "connectors/postgres/source/rules/hashing.hpp"
 
 namespace weir::connectors::postgres {
@@ -22,11 +24,35 @@ bool is_race(const database_error& error) {
     return std::ranges::find(states, error.sqlstate) != states.end();
 }
 
+// Completes the tables with what the publication and the column rules say about them.
+void settle_tables(const source_settings& settings,
+                   const std::optional<publication_facts>& publication, column_memory& columns,
+                   std::vector<table_facts>& tables) {
+    columns.follow_all(tables, publishes_via_root(settings.publication, publication));
+    if (publication) {
+        const std::unordered_set<oid> members(publication->members.begin(),
+                                              publication->members.end());
+        for (auto& each : tables)
+            each.is_member = members.contains(each.of.id);
+        // What its column lists and row filters leave out, no snapshot may read either.
+        apply_publication(*publication, tables);
+    }
+    settle_rights(settings, tables);
+}
+
+database_result<std::vector<table_facts>> read_captured(const source_settings& settings,
+                                                        sql_session& on) {
+    return read_tables(
+        on, [&](auto schema, auto table) { return settings.tables.captures(schema, table); });
+}
+
 class surveyor {
   public:
     surveyor(const sdk::host& host, const source_settings& settings, sql_session& on,
-             const std::vector<oid>& added)
-        : host_(host), settings_(settings), on_(on), added_(added) {}
+             const survey_history& history)
+        : host_(host), settings_(settings), on_(on), history_(history) {
+        if (history.known != nullptr) added_ = history.known->added;
+    }
 
     std::expected<surveyed_tables, open_failure> run() {
         step went;
@@ -34,41 +60,37 @@ class surveyor {
             went = read();
             if (went) went = alter(round + 1 == alter_tries);
         }
-        if (went) went = judge();
+        if (went && !now_.publication)
+            went = for_administrator("the publication could not be created: " + for_owner());
         if (!went) return std::unexpected(std::move(went.error()));
+        finish();
         return std::move(out_);
     }
 
   private:
     step read() {
-        auto listed = read_published(on_, settings_.publication.name);
-        if (!listed) return failed(listed.error(), "cannot list the published tables");
-        listed_ = std::move(*listed);
-        auto found = read_publication(on_, settings_.publication.name);
-        if (!found) return failed(found.error(), "cannot read the publication");
-        found_ = std::move(*found);
-        auto tables = read_tables(on_, [this](auto schema, auto table) {
-            return settings_.tables.captures(schema, table);
-        });
-        if (!tables) return failed(tables.error(), "cannot read the table definitions");
-        out_.tables = std::move(*tables);
-        mark_published(listed_, out_.tables);
-        return {};
+        auto found = read_survey(settings_, on_, *history_.columns);
+        if (!found) return failed(found.error(), "cannot read the system catalogs");
+        now_ = std::move(*found);
+        out_.findings = judge(settings_, now_);
+        std::string reasons;
+        for (const auto& each : out_.findings) {
+            const bool holds = each.in_run == run_effect::hold_first && !history_.has_position;
+            if (!holds && each.in_run != run_effect::wait) continue;
+            reasons += (reasons.empty() ? "" : ". ") + (holds ? each.text() : each.reason);
+        }
+        return reasons.empty() ? step() : for_administrator(reasons);
     }
 
     // Done when there is nothing to alter any more.
     step alter(bool is_last) {
-        auto plan = plan_publication(
-            settings_.publication,
-            {.captured = out_.tables, .found = found_, .listed = listed_, .added = added_});
+        publication_situation situation = {.captured = now_.tables,
+                                           .found = now_.publication,
+                                           .listed = now_.listed,
+                                           .added = added_};
+        if (history_.known != nullptr) situation.known = history_.known->tables;
+        auto plan = plan_publication(settings_.publication, situation);
         out_.listed.added = std::move(plan.added);
-        if (!found_ && settings_.publication.mode == publication_mode::existing)
-            return std::unexpected(open_failure{
-                .text =
-                    "there is no publication \"" + settings_.publication.name +
-                    "\"; after checking that each table has a replica identity, a DBA must run: " +
-                    for_owner(),
-                .is_for_owner = true});
         if (plan.statements.empty() || is_last) {
             is_settled_ = true;
             return {};
@@ -87,14 +109,14 @@ class surveyor {
     // A publication that is there brings what it has: one table that cannot be added is no reason
     // to stop the others.
     step refuse(const database_error& why) {
-        if (found_ && why.sqlstate.starts_with("42")) {
+        if (now_.publication && why.sqlstate.starts_with("42")) {
             host_.warn("publication \"" + settings_.publication.name +
                        "\" cannot be altered: " + why.text);
             is_settled_ = true;
             return {};
         }
         if (why.sqlstate.starts_with("42"))
-            return for_good(
+            return for_administrator(
                 why.text +
                 "; after checking that each table has a replica identity, a DBA must run: " +
                 for_owner());
@@ -102,56 +124,72 @@ class surveyor {
     }
 
     std::string for_owner() const {
-        return statement_for_owner(settings_.publication, out_.tables, found_);
+        return statement_for_owner(settings_.publication, now_.tables, now_.publication);
     }
 
-    step judge() {
-        auto rights = read_rights(on_);
-        if (!rights) return failed(rights.error(), "cannot read the user's privileges");
-        out_.publication = *found_;
-        out_.via_root = found_->via_root;
-        // What its column lists and row filters leave out, no snapshot may read either.
-        apply_publication(*found_, out_.tables);
-        settle_rights(settings_, out_.tables);
-        out_.findings = judge_capture({.settings = settings_,
-                                       .tables = out_.tables,
-                                       .publication = found_,
-                                       .rights = *rights});
-        if (out_.tables.empty())
-            out_.findings.push_back(
-                {true, "tables", "no table is captured: `tables` matches no existing table"});
-        out_.listed.listed_at = listed_.listed_at;
+    void finish() {
+        history_.columns->note_dropped(now_.tables, now_.listed);
+        out_.tables = std::move(now_.tables);
+        out_.publication = std::move(*now_.publication);
+        out_.via_root = out_.publication.via_root;
+        out_.listed.listed_at = now_.listed.listed_at;
         const column_change digest = {.algorithm = "SHA-256"};
         out_.listed.filter = hash_text(digest, settings_.tables.text()).value_or("").substr(0, 16);
-        out_.state = state_of(settings_, listed_);
-        return {};
+        out_.listed.publication = shape_of(out_.publication);
+        out_.state = state_of(settings_, now_.listed);
+        out_.server = std::move(now_.server);
+        out_.user = std::move(now_.rights.user);
     }
 
     const sdk::host& host_;
     const source_settings& settings_;
     sql_session& on_;
+    survey_history history_;
     std::vector<oid> added_;
-    published_list listed_;
-    std::optional<publication_facts> found_;
+    server_survey now_;
     surveyed_tables out_;
     bool is_settled_ = false;
 };
 
 }  // namespace
 
+database_result<server_survey> read_survey(const source_settings& settings, sql_session& on,
+                                           column_memory& columns) {
+    server_survey out;
+    database_error error;
+    const auto keep = [&error](auto result, auto& into) {
+        if (result)
+            into = std::move(*result);
+        else
+            error = std::move(result.error());
+        return result.has_value();
+    };
+    if (!keep(read_rights(on), out.rights) || !keep(read_server_facts(on), out.server))
+        return std::unexpected(error);
+    if (out.server.version < oldest_version) return out;
+    const auto& name = settings.publication.name;
+    const bool is_read = keep(read_slots(on), out.slots) &&
+                         keep(read_published(on, name), out.listed) &&
+                         keep(read_publication(on, name), out.publication) &&
+                         keep(read_captured(settings, on), out.tables);
+    if (!is_read) return std::unexpected(error);
+    mark_published(out.listed, out.tables);
+    settle_tables(settings, out.publication, columns, out.tables);
+    return out;
+}
+
 std::expected<surveyed_tables, open_failure> survey_tables(const sdk::host& host,
                                                            const source_settings& settings,
                                                            sql_session& on,
-                                                           const std::vector<oid>& added) {
-    return surveyor(host, settings, on, added).run();
+                                                           const survey_history& history) {
+    return surveyor(host, settings, on, history).run();
 }
 
 database_result<void> read_again(const source_settings& settings, sql_session& on,
-                                 surveyed_tables& tables) {
+                                 column_memory& columns, surveyed_tables& tables) {
     const auto publication = read_publication(on, settings.publication.name);
     if (!publication) return std::unexpected(publication.error());
-    auto now = read_tables(
-        on, [&](auto schema, auto table) { return settings.tables.captures(schema, table); });
+    auto now = read_captured(settings, on);
     if (!now) return std::unexpected(now.error());
     std::unordered_map<oid, const table_facts*> before;
     for (const auto& each : tables.tables)
@@ -163,19 +201,20 @@ database_result<void> read_again(const source_settings& settings, sql_session& o
         each.made_by = was.made_by;
         each.is_published_whole = was.is_published_whole;
     }
-    if (*publication) apply_publication(**publication, *now);
-    settle_rights(settings, *now);
+    settle_tables(settings, *publication, columns, *now);
     tables.tables = std::move(*now);
     return {};
 }
 
 std::uint64_t state_of(const source_settings& settings, const published_list& listed) {
-    std::uint64_t out = 0;
+    std::uint64_t out = std::hash<std::string>()(listed.stamp);
     for (const auto& each : listed.tables) {
-        if (!each.is_partition && !settings.tables.captures(each.schema, each.name)) continue;
+        const bool is_harmful = each.lacks_identity && each.published_since != 0;
+        if (!each.is_partition && !is_harmful && !settings.tables.captures(each.schema, each.name))
+            continue;
         const std::string state =
             std::to_string(each.id) + (each.logged ? "l" : "u") + (each.can_select ? "r" : "-") +
-            std::to_string(each.published_since) + each.schema + "." + each.name;
+            std::to_string(each.published_since) + each.schema + "." + each.name + each.stamp;
         out += std::hash<std::string>()(state);  // in any order
     }
     return out;

@@ -4,23 +4,48 @@
 #include <array>
 
 namespace weir::connectors::postgres {
+namespace {
 
-bool column_rules::captures(std::string_view schema, std::string_view table,
-                            std::string_view column) const {
-    const std::array<std::string_view, 3> name = {schema, table, column};
-    const auto matches = [&name](const name_pattern& each) { return each.matches(name); };
-    if (!included.empty() && std::ranges::none_of(included, matches)) return false;
-    return std::ranges::none_of(excluded, matches);
+bool applies(const name_pattern& pattern, const relation& table, const column& field) {
+    const auto matches = [&](const column_name& each) { return matches_column(pattern, each); };
+    return matches({table.schema, table.table, field.name}) ||
+           std::ranges::any_of(field.aliases, matches);
 }
 
-const column_change* column_rules::change_of(std::string_view schema, std::string_view table,
-                                             std::string_view column) const {
-    const std::array<std::string_view, 3> name = {schema, table, column};
+bool any_applies(const std::vector<name_pattern>& patterns, const relation& table,
+                 const column& field) {
+    return std::ranges::any_of(patterns,
+                               [&](const auto& each) { return applies(each, table, field); });
+}
+
+}  // namespace
+
+bool matches_column(const name_pattern& pattern, const column_name& name) {
+    const std::array<std::string_view, 3> parts = {name.schema, name.table, name.column};
+    return pattern.matches(parts);
+}
+
+bool column_rules::captures(const relation& table, const column& field) const {
+    return (included.empty() || any_applies(included, table, field)) && !excludes(table, field);
+}
+
+bool column_rules::excludes(const relation& table, const column& field) const {
+    return any_applies(excluded, table, field);
+}
+
+const column_change* column_rules::change_of(const relation& table, const column& field) const {
     const column_change* out = nullptr;
     for (const auto& each : changes) {
         const bool hides_more = out == nullptr || each.change.is < out->is;
-        if (hides_more && each.pattern.matches(name)) out = &each.change;
+        if (hides_more && applies(each.pattern, table, field)) out = &each.change;
     }
+    return out;
+}
+
+std::vector<name_pattern> column_rules::hiding() const {
+    auto out = excluded;
+    for (const auto& each : changes)
+        out.push_back(each.pattern);
     return out;
 }
 

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "connectors/postgres/model/relation.hpp"
 #include "connectors/postgres/source/rules/name_pattern.hpp"
 
 namespace weir::connectors::postgres {
@@ -32,11 +33,16 @@ struct column_rules {
     std::vector<name_pattern> excluded;
     std::vector<rule> changes;
 
-    bool captures(std::string_view schema, std::string_view table, std::string_view column) const;
+    // A rule applies to a column if it matches the column's name or one of its aliases.
+    bool captures(const relation& table, const column& field) const;
+    bool excludes(const relation& table, const column& field) const;
     // Of the rules that match the first one of the kind that hides most; null when there is none.
-    const column_change* change_of(std::string_view schema, std::string_view table,
-                                   std::string_view column) const;
+    const column_change* change_of(const relation& table, const column& field) const;
+    // The patterns that exclude, mask, hash or truncate.
+    std::vector<name_pattern> hiding() const;
 };
+
+bool matches_column(const name_pattern& pattern, const column_name& name);
 
 // message.key.columns: "inventory.customers:pk1,pk2".
 struct key_rule {

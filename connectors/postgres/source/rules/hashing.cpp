@@ -1,6 +1,7 @@
 #include "connectors/postgres/source/rules/hashing.hpp"
 
 #include <openssl/evp.h>
+#include <openssl/rand.h>
 
 #include <array>
 #include <memory>
@@ -50,6 +51,12 @@ std::optional<std::string> hash_text(const column_change& of, std::string_view t
                       EVP_DigestFinal_ex(context.get(), bytes.data(), &size) == 1;
     if (!done) return std::nullopt;
     return base::to_hex({reinterpret_cast<const char*>(bytes.data()), size});
+}
+
+std::optional<std::string> random_salt() {
+    std::array<unsigned char, 16> bytes = {};
+    if (RAND_bytes(bytes.data(), bytes.size()) != 1) return std::nullopt;
+    return base::to_hex({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
 }  // namespace weir::connectors::postgres

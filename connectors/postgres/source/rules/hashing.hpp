@@ -1,5 +1,5 @@
 // hashing: a text as its salted digest, as Debezium's column.mask.hash has it. The gateway to
-// OpenSSL's digests. Pure.
+// OpenSSL. Pure, except for random_salt().
 #pragma once
 
 #include <optional>
@@ -13,5 +13,8 @@ namespace weir::connectors::postgres {
 // Hexadecimal digits of the digest of salt and text; nothing when the algorithm does not exist
 // (check_algorithm said so). `of` is a rule of kind hash.
 std::optional<std::string> hash_text(const column_change& of, std::string_view text);
+
+// 128 random bits as hexadecimal digits; nothing if the system has no entropy source.
+std::optional<std::string> random_salt();
 
 }  // namespace weir::connectors::postgres

@@ -44,12 +44,15 @@ bool glob_matches(std::string_view pattern, std::span<const std::string_view> pa
 
 struct name_pattern::compiled {
     std::string text;
+    std::string option;
     std::optional<base::regex> expression;  // none: a glob
 };
 
-std::expected<name_pattern, std::string> name_pattern::compile(std::string_view text, language of) {
+std::expected<name_pattern, std::string> name_pattern::compile(std::string_view text, language of,
+                                                               std::string_view option) {
     auto made = std::make_shared<compiled>();
     made->text = text;
+    made->option = option;
     if (text.empty()) return std::unexpected("an empty pattern matches nothing");
     if (of == language::regular_expression) {
         auto expression = base::regex::compile(text, {.ignores_case = true});
@@ -76,6 +79,10 @@ bool name_pattern::matches(std::span<const std::string_view> parts) const {
 
 const std::string& name_pattern::text() const {
     return compiled_->text;
+}
+
+const std::string& name_pattern::option() const {
+    return compiled_->option;
 }
 
 std::vector<std::string> split_list(std::string_view text) {

@@ -19,10 +19,13 @@ class name_pattern {
   public:
     enum class language { glob, regular_expression };
     // The error is a sentence.
-    static std::expected<name_pattern, std::string> compile(std::string_view text, language of);
+    static std::expected<name_pattern, std::string> compile(std::string_view text, language of,
+                                                            std::string_view option = {});
     // parts: schema, table (and column).
     bool matches(std::span<const std::string_view> parts) const;
     const std::string& text() const;
+    // The option in which the user wrote it.
+    const std::string& option() const;
 
   private:
     struct compiled;
@@ -44,6 +47,7 @@ class table_filter {
     bool captures(std::string_view schema, std::string_view table) const;
     // Whether all tables that there may ever be are captured.
     bool captures_all() const { return entries_.empty(); }
+    const std::vector<entry>& entries() const { return entries_; }
     // The same text for the same entries.
     std::string text() const;
 

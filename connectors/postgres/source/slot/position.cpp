@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/json/value.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
 
 namespace weir::connectors::postgres {
@@ -125,20 +126,77 @@ std::expected<position, std::string> log_from(const json::value& from) {
     if (!publication) return wrong("publication_oid");
     out.publication_id = *publication;
     out.publication = from["publication"].string();
+    out.distinct_keys = number_in(from["distinct_keys"]) == 1;
     return out;
 }
 
-// "16385:745": the OID, and since when it is published.
-std::optional<known_table> table_from(std::string name, std::string_view numbers) {
-    const auto colon = numbers.find(':');
-    if (colon == numbers.npos) return std::nullopt;
-    const auto id = base::parse_number<std::uint64_t>(numbers.substr(0, colon));
-    const auto since = base::parse_number<std::uint64_t>(numbers.substr(colon + 1));
-    constexpr auto max = std::numeric_limits<std::uint32_t>::max();
-    if (!id || !since || *id > max || *since > max) return std::nullopt;
-    return known_table{.name = std::move(name),
-                       .id = static_cast<oid>(*id),
-                       .since = static_cast<std::uint32_t>(*since)};
+using number_list = std::vector<std::uint32_t>;
+
+// Exactly `count` numbers, separated by colons: "16385:745".
+std::optional<number_list> numbers_from(std::string_view text, std::size_t count) {
+    number_list out;
+    for (const auto each : base::split(text, ':')) {
+        const auto number = base::parse_number<std::uint32_t>(each);
+        if (!number) return std::nullopt;
+        out.push_back(*number);
+    }
+    if (out.size() != count) return std::nullopt;
+    return out;
+}
+
+std::string numbers_text(const number_list& numbers) {
+    return base::join(numbers, ":", [](std::uint32_t each) { return std::to_string(each); });
+}
+
+std::string shape_text(const table_shape& shape) {
+    const auto flags = (shape.has_identity ? 1U : 0U) | (shape.had_key_collision ? 2U : 0U);
+    return numbers_text({shape.file, shape.last_column, shape.columns, shape.toast,
+                         shape.label_count, shape.labels, flags});
+}
+
+// The tables are still in their stored order.
+bool take_shapes(const json::value& from, known_tables& into) {
+    if (const auto text = text_in(from["publication_shape"])) {
+        const auto parts = numbers_from(*text, 4);
+        if (!parts || parts->front() == 0) return false;
+        into.publication = {(*parts)[0], (*parts)[1], (*parts)[2], (*parts)[3]};
+    }
+    const auto shapes = texts_in(from["shapes"]);
+    if (!shapes) return true;
+    if (shapes->size() != into.tables.size()) return false;
+    for (std::size_t index = 0; index < shapes->size(); ++index) {
+        const auto parsed = numbers_from((*shapes)[index], 7);
+        if (!parsed) return false;
+        const auto& parts = *parsed;
+        into.tables[index].shape = {.file = parts[0],
+                                    .last_column = parts[1],
+                                    .columns = parts[2],
+                                    .toast = parts[3],
+                                    .label_count = parts[4],
+                                    .labels = parts[5],
+                                    .has_identity = (parts[6] & 1U) != 0,
+                                    .had_key_collision = (parts[6] & 2U) != 0};
+    }
+    return true;
+}
+
+std::expected<ruled_columns, std::string> columns_from(const json::value& from) {
+    if (!from["columns"].is_array()) return wrong("columns");
+    ruled_columns out;
+    out.key_secret = from["key_secret"].string();
+    for (const auto& each : from["columns"].items()) {
+        const auto texts = texts_in(each);
+        if (!texts || texts->size() < 3) return wrong("columns");
+        for (std::size_t index = 3; index < texts->size(); ++index) {
+            const auto parts = numbers_from((*texts)[index], 2);
+            if (!parts || !std::in_range<std::int16_t>(parts->back())) return wrong("columns");
+            const column_id id = {parts->front(), static_cast<std::int16_t>(parts->back())};
+            out.names[id].push_back({(*texts)[0], (*texts)[1], (*texts)[2]});
+        }
+    }
+    for (auto& [id, names] : out.names)
+        std::ranges::sort(names);
+    return out;
 }
 
 std::expected<known_tables, std::string> tables_from(const json::value& from) {
@@ -149,10 +207,12 @@ std::expected<known_tables, std::string> tables_from(const json::value& from) {
     if (numbers.size() != names->size()) return wrong("ids");
     known_tables out;
     for (std::size_t index = 0; index < names->size(); ++index) {
-        auto each = table_from(std::move((*names)[index]), numbers[index]);
-        if (!each) return wrong("ids");
-        out.tables.push_back(std::move(*each));
+        const auto parts = numbers_from(numbers[index], 2);
+        if (!parts) return wrong("ids");
+        out.tables.push_back(
+            {.name = std::move((*names)[index]), .id = parts->front(), .since = parts->back()});
     }
+    if (!take_shapes(from, out)) return wrong("shapes");
     std::ranges::sort(out.tables);
     const auto listed_at = small(from, "listed_at");
     if (!listed_at) return wrong("listed_at");
@@ -196,6 +256,7 @@ std::string offset_of(const position& from) {
         out.set("publication", from.publication);
         out.set("publication_oid", from.publication_id);
     }
+    if (from.distinct_keys) out.set("distinct_keys", 1);
     return stored_text(out);
 }
 
@@ -203,9 +264,11 @@ std::string offset_of(const known_tables& tables) {
     auto names = json::value::array();
     auto ids = json::value::array();
     auto added = json::value::array();
+    auto shapes = json::value::array();
     for (const auto& each : tables.tables) {
         names.push_back(each.name);
-        ids.push_back(std::to_string(each.id) + ":" + std::to_string(each.since));
+        ids.push_back(numbers_text({each.id, each.since}));
+        shapes.push_back(shape_text(each.shape));
     }
     for (const auto each : tables.added)
         added.push_back(std::to_string(each));
@@ -216,6 +279,34 @@ std::string offset_of(const known_tables& tables) {
     out.set("listed_at", tables.listed_at);
     out.set("filter", tables.filter);
     if (!tables.added.empty()) out.set("added", std::move(added));
+    const auto has_shape = [](const known_table& each) { return each.shape != table_shape(); };
+    if (std::ranges::any_of(tables.tables, has_shape)) out.set("shapes", std::move(shapes));
+    if (const auto& shape = tables.publication; shape.id != 0)
+        out.set("publication_shape",
+                numbers_text({shape.id, shape.written_by, shape.operations, shape.others}));
+    return stored_text(out);
+}
+
+std::string offset_of(const ruled_columns& columns) {
+    // Grouped by name, because all partitions of a table share one.
+    std::map<column_name, std::vector<std::string>> ids;
+    for (const auto& [id, names] : columns.names) {
+        for (const auto& name : names)
+            ids[name].push_back(numbers_text({id.table, static_cast<std::uint32_t>(id.number)}));
+    }
+    auto groups = json::value::array();
+    for (const auto& [name, of_name] : ids) {
+        auto group = json::value::array();
+        for (const auto* part : {&name.schema, &name.table, &name.column})
+            group.push_back(*part);
+        for (const auto& each : of_name)
+            group.push_back(each);
+        groups.push_back(std::move(group));
+    }
+    auto out = json::value::object();
+    out.set("version", offset_version);
+    out.set("columns", std::move(groups));
+    if (!columns.key_secret.empty()) out.set("key_secret", columns.key_secret);
     return stored_text(out);
 }
 
@@ -233,10 +324,17 @@ std::expected<bool, std::string> take_position(std::string_view partition, std::
     const auto which = parse_object(partition);
     if (!which) return false;
     const bool is_claim = (*which)["source"].string() == "postgres-slot";
-    if (!is_claim && (*which)["source"].string() != "postgres") return false;
+    const bool is_columns = (*which)["source"].string() == "postgres-columns";
+    if (!is_claim && !is_columns && (*which)["source"].string() != "postgres") return false;
     const auto given = parse_object(offset);
     if (given) {
         if (auto known = check_version(*given); !known) return std::unexpected(known.error());
+    }
+    if (is_columns) {
+        auto columns = given ? columns_from(*given) : wrong("columns");
+        if (!columns) return std::unexpected(std::move(columns.error()));
+        into.columns = std::move(*columns);
+        return true;
     }
     if (is_claim) {
         auto claim = given ? claim_from(*given) : wrong("slot");

@@ -39,6 +39,7 @@ struct position {
     // What the stream was of; 0: not known.
     std::uint32_t publication_id = 0;
     std::string publication;
+    bool distinct_keys = false;  // columns.distinct_keys
 
     bool operator==(const position&) const = default;
 };
@@ -57,16 +58,20 @@ inline constexpr std::string_view log_partition = R"({"source":"postgres"})";
 inline constexpr std::string_view tables_partition = R"({"source":"postgres","part":"tables"})";
 // Earlier releases ignore it. It sorts after log_partition, so the host writes it later.
 inline constexpr std::string_view claim_partition = R"({"source":"postgres-slot"})";
+// Earlier releases ignore it. It sorts before claim_partition.
+inline constexpr std::string_view columns_partition = R"({"source":"postgres-columns"})";
 
 std::string offset_of(const position& from);
 std::string offset_of(const known_tables& tables);
 std::string offset_of(const slot_claim& claim);
+std::string offset_of(const ruled_columns& columns);
 
 // What the host gave back.
 struct stored_position {
     std::optional<position> log;
     std::optional<known_tables> tables;
     std::optional<slot_claim> claim;
+    ruled_columns columns = {};
 
     bool operator==(const stored_position&) const = default;
 };

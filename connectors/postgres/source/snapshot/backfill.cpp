@@ -1,6 +1,8 @@
 #include "connectors/postgres/source/snapshot/backfill.hpp"
 
 #include <algorithm>
+#include <deque>
+#include <set>
 #include <utility>
 
 #include "base/text/numbers.hpp"
@@ -52,6 +54,8 @@ struct backfill::inner {
 
     std::optional<table_chunk> placed;
     std::vector<cell> cells;
+    std::deque<partial_row> merged;  // viewed by `cells`
+    std::set<std::string> repeated;  // tables that were queued for a second pass
     std::vector<row_change> rows;
     std::uint64_t rows_of_table = 0;
     std::uint64_t rows_given = 0;
@@ -85,7 +89,8 @@ struct backfill::inner {
     void keep(const row_change& of, std::uint32_t transaction_id);
     void place(table_chunk chunk);
     void parse(const table_chunk& chunk);
-    bool is_newer(const row_change& row, const std::vector<std::size_t>& places) const;
+    bool bring_up_to_date(std::span<cell> row, const std::vector<std::size_t>& places);
+    void read_table_again();
 };
 
 void backfill::inner::keep(const row_change& of, std::uint32_t transaction_id) {
@@ -95,27 +100,50 @@ void backfill::inner::keep(const row_change& of, std::uint32_t transaction_id) {
         known_version = of.of->version;
         key_places = key.empty() ? all_places(*of.of) : places_of(key, *of.of);
     }
-    if (of.has_before != before_image::none) {
-        if (auto bytes = key_bytes(of.before, key_places))
-            window.change(std::move(*bytes), transaction_id);
-    }
+    auto before = key_bytes(of.before, key_places);
     // Without a key, what was inserted is not in a chunk that did not see it.
-    if (key.empty() || of.after.empty()) return;
-    if (auto bytes = key_bytes(of.after, key_places))
-        window.change(std::move(*bytes), transaction_id);
+    auto after = key.empty() ? std::nullopt : key_bytes(of.after, key_places);
+    if (of.op == operation::update && omits_values(of)) {
+        // The old key is sent if it changed, and also if it is stored out of line.
+        if (!before || !after || before == after) {
+            if (auto& same = after ? after : before)
+                window.change_partly(std::move(*same), transaction_id, of);
+            return;
+        }
+        // The row may have moved behind the cursor before its large values were read.
+        read_table_again();
+    }
+    if (before) window.change(std::move(*before), transaction_id);
+    if (after) window.change(std::move(*after), transaction_id);
 }
 
-bool backfill::inner::is_newer(const row_change& row,
-                               const std::vector<std::size_t>& places) const {
-    if (window.empty()) return false;
-    const auto bytes = key_bytes(row.after, places);
-    return bytes && window.is_newer(*bytes, placed->seen);
+// Only once, so that a busy table is not read for ever.
+void backfill::inner::read_table_again() {
+    auto again = state.tables.front();
+    if (!repeated.insert(again.schema + "." + again.name).second) return;
+    again.after.clear();
+    state.tables.push_back(std::move(again));
+}
+
+// False: the row is skipped.
+bool backfill::inner::bring_up_to_date(std::span<cell> row,
+                                       const std::vector<std::size_t>& places) {
+    if (window.empty()) return true;
+    const auto bytes = key_bytes(row, places);
+    if (!bytes) return true;
+    if (window.is_newer(*bytes, placed->seen)) return false;
+    const auto* updates = window.updates_of(*bytes, placed->seen);
+    if (updates == nullptr) return true;
+    if (merged.emplace_back(*updates).apply_to(placed->of->of, row)) return true;
+    read_table_again();
+    return false;
 }
 
 void backfill::inner::parse(const table_chunk& chunk) {
     const auto& of = chunk.of->of;
     const auto columns = of.columns.size();
     const auto places = key.empty() ? all_places(of) : places_of(key, of);
+    merged.clear();
     cells.assign(chunk.rows.rows() * columns, {});
     char* at = placed->rows.data();
     const char* end = at + placed->rows.size();
@@ -129,7 +157,7 @@ void backfill::inner::parse(const table_chunk& chunk) {
                                    .has_before = before_image::none,
                                    .before = {},
                                    .after = values};
-        if (!is_newer(change, places)) rows.push_back(change);
+        if (bring_up_to_date(values, places)) rows.push_back(change);
     }
 }
 

@@ -57,6 +57,8 @@ struct backfill_options {
     partition_roots roots = {};
     // As plan_options; these are not read, nor need they be readable.
     std::function<bool(const relation&, const column&)> keep = {};
+    // Sets the aliases by which column rules match; called on the reader's thread.
+    std::function<void(table_facts&)> add_aliases = {};
 };
 
 struct backfill_progress {
@@ -94,7 +96,7 @@ class backfill {
 
     bool ended() const;
     backfill_progress progress() const;
-    // What went wrong for good (a table without rights ...); empty: nothing. It is tried again.
+    // Why the last attempt failed; empty: it did not. It is tried again.
     std::string trouble() const;
     void request_stop();
 

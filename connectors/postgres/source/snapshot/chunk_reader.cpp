@@ -119,7 +119,7 @@ void chunk_reader::note(const database_error& error) {
     {
         const std::scoped_lock lock(mutex_);
         if (stopped_) return;
-        if (!error.retriable) trouble_ = error.text;
+        trouble_ = (table_ ? table_->schema + "." + table_->name + ": " : "") + error.text;
     }
     const auto of = table_ ? table_->schema + "." + table_->name : std::string("tables");
     host_.warn("back-fill of " + of + ": " + error.text);
@@ -229,6 +229,7 @@ database_result<std::optional<table_facts>> chunk_reader::find_table() {
     if (got->empty()) return std::nullopt;
     auto found = read_table(*session_, got->front().number<oid>("oid"));
     if (!found || !*found) return found;
+    if (options_.add_aliases) options_.add_aliases(**found);
     if (options_.publication.empty()) {
         if (options_.keep) keep_columns(**found, options_.keep);
         return found;

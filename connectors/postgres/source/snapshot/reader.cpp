@@ -74,6 +74,9 @@ bool reader::read_range(std::size_t index) {
             return flush(index, true, left.has_value());
         }
         if (!goes_on) {
+            // A data exception does not say which table has the value.
+            if (why.sqlstate.starts_with("22"))
+                copied.error().text.insert(0, shared_.plan.holders[range.holder].name + ": ");
             shared_.queue.fail(std::move(copied.error()));
             return false;
         }

@@ -7,7 +7,8 @@ weir_test(postgres_snapshot_test source/snapshot/snapshot_test.cpp private_serve
   LINK weir_connector_postgres)
 weir_test(postgres_window_test source/snapshot/window_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_publication_test source/publication/known_tables_test.cpp
-  source/publication/publication_test.cpp LINK weir_connector_postgres)
+  source/publication/column_memory_test.cpp source/publication/publication_test.cpp
+  LINK weir_connector_postgres)
 weir_test(postgres_backfill_test source/snapshot/backfill_test.cpp private_server.cpp
   LINK weir_connector_postgres)
 weir_test(postgres_pgoutput_test source/pgoutput/pgoutput_test.cpp LINK weir_connector_postgres)

@@ -123,9 +123,35 @@ TEST(check, looks_at_each_table) {
     EXPECT_THAT(said(found), ElementsAre(HasSubstr("no table in database"),
                                          HasSubstr("publish.via.partition.root")));
     found.tables.clear();
-    found.globs_without_table = {"public.x*"};
-    EXPECT_THAT(said(found), ElementsAre("warning tables: \"public.x*\" matches no table",
-                                         HasSubstr("no table in database shop matches")));
+    auto settings = good_settings();
+    settings.tables.add(
+        {*name_pattern::compile("public.x*", name_pattern::language::glob, "tables")});
+    EXPECT_THAT(said(found, settings), ElementsAre("warning tables: \"public.x*\" matches no table",
+                                                   HasSubstr("no table in database shop matches")));
+}
+
+TEST(check, reports_what_would_hide_rows_or_break_updates) {
+    auto found = good_survey();
+    auto& table = found.tables[0];
+    table.hides_rows = table.may_enter = true;
+    table.can_select = false;
+    EXPECT_THAT(said(found), ElementsAre(AllOf(StartsWith("error"), HasSubstr("BYPASSRLS"))));
+    table = good_table();
+    table.is_key_deferrable = true;
+    table.of.identity = replica_identity::full;
+    EXPECT_THAT(said(found), ElementsAre(HasSubstr("has a deferrable key")));
+    table = good_table();
+    table.generated_identity = {"total"};
+    EXPECT_THAT(said(found), ElementsAre(HasSubstr("publish_generated_columns")));
+    EXPECT_EQ(judge(good_settings(), found)[0].in_run, run_effect::problem);
+    table = good_table();
+    found.rights.superuser = true;
+    found.listed.tables = {
+        {.schema = "other", .name = "log", .logged = true, .lacks_identity = true}};
+    auto settings = good_settings();
+    settings.publication.mode = publication_mode::all_tables;
+    EXPECT_THAT(said(found, settings), ElementsAre(HasSubstr("(other.log)")));
+    EXPECT_EQ(judge(settings, found)[0].in_run, run_effect::wait);
 }
 
 TEST(check, says_the_statement_that_a_dba_runs) {
@@ -135,7 +161,8 @@ TEST(check, says_the_statement_that_a_dba_runs) {
     EXPECT_THAT(said(found), ElementsAre(AllOf(StartsWith("error"), create)));
     auto settings = good_settings();
     settings.publication.mode = publication_mode::existing;
-    EXPECT_THAT(said(found, settings), ElementsAre(AllOf(HasSubstr("no publication pub"), create)));
+    EXPECT_THAT(said(found, settings),
+                ElementsAre(AllOf(HasSubstr("no publication \"pub\""), create)));
     found.publication.emplace();
     found.publication->name = "pub";
     found.publication->updates = false;
@@ -163,8 +190,10 @@ class check_of_server : public testing::Test {
              "CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE bare (v text)");
     }
 
-    static texts check(std::string dsn, const std::string& tables = "public.*") {
-        http::written_settings written = {{"dsn", std::move(dsn)}, {"tables", tables}};
+    static texts check(std::string dsn, const std::string& tables = "public.*",
+                       http::written_settings written = {}) {
+        written.insert(written.end(), {"dsn", std::move(dsn)});
+        written.insert(written.end(), {"tables", tables});
         const http::component_settings given(option_table(), written);
         texts out;
         sdk::problems into(
@@ -186,6 +215,22 @@ TEST_F(check_of_server, lets_the_owner_pass_with_warnings) {
     EXPECT_THAT(check(server_->dsn("checks"), "public.*,nothing.*"),
                 ElementsAre("tables: warning: \"nothing.*\" matches no table",
                             AllOf(HasSubstr("warning: public.bare"), HasSubstr("IDENTITY FULL"))));
+}
+
+TEST_F(check_of_server, reports_names_that_match_nothing_in_any_option) {
+    const std::pair<std::string, std::string> cases[] = {
+        {"columns.mask", "columns.mask: \"typo"},
+        {"columns.exclude", "columns.exclude: \"typo"},
+        {"column.exclude.list", "column.exclude.list: \"typo"},
+        {"columns.include", "columns.include: warning: \"typo"},
+        {"schema.exclude.list", "schema.exclude.list: warning: \"typo"},
+        {"snapshot.include.collection.list", "snapshot.include.collection.list: warning: \"typo"}};
+    for (const auto& [option, text] : cases)
+        EXPECT_THAT(check(server_->dsn("checks"), "public.t", {{option, "typo"}}),
+                    ElementsAre(StartsWith(text)));
+    EXPECT_THAT(check(server_->dsn("checks"), "public.t", {{"message.key.columns", "public.t:x"}}),
+                ElementsAre(HasSubstr("\"public.t.x\" matches no column")));
+    EXPECT_THAT(check(server_->dsn("checks"), "public.t", {{"columns.mask", "t.id"}}), IsEmpty());
 }
 
 TEST_F(check_of_server, names_each_grant_that_a_user_lacks) {

@@ -212,6 +212,82 @@ TEST_F(source_of_tables, reads_a_table_once_it_may) {
     run("DROP OWNED BY poor; DROP ROLE poor");
 }
 
+TEST_F(source_of_tables, keep_their_masks_after_renames_while_it_was_away) {
+    run("CREATE TABLE u (email text PRIMARY KEY, ssn text, n int) PARTITION BY HASH (email); "
+        "CREATE TABLE u0 PARTITION OF u FOR VALUES WITH (MODULUS 1, REMAINDER 0); "
+        "INSERT INTO u VALUES ('ann', 's', 1), ('bob', 's', 2)");
+    rig_->set("columns.mask", "public.u.email");
+    rig_->set("columns.exclude", "public.u.ssn");
+    begin();
+    ASSERT_TRUE(comes("r u0 **** 2"));
+    const auto key_of = [&](const std::string& record) {
+        const auto index = std::ranges::find(rig_->records(), record) - rig_->records().begin();
+        const auto& key = rig_->keys().at(static_cast<std::size_t>(index));
+        return key.substr(key.find(' ') + 1);
+    };
+    EXPECT_NE(key_of("r u0 **** 1"), key_of("r u0 **** 2"));
+    EXPECT_EQ(key_of("r u0 **** 1").size(), 64U);
+    rig_->crash();
+    run("ALTER TABLE u RENAME email TO mail; ALTER TABLE u RENAME ssn TO tax; UPDATE u SET n = n + "
+        "2");
+    run("ALTER TABLE u RENAME TO people; ALTER TABLE people DROP tax; ALTER TABLE u0 RENAME TO p0");
+    ASSERT_TRUE(rig_->start());
+    ASSERT_TRUE(comes("u u0 **** 3")) << rig_->error();
+    ASSERT_TRUE(comes("r p0 **** 3")) << rig_->error();
+    EXPECT_EQ(key_of("r u0 **** 1"), key_of("u u0 **** 3"));
+    EXPECT_TRUE(rig_->has_logged("still applies to public.p"));
+}
+
+TEST_F(source_of_tables, keep_masked_keys_if_an_earlier_release_began) {
+    rig_->set("columns.mask", "public.a.id");
+    ASSERT_TRUE(rig_->start());
+    ASSERT_TRUE(comes("r a ****")) << rig_->error();
+    rig_->crash();
+    forget_versions();
+    run("INSERT INTO a VALUES (2)");
+    ASSERT_TRUE(rig_->start());
+    ASSERT_TRUE(comes("c a ****")) << rig_->error();
+    EXPECT_EQ(rig_->keys().back(), "test.public.a ****");
+    EXPECT_TRUE(rig_->has_logged("columns.distinct_keys = true"));
+}
+
+TEST_F(source_of_tables, wait_for_a_first_mask_to_match_and_for_a_closed_database) {
+    rig_->set("columns.mask", "public.a.email");
+    ASSERT_TRUE(rig_->start());
+    for (const auto* reason : {"matches no column", "closed to connections"}) {
+        EXPECT_FALSE(rig_->poll());
+        EXPECT_EQ(rig_->status(), WEIR_RETRY);
+        EXPECT_THAT(rig_->error(), HasSubstr(reason));
+        must(*outside_, "ALTER DATABASE published ALLOW_CONNECTIONS false");
+    }
+    must(*outside_, "ALTER DATABASE published ALLOW_CONNECTIONS true");
+    run("ALTER TABLE a ADD email text");
+    EXPECT_TRUE(comes("r a 1 ****")) << rig_->error();
+}
+
+TEST_F(source_of_tables, are_read_again_after_changes_without_events) {
+    run("CREATE TABLE steps (id int PRIMARY KEY DEFERRABLE, v text); "
+        "ALTER TABLE steps REPLICA IDENTITY FULL; INSERT INTO steps VALUES (1, 'x'), (2, 'y')");
+    begin();
+    run("UPDATE steps SET id = id + 1");
+    EXPECT_TRUE(comes("r steps 2 x")) << rig_->error();
+    const std::pair<std::string, std::string> cases[] = {
+        {"ALTER TABLE a ADD v int DEFAULT 7", "r a 1 7"},
+        {"ALTER TABLE a ALTER v TYPE int USING v * 2", "r a 1 14"},
+        {"ALTER PUBLICATION weir_test SET (publish = 'insert'); UPDATE a SET v = 3; "
+         "ALTER PUBLICATION weir_test SET (publish = 'insert, update, delete, truncate')",
+         "r a 1 3"}};
+    for (const auto& [statements, record] : cases) {
+        rig_->crash();
+        run(statements);
+        ASSERT_TRUE(rig_->start());
+        EXPECT_TRUE(comes(record)) << statements << rig_->error();
+    }
+    run("TRUNCATE a; INSERT INTO a VALUES (9, 9)");
+    ASSERT_TRUE(comes("c a 9 9"));
+    EXPECT_TRUE(rig_->has_logged("table public.a was truncated"));
+}
+
 TEST_F(source_of_tables, have_the_columns_that_they_had_when_the_slot_was_made) {
     // It waits for an open transaction; a column comes meanwhile.
     const auto open = server_->connect("published");

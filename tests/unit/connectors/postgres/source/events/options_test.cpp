@@ -98,7 +98,8 @@ TEST(options, take_our_own_names) {
     EXPECT_EQ(settings.slot.max_lag_bytes, std::int64_t{10} << 30);
     EXPECT_EQ(settings.slot.on_gap, gap_action::resnapshot);
     EXPECT_THAT(settings.snapshot.filters, ElementsAre(std::pair("sales.orders", "id > 5")));
-    const auto* change = settings.events.columns.change_of("sales", "notes", "body");
+    const auto* change =
+        settings.events.columns.change_of({.schema = "sales", .table = "notes"}, {.name = "body"});
     ASSERT_NE(change, nullptr);
     EXPECT_EQ(change->characters, 100U);
 }

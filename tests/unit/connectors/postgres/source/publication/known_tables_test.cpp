@@ -98,6 +98,70 @@ TEST_F(owed_rows, are_those_of_a_table_that_is_another_or_was_published_again) {
     EXPECT_THAT(owed_of_a(), ElementsAre("other"));
 }
 
+TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
+    a().of.columns = {{.name = "id", .number = 1}};
+    a().versions = {{"id", 1, 600}};
+    a().versions_file = a().toast = 50;
+    a().label_writers = {500, 500};
+    all_.resize(1);
+    history_.known->tables = list_tables(all_, false).tables;
+    const auto original = a();
+    const auto add_column = [](table_facts& table, bool has_default) {
+        table.of.columns.push_back({.name = "plan", .number = 2});
+        table.versions.push_back({"plan", 2, 850, has_default});
+    };
+    struct situation {
+        std::function<void(table_facts&)> change;
+        std::string warning;  // empty: the table is not read
+    };
+    const situation situations[] = {
+        {[&](table_facts& table) { add_column(table, false); }, ""},
+        {[&](table_facts& table) { add_column(table, true); }, "new column plan"},
+        {[](table_facts& table) { table.versions[0].written_by = 850; }, ""},  // SET NOT NULL
+        {[](table_facts& table) { table.versions_file = 51; }, ""},            // VACUUM FULL
+        {[](table_facts& table) { table.versions_file = table.versions[0].written_by = 850; },
+         "rewritten by ALTER TABLE"},
+        {[](table_facts& table) { table.versions_file = table.toast = 51; }, "UNLOGGED"},
+        {[](table_facts& table) { table.label_writers.push_back(850); }, ""},
+        {[](table_facts& table) { table.label_writers[0] = 850; }, "renamed label"},
+        {[](table_facts& table) { table.published_since = 850; }, "not published for a while"}};
+    for (const auto& [change, warning] : situations) {
+        a() = original;
+        change(a());
+        for (const bool repairs : {true, false}) {
+            history_.repairs = repairs;
+            const auto got = find();
+            EXPECT_EQ(got.to_read.empty(), warning.empty() || !repairs) << warning;
+            ASSERT_EQ(got.warnings.size(), warning.empty() ? 0U : 1U) << warning;
+            EXPECT_THAT(got.warnings, testing::Each(testing::HasSubstr(warning)));
+        }
+    }
+}
+
+TEST_F(owed_rows, are_all_after_operations_may_not_have_been_published) {
+    history_.known->publication = {.id = 9, .written_by = 700, .operations = 7, .others = 1};
+    const std::pair<publication_shape, bool> cases[] = {{{9, 700, 7, 1}, false},
+                                                        {{9, 850, 7, 1}, true},    // off and on
+                                                        {{9, 850, 7, 2}, false},   // another owner
+                                                        {{9, 850, 1, 1}, false},   // still off
+                                                        {{8, 850, 7, 1}, false}};  // a handover
+    for (const auto& [shape, is_read] : cases) {
+        now_.publication = shape;
+        EXPECT_EQ(owed_of_a().size(), is_read ? 1U : 0U);
+    }
+    history_.known->publication.operations = 1;
+    now_.publication = {9, 850, 7, 2};
+    EXPECT_THAT(owed_of_a(), ElementsAre("a"));
+}
+
+TEST_F(owed_rows, come_with_a_warning_if_a_partition_has_left) {
+    all_.resize(1);
+    history_.known->tables.push_back({"public.a", 102, 700});
+    EXPECT_THAT(find().warnings, ElementsAre(testing::HasSubstr("detached or dropped")));
+    now_.filter = "another";
+    EXPECT_THAT(find().warnings, IsEmpty());
+}
+
 TEST_F(owed_rows, of_the_first_release_are_known_by_name) {
     history_.known = {.tables = {{"public.a", 0, 0}, {"public.b", 0, 0}},
                       .listed_at = 0,

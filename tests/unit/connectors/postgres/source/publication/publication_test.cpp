@@ -21,6 +21,7 @@ class plan_of_publication : public testing::Test {
         table_facts out;
         out.of = {.id = id, .schema = "public", .table = name, .columns = {}};
         out.owned = true;
+        out.primary_key = {"id"};
         return out;
     }
     void find_it() {
@@ -29,8 +30,11 @@ class plan_of_publication : public testing::Test {
         found_->owned = true;
     }
     publication_plan plan() const {
-        return plan_publication(
-            settings_, {.captured = tables_, .found = found_, .listed = listed_, .added = added_});
+        return plan_publication(settings_, {.captured = tables_,
+                                            .found = found_,
+                                            .listed = listed_,
+                                            .added = added_,
+                                            .known = known_});
     }
 
     publication_settings settings_;
@@ -38,6 +42,7 @@ class plan_of_publication : public testing::Test {
     std::optional<publication_facts> found_;
     published_list listed_;
     std::vector<oid> added_;
+    std::vector<known_table> known_;
 };
 
 TEST_F(plan_of_publication, makes_one_of_the_captured_tables) {
@@ -69,6 +74,36 @@ TEST_F(plan_of_publication, adds_a_partitioned_table_once) {
     tables_[1].root = tables_[2].root = 1;
     EXPECT_THAT(plan().statements,
                 ElementsAre(R"(ALTER PUBLICATION "p" ADD TABLE "public"."sales")"));
+}
+
+TEST_F(plan_of_publication, takes_nothing_that_breaks_updates) {
+    find_it();
+    tables_[0].has_children = true;
+    tables_[1].primary_key.clear();
+    EXPECT_THAT(plan().statements,
+                ElementsAre(R"(ALTER PUBLICATION "p" ADD TABLE ONLY "public"."a")"));
+    tables_ = {table(1, "sales"), table(2, "sales_1"), table(3, "sales_2")};
+    tables_[0].kind = 'p';
+    tables_[1].root = tables_[2].root = 1;
+    tables_[2].of.identity = replica_identity::nothing;
+    EXPECT_THAT(plan().added, ElementsAre(2));
+    // Without a key in the root, the next partition would have no identity.
+    tables_[0].primary_key.clear();
+    tables_[2].of.identity = replica_identity::full;
+    EXPECT_THAT(plan().added, ElementsAre(2, 3));
+}
+
+TEST_F(plan_of_publication, takes_out_a_table_that_lost_its_identity) {
+    find_it();
+    tables_ = {table(1, "a")};
+    tables_[0].published_since = 700;
+    tables_[0].primary_key.clear();
+    added_ = found_->members = {1};
+    listed_.tables = {{.id = 1, .schema = "public", .name = "a"}};
+    known_ = {{.name = "public.a", .id = 1, .since = 700, .shape = {.has_identity = true}}};
+    EXPECT_THAT(plan().statements, ElementsAre(R"(ALTER PUBLICATION "p" DROP TABLE "public"."a")"));
+    known_[0].shape = {};  // published like this by an earlier release
+    EXPECT_THAT(plan().statements, IsEmpty());
 }
 
 TEST_F(plan_of_publication, takes_out_only_what_weir_added) {

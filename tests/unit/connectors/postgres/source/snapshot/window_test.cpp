@@ -235,5 +235,34 @@ TEST(change_window, forgets_what_later_chunks_see) {
     EXPECT_TRUE(window.is_newer("a", later)) << "truncated afterwards";
 }
 
+TEST(window, completes_updates_that_omit_large_values_from_the_chunk) {
+    const relation table = {.columns = {{.name = "n"}, {.name = "body"}, {.name = "notes"}}};
+    constexpr cell same = {cell::kind::unchanged};
+    const auto text = [](std::string_view data) { return cell{cell::kind::text, data}; };
+    const auto seen = *visible_transactions::from_text("6:6:");
+    change_window window;
+    const auto update = [&](std::uint32_t id, const std::vector<cell>& after) {
+        const row_change change = {.op = operation::update, .of = &table, .after = after};
+        EXPECT_TRUE(omits_values(change));
+        window.change_partly("a", id, change);
+    };
+    update(5, {text("1"), same, same});
+    EXPECT_EQ(window.updates_of("a", seen), nullptr);
+    update(7, {text("2"), same, text("new")});
+    update(8, {text("3"), same, same});
+    ASSERT_FALSE(window.is_newer("a", seen));
+    std::vector row = {text("1"), text("large"), text("old")};
+    ASSERT_TRUE(window.updates_of("a", seen)->apply_to(table, row));
+    EXPECT_EQ(row[0].data, "3");
+    EXPECT_EQ(row[1].data, "large");
+    EXPECT_EQ(row[2].data, "new");
+    auto renamed = table;
+    renamed.columns[0].name = "count";
+    EXPECT_FALSE(window.updates_of("a", seen)->apply_to(renamed, row));
+    window.change("a", 9);
+    update(10, {text("4"), same, same});
+    EXPECT_TRUE(window.is_newer("a", seen)) << "the stream had the whole row";
+}
+
 }  // namespace
 }  // namespace weir::connectors::postgres

@@ -1,0 +1,117 @@
+#include "connectors/postgres/source/publication/table_drift.hpp"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "connectors/postgres/source/publication/publication_plan.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Five digits keep the position of a source with many tables small. The result is never 0.
+std::uint32_t short_checksum(std::uint64_t sum) {
+    constexpr std::uint64_t prime = 99'991;
+    return static_cast<std::uint32_t>(sum % prime) + 1;
+}
+
+std::uint32_t label_checksum(std::span<const std::uint32_t> writers) {
+    std::uint64_t sum = 0;
+    for (const auto each : writers)
+        sum += each;
+    return writers.empty() ? 0 : short_checksum(sum);
+}
+
+const column* added_with_default(const table_facts& table, const table_shape& before,
+                                 const drift_context& context) {
+    for (const auto& each : table.versions) {
+        if (!each.fills_old_rows || std::cmp_less_equal(each.number, before.last_column)) continue;
+        const auto found = std::ranges::find(table.of.columns, each.number, &column::number);
+        if (found == table.of.columns.end()) continue;
+        if (!context.keep || context.keep(table.of, *found)) return &*found;
+    }
+    return nullptr;
+}
+
+// The file changed but the columns did not: TRUNCATE, VACUUM FULL, CLUSTER, or SET UNLOGGED and
+// back. Only the last one replaces the TOAST table, and Postgres forbids it for direct members.
+std::optional<table_drift> drift_of_new_file(const table_facts& table, const table_shape& before,
+                                             const drift_context& context) {
+    if (table.is_member) return std::nullopt;
+    if (shape_of(table).toast != before.toast)
+        return table_drift{.cause = "was rewritten and may have been UNLOGGED for a while",
+                           .misses_deletes = true};
+    if (context.is_under_root)
+        return table_drift{.cause =
+                               "was truncated or rewritten. Postgres does not publish the TRUNCATE "
+                               "of a single partition, so the topic keeps rows removed that way",
+                           .needs_read = false};
+    if (before.toast != 0) return std::nullopt;
+    return table_drift{.cause =
+                           "was truncated or rewritten. If it was UNLOGGED for a while, the "
+                           "changes of that time are missing from its topic",
+                       .needs_read = false};
+}
+
+}  // namespace
+
+table_shape shape_of(const table_facts& table) {
+    if (table.versions.empty()) return {};
+    std::uint64_t sum = 0;
+    for (const auto& each : table.versions)
+        sum += each.written_by;
+    return {.file = table.versions_file,
+            .last_column = static_cast<std::uint32_t>(table.versions.back().number),
+            .columns = short_checksum(sum),
+            .toast = table.toast == 0 ? 0 : short_checksum(table.toast),
+            .label_count = static_cast<std::uint32_t>(table.label_writers.size()),
+            .labels = label_checksum(table.label_writers),
+            .has_identity = has_identity(table)};
+}
+
+publication_shape shape_of(const publication_facts& publication) {
+    return {.id = publication.id,
+            .written_by = publication.written_by,
+            .operations = (publication.inserts ? 1U : 0U) | (publication.updates ? 2U : 0U) |
+                          (publication.deletes ? 4U : 0U),
+            .others = publication.other_options};
+}
+
+bool missed_operations(const publication_history& history) {
+    const auto& [before, now] = history;
+    if (before.id != now.id || before.written_by == now.written_by) return false;
+    if ((now.operations & ~before.operations) != 0) return true;
+    // It was altered, yet nothing differs: something was switched off and on again.
+    return now.operations == before.operations && now.others == before.others;
+}
+
+std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,
+                                      const drift_context& context) {
+    if (table.published_since == 0) return std::nullopt;  // it is read when it is published
+    if (table.published_since != before.since)
+        return table_drift{
+            .cause = "was not published for a while, or its row filter or column list changed",
+            .misses_deletes = true};
+    if (context.missed_operations)
+        return table_drift{.cause =
+                               "may have changes that were not published, because the publish "
+                               "option of its publication was altered",
+                           .misses_deletes = true};
+    const auto& was = before.shape;
+    if (was.had_key_collision)
+        return table_drift{.cause = "had two rows with the same deferrable key in a transaction"};
+    if (was.file == 0) return std::nullopt;
+    if (const auto* added = added_with_default(table, was, context))
+        return table_drift{.cause = "has a new column " + added->name + " with a default"};
+    const auto now = shape_of(table);
+    if (now.columns != was.columns) {
+        if (now.file == was.file) return std::nullopt;
+        return table_drift{.cause = "was rewritten by ALTER TABLE"};
+    }
+    if (now.label_count >= was.label_count &&
+        label_checksum(std::span(table.label_writers).first(was.label_count)) != was.labels)
+        return table_drift{.cause = "has an enum column with a renamed label"};
+    return now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
+}
+
+}  // namespace weir::connectors::postgres

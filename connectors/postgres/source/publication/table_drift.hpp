@@ -1,0 +1,39 @@
+// table_drift: detects that a table's rows may have changed without events, by comparing its
+// definition with the stored shape (README.md, "Changes without events"). Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/model/known_table.hpp"
+
+namespace weir::connectors::postgres {
+
+table_shape shape_of(const table_facts& table);
+publication_shape shape_of(const publication_facts& publication);
+
+struct table_drift {
+    std::string cause;            // continues "table NAME "
+    bool needs_read = true;       // a back-fill corrects the existing rows
+    bool misses_deletes = false;  // which no back-fill corrects
+};
+
+struct drift_context {
+    bool is_under_root = false;  // a partition whose records have the root's name
+    bool missed_operations = false;
+    std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
+};
+// `before` is the same relation as `table`.
+std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,
+                                      const drift_context& context);
+
+struct publication_history {
+    publication_shape before;
+    publication_shape now;
+};
+// Whether inserts, updates or deletes that are published now may have been left out in between.
+bool missed_operations(const publication_history& history);
+
+}  // namespace weir::connectors::postgres

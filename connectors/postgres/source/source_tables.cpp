@@ -1,0 +1,143 @@
+// Keeps a running source up to date with its tables: surveys, findings, back-fills, column rules.
+#include <utility>
+
+#include "connectors/postgres/source/rules/hashing.hpp"
+#include "connectors/postgres/source/source.hpp"
+#include "connectors/postgres/source/table_reading.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::chrono::seconds tables_again{10};  // after a survey that failed
+
+std::string and_more(std::size_t count) {
+    return count > 1 ? " (and " + std::to_string(count - 1) + " more; see the log)" : "";
+}
+
+}  // namespace
+
+survey_history postgres_source::history() {
+    return {.known = stored_.tables ? &*stored_.tables : nullptr,
+            .columns = &columns_,
+            .has_position = given_.has_value()};
+}
+
+// A finding is logged when it appears, however often the tables are surveyed.
+void postgres_source::report(const std::vector<finding>& findings) {
+    const auto before = std::exchange(findings_, {});
+    problems_.clear();
+    for (const auto& each : findings) {
+        if (each.in_run == run_effect::none) continue;
+        findings_.insert(each.reason);
+        if (!before.contains(each.reason)) host_.warn(each.text());
+        if (each.in_run != run_effect::warning) problems_.push_back(each.text());
+    }
+}
+
+void postgres_source::warn_once(const std::string& text) {
+    if (reported_.insert(text).second) host_.warn(text);
+}
+
+std::string postgres_source::current_problem() const {
+    if (const auto* reads = events_ ? events_->backfilling() : nullptr) {
+        if (const auto trouble = reads->trouble(); !trouble.empty())
+            return "cannot back-fill a table: " + trouble;
+    }
+    if (!problems_.empty()) return problems_.front() + and_more(problems_.size());
+    if (forbidden_.empty()) return {};
+    return "cannot read the existing rows of " + forbidden_.front() + and_more(forbidden_.size()) +
+           ": the role lacks SELECT on the table or USAGE on its schema, or row security applies";
+}
+
+// The salt is random, so that a key cannot be reversed by guessing values.
+sdk::outcome postgres_source::choose_key_hash() {
+    if (!distinct_keys_ || settings_.events.columns.hiding().empty()) return sdk::ok();
+    if (columns_.state().key_secret.empty()) {
+        auto salt = random_salt();
+        if (!salt) return sdk::retry("cannot generate a random salt for record keys");
+        columns_.set_key_secret(std::move(*salt));
+    }
+    settings_.events.key_hash = {.is = column_change::kind::hash,
+                                 .algorithm = "SHA-256",
+                                 .salt = columns_.state().key_secret,
+                                 .second_version = true};
+    return sdk::ok();
+}
+
+void postgres_source::give_columns() {
+    if (!columns_.has_changed()) return;
+    columns_.mark_stored();
+    columns_offset_ = offset_of(columns_.state());
+    positions_.push_back({sdk::text(columns_partition), sdk::text(columns_offset_)});
+}
+
+// The mark is stored with the transaction's position, so the repair survives a restart.
+void postgres_source::note_key_collisions() {
+    const auto names = events_->collisions().take_tables();
+    if (names.empty() || !stored_.tables) return;
+    for (auto& each : stored_.tables->tables)
+        each.shape.had_key_collision |= names.contains(each.name);
+    tables_are_due_ = true;
+    needs_survey_ = true;
+}
+
+// Tables whose rows are owed are read beside the stream; so are those that a run before was
+// reading.
+void postgres_source::begin_backfill() {
+    // One that is under way goes on by itself; tables that came meanwhile are for the next one.
+    const auto* reads = events_->backfilling();
+    needs_survey_ = reads != nullptr && !reads->ended();
+    if (needs_survey_) {
+        const auto& added = opened_.captured.listed.added;
+        if (stored_.tables) tables_are_due_ |= std::exchange(stored_.tables->added, added) != added;
+        return;
+    }
+    const auto left = backfill_state::from_text(events_->reached().backfill);
+    auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()));
+    tables_are_due_ |= stored_.tables != owed.known;
+    stored_.tables = std::move(owed.known);
+    forbidden_ = std::move(owed.forbidden);
+    for (const auto& each : owed.warnings)
+        host_.warn(each);
+    for (const auto& each : owed.unread)
+        warn_once("table " + each +
+                  " was created or published after the source started: its changes are "
+                  "captured, but its existing rows are not read. To read them, upgrade to "
+                  "Postgres 14 or take a snapshot with a separate source");
+    if (owed.to_read.empty() || opened_.server.version < 140000) return;
+    events_->set_backfill(std::make_unique<backfill>(
+        host_, options_of_backfill(settings_, opened_, columns_), std::move(owed.to_read)));
+}
+
+std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
+    auto session =
+        sql_session::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
+    if (!session) return failed(session.error(), "no connection");
+    const std::stop_callback interrupts(stop_.get_token(), [&] { (*session)->interrupt(); });
+    return survey_tables(host_, settings_, **session, history());
+}
+
+// Others than the stream began with: as if it began now.
+void postgres_source::take_other_tables() {
+    if (opened_.is_former || clock::now() < tables_due_) return;
+    // A table that has come to break updates cannot wait for the end of a back-fill.
+    const auto* reads = events_->backfilling();
+    const bool is_reading = reads != nullptr && !reads->ended();
+    if (is_reading && !watch_.has_other_tables()) return;
+    // With a session of its own: that of the stream is for others to interrupt.
+    auto now = survey_beside();
+    if (!now) {
+        tables_due_ = clock::now() + tables_again;
+        const auto text = "cannot check the tables: " + now.error().text;
+        warn_once(text);
+        problems_ = {text};
+        needs_survey_ = true;
+        return;
+    }
+    opened_.captured = std::move(*now);
+    report(opened_.captured.findings);
+    watch_.know(opened_.captured.state);
+    begin_backfill();
+}
+
+}  // namespace weir::connectors::postgres
