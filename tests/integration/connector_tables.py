@@ -1,7 +1,8 @@
 """The option tables of docs/CONNECTORS.md, out of `weir plugins --json`. docs_test.py compares
 them; `connector_tables.py --write` makes them anew. A table stands below a line
 <!-- options: KIND TYPE --> or <!-- options: KIND TYPE unlike OTHER -->, which leaves out what is
-the same as in the sink or source OTHER."""
+the same as in the sink or source OTHER. If a line <!-- unsupported: KIND TYPE --> exists, options
+that are rejected or have no effect are listed below that line instead."""
 import json
 import os
 import re
@@ -12,8 +13,8 @@ from node import WEIR, read_text, write_text
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 DOCUMENT = os.path.join(HERE, "../../docs/CONNECTORS.md")
-PLACE = re.compile(r"^<!-- options: (\w+) (\w+)(?: unlike (\w+))? -->\n(?:\n\|.*\n(?:\|.*\n)*)?",
-                   re.M)
+PLACE = re.compile(r"^<!-- (options|unsupported): (\w+) (\w+)(?: unlike (\w+))? -->\n"
+                   r"(?:\n\|.*\n(?:\|.*\n)*)?", re.M)
 
 
 def asked(*arguments):
@@ -48,10 +49,22 @@ def row(option):
         default = ""
     else:
         default = "`" + default.replace("\n", "\\n") + "`"
+    return f"| `{option['name']}` | {kind} | {default} | {description(option)} |\n"
+
+
+def description(option):
     text = option["text"].replace("|", "\\|").replace("*", "\\*")
-    if not text.endswith("."):  # An option without effect has a reason instead of a sentence.
-        text = f"Has no effect: {text}."
-    return f"| `{option['name']}` | {kind} | {default} | {text} |\n"
+    # An option without effect has a reason instead of a sentence.
+    return text if text.endswith(".") else f"Has no effect: {text}."
+
+
+def is_unsupported(option):
+    return description(option).startswith(("Not supported", "Has no effect"))
+
+
+def unsupported_table(options):
+    rows = (f"| `{each['name']}` | {description(each)} |\n" for each in options)
+    return "| Option | Description |\n|---|---|\n" + "".join(rows)
 
 
 def table(options):
@@ -65,12 +78,16 @@ def with_tables(text):
     told = set()
 
     def made(place):
-        kind, name, unlike = place.groups()
-        told.add((kind, name))
+        part, kind, name, unlike = place.groups()
         options = known[(kind, name)]
         if unlike:
             options = [each for each in options if each not in known[(kind, unlike)]]
         first = place.group().split("\n", 1)[0]
+        if part == "unsupported":
+            return f"{first}\n\n{unsupported_table(filter(is_unsupported, options))}"
+        told.add((kind, name))
+        if f"<!-- unsupported: {kind} {name} -->" in text:
+            options = [each for each in options if not is_unsupported(each)]
         return f"{first}\n\n{table(options)}"
 
     text = PLACE.sub(made, text)
