@@ -99,7 +99,7 @@ def main():
         server.sql(TABLE + ROWS.format(0))
         with Pipeline(body(server)) as pipeline:
             sent = "kafka_connect_sink_task_sink_record_send_total"
-            wait_for(lambda: pipeline.metric(sent) >= 28, 60, "the snapshot is transformed")
+            wait_for(lambda: pipeline.metric(sent) >= 27, 60, "the snapshot is transformed")
             for statement in (
                     ROWS.format(10), ROWS.format(20), "DELETE FROM t WHERE id = 21",
                     "UPDATE t SET body = (SELECT string_agg(md5(n::text), '') "

@@ -180,10 +180,11 @@ bool value_decoder::use_schema(std::string_view text, data::arena& memory) {
         const auto tree = reader_.read(text, memory, json_numbers::raw).value_or(data::make_null());
         const auto* schema =
             connect::converters::schema_of_json(tree, memory, store, false).value_or(nullptr);
-        // The payload of a struct with an unusable field is read without types.
+        // With an empty schema, or a struct with an unusable field, the payload has no types.
         const auto* kind = member_of_kind(tree, "type", WEIR_STRING);
         const bool is_struct = kind != nullptr && data::text(*kind) == "struct";
-        connect_schema made{.is_valid = schema != nullptr || is_struct};
+        const bool is_empty = tree.kind == WEIR_MAP && tree.count == 0;
+        connect_schema made{.is_valid = schema != nullptr || is_struct || is_empty};
         if (schema != nullptr && schema->type == WEIR_STRUCT)
             made.row = std::make_shared<row_schema>(data::types_of(*schema), std::string(text));
         known = by_text_.emplace(text, std::move(made)).first;
