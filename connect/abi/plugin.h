@@ -221,7 +221,7 @@ typedef struct weir_settings {
     uint64_t own_file_count;
     /* In create() of a source: maximum bytes of key plus value in the topic; 0 if unknown. */
     uint64_t record_bytes_max;
-    /* In create() of a sink: the id of the Kafka cluster that holds the topics; empty if unknown. */
+    /* In create() of a sink: the id of the cluster that holds the topics; empty if unknown. */
     weir_text cluster_id;
     /* In create() of a sink: 1 if a release without this field first ran the component. Its output
      * should then keep the ids, labels and format of that release, unless an option is set. */

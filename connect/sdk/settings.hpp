@@ -40,7 +40,7 @@ class settings {
         constexpr auto end = offsetof(weir_settings, record_bytes_max) + sizeof(uint64_t);
         return from_->size >= end ? from_->record_bytes_max : 0;
     }
-    // The id of the Kafka cluster that holds the topics; empty if unknown, and in check().
+    // In create() of a sink: the id of the cluster that holds the topics; empty if unknown.
     std::string cluster_id() const {
         constexpr auto end = offsetof(weir_settings, cluster_id) + sizeof(weir_text);
         return from_->size >= end ? std::string(view(from_->cluster_id)) : std::string();

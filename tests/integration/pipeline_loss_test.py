@@ -150,9 +150,10 @@ def compacts_and_keeps_records_of_the_future(node):
 def replays_no_outdated_change(node):
     create(node, "users", "users.dlq")
     row = [("__weir.types", "1:00000000:s")]
+    history = [("a", "old", row), ("b", "only", row), ("c", "first", []), ("a", "new", row),
+               ("c", "second", [])]
     records = [{"key": key, "value": json.dumps({"v": value}), "headers": headers}
-               for key, value, headers in [("a", "old", row), ("b", "only", row), ("c", "first", []),
-                                           ("a", "new", row), ("c", "second", [])]]
+               for key, value, headers in history]
     produce(node, "users", *records)
     for offset, each in enumerate(records[:3]):
         origin = {"topic": "users", "partition": "0", "offset": str(offset)}
