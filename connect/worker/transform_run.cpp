@@ -26,6 +26,15 @@ constexpr milliseconds transaction_grace{20000};
 constexpr std::uint64_t sample_records = 1000;
 constexpr std::int64_t sample_ms = 2000;
 
+// A fetch is larger than the cache, so each record would otherwise wait for memory.
+void prefetch(const kafka::message& record) {
+    constexpr std::size_t line_bytes = 64;
+    constexpr std::size_t bytes_max = 512;
+    const auto value = record.value.value_or(base::bytes_view());
+    for (std::size_t at = 0; at < std::min(value.size(), bytes_max); at += line_bytes)
+        __builtin_prefetch(value.data() + at);
+}
+
 class transform_run {
   public:
     transform_run(const task_setup& setup, data::stream_transform& transform)
@@ -107,6 +116,7 @@ class transform_run {
         if (records_seen_ == 0) first_record_ms_ = base::steady_ms();
         records_seen_ += messages_.size();
         messages_.clear();
+        warn(transform_.take_warnings());
         return done;
     }
 
@@ -121,6 +131,7 @@ class transform_run {
         for (auto index = begin; index < end && done; ++index) {
             const auto& input = messages_.at(index);
             if (input.offset < *wanted) continue;
+            if (index + 2 < end) prefetch(messages_.at(index + 2));
             done = output_.take(input, now_ms);
             if (!done) break;
             last = input.offset;
@@ -174,7 +185,12 @@ class transform_run {
         if (records_seen_ < sample_records && base::steady_ms() - first_record_ms_ < sample_ms)
             return;
         has_reported_ = true;
-        for (const auto& each : transform_.missing_columns())
+        warn(transform_.missing_columns());
+        warn(transform_.missing_members());
+    }
+
+    void warn(const std::vector<data::stream_problem>& problems) const {
+        for (const auto& each : problems)
             base::log_warn("{}: {}", task_name(setup_), component_.describe(each));
     }
 
