@@ -340,9 +340,42 @@ class moment_reader {
     bool is_before_christ_ = false;
 };
 
+// A faster way for the form that most records have: 2026-01-31[T12:00:00[.5][Z|+02:00]]. It leaves
+// every other text and every error to moment_reader.
+std::optional<moment_text> read_iso_moment(std::string_view text) {
+    bool fits = true;
+    const auto pair_at = [&](std::size_t at) {
+        fits = fits && base::is_digit(text[at]) && base::is_digit(text[at + 1]);
+        return (text[at] - '0') * 10 + (text[at + 1] - '0');
+    };
+    if (text.size() < 10 || text[4] != '-' || text[7] != '-') return std::nullopt;
+    const int year = pair_at(0) * 100 + pair_at(2);
+    const int month = pair_at(5);
+    const int day = pair_at(8);
+    if (!fits || year == 0 || !base::is_date(year, month, day)) return std::nullopt;
+    moment_text out{.days = base::days_of_date(year, month, day)};
+    if (text.size() == 10) return out;
+    if (text.size() < 19 || (text[10] != 'T' && text[10] != ' ')) return std::nullopt;
+    const int hour = pair_at(11);
+    const int minute = pair_at(14);
+    const int second = pair_at(17);
+    if (!fits || text[13] != ':' || text[16] != ':' || hour > 23 || minute > 59 || second > 59)
+        return std::nullopt;
+    out.time_us = ((hour * 60 + minute) * 60 + second) * second_us;
+    text.remove_prefix(19);
+    if (skip_prefix(text, '.')) out.time_us += microseconds_of_fraction(take_digit_run(text));
+    if (text.empty() || text == "Z") return out;
+    const bool is_west = skip_prefix(text, '-');
+    const auto offset_s = is_west || skip_prefix(text, '+') ? read_offset(text) : std::nullopt;
+    if (!offset_s) return std::nullopt;
+    out.offset_s = is_west ? -*offset_s : *offset_s;
+    return out;
+}
+
 }  // namespace
 
 std::expected<moment_text, moment_error> read_moment(std::string_view text, std::int64_t now_us) {
+    if (const auto usual = read_iso_moment(text)) return *usual;
     return moment_reader(now_us, false).read(text);
 }
 

@@ -43,7 +43,7 @@ class time_splitter {
                 continue;
             }
             if (is_sign) ++at_;
-            skip([](char each) { return each == ' ' || each == '\t'; });
+            skip([](char each) { return base::is_blank(each); });
             if (count == into.size() || (is_sign && !base::is_alphanumeric(next()))) return {};
             const auto begin = at_;
             const auto is = is_sign                  ? skip_signed()
@@ -60,13 +60,19 @@ class time_splitter {
     char next() const { return at_ < text_.size() ? text_[at_] : '\0'; }
     template <class Fits>
     void skip(Fits fits) {
-        while (fits(next()))
-            ++at_;
+        auto at = at_;
+        while (at < text_.size() && fits(text_[at]))
+            ++at;
+        at_ = at;
+    }
+
+    void skip_digits() {
+        skip([](char each) { return base::is_digit(each); });
     }
 
     shape skip_number() {
         const bool has_whole_part = next() != '.';
-        skip(base::is_digit);
+        skip_digits();
         const char between = next();
         if (between == ':') {
             skip([](char each) { return base::is_digit(each) || each == ':' || each == '.'; });
@@ -78,7 +84,7 @@ class time_splitter {
             skip([between](char each) { return base::is_alphanumeric(each) || each == between; });
             return shape::compound;
         }
-        skip(base::is_digit);
+        skip_digits();
         if (between == '.' && (next() != '.' || !has_whole_part)) return shape::number;
         if (next() == between)
             skip([between](char each) { return base::is_digit(each) || each == between; });
@@ -118,6 +124,7 @@ class time_splitter {
 // From 1; 0 if the word is neither a name nor its first three letters.
 int place_of_name(std::span<const std::string_view> names, std::string_view word) {
     for (std::size_t index = 0; index < names.size(); ++index) {
+        if (word.empty() || base::upper(word[0]) != names[index][0]) continue;
         const auto wanted = word.size() == 3 ? names[index].substr(0, 3) : names[index];
         if (base::equals_ignoring_case(word, wanted)) return static_cast<int>(index) + 1;
     }
@@ -131,7 +138,8 @@ std::span<const time_token> split_time_text(std::string_view text, time_token_bu
 }
 
 int month_named(std::string_view word) {
-    return base::equals_ignoring_case(word, "sept") ? 9 : place_of_name(month_names, word);
+    const int found = place_of_name(month_names, word);
+    return found == 0 && base::equals_ignoring_case(word, "sept") ? 9 : found;
 }
 
 bool is_day_name(std::string_view word) {
