@@ -215,7 +215,7 @@ std::string written_time(const format_node& by, const shown_time& of) {
         case date_part::hour_24:
             return numbered(hour, 2, by);
         case date_part::hour_12:
-            return numbered(hour % 12 == 0 ? 12 : hour % 12, 2, by);
+            return hour % 12 == 0 ? numbered(12, hour < 0 ? 3 : 2, by) : numbered(hour % 12, 2, by);
         case date_part::minute:
             return numbered(rest_us / (60 * second_us), 2, by);
         case date_part::second:
