@@ -86,15 +86,9 @@ result<void> check_member(std::string_view name, std::span<const expression> arg
 
 // In to_jsonb(u) - 'doc', the column doc is not read at all. A change may lack its value.
 bool drop_row_columns(expression& row, const expression& names) {
-    if (row.function == nullptr || row.function->name != "(row)") return false;
-    const bool is_list =
-        names.is_constant() && !names.constant.is_null && names.type == text_type.array();
-    if (!is_list && !names.is_literal_text()) return false;
+    const auto dropped = literal_texts(names);
+    if (dropped.empty() || row_pairs(row).empty()) return false;
     auto& pairs = row.arguments;
-    for (std::size_t index = 0; index < pairs.size(); index += 2) {
-        if (pairs[index].constant.is_null) return false;
-    }
-    const auto dropped = is_list ? names.constant.array() : std::span(&names.constant, 1);
     std::vector<expression> kept;
     for (std::size_t index = 0; index < pairs.size(); index += 2) {
         const bool is_dropped = std::ranges::any_of(dropped, [&](const datum& each) {
@@ -238,9 +232,9 @@ result<expression> binder::bind_call_of(std::string_view name, int at, expressio
                                         bool is_operator) {
     if (const auto known = check_member(name, arguments, at); !known)
         return std::unexpected(known.error());
+    names_.note_call(name, arguments);
     if (name == "-" && arguments.size() == 2 && drop_row_columns(arguments[0], arguments[1]))
         return std::move(arguments[0]);
-    names_.note_call(name, arguments);
     if (const auto decided = decide_by_literal(name, arguments); !decided)
         return std::unexpected(decided.error());
     const bool is_open = std::ranges::any_of(arguments, &expression::has_open_type);

@@ -36,6 +36,12 @@ expression expression_over(expression_kind kind, type is, int at,
     return {.kind = kind, .type = is, .at = at, .arguments = std::move(arguments)};
 }
 
+std::span<const datum> literal_texts(const expression& of) {
+    if (of.is_literal_text()) return {&of.constant, 1};
+    const bool is_list = of.is_constant() && !of.constant.is_null && of.type == text_type.array();
+    return is_list ? of.constant.array() : std::span<const datum>();
+}
+
 std::vector<expression> list_of(expression&& only) {
     std::vector<expression> out;
     out.push_back(std::move(only));
@@ -46,6 +52,14 @@ std::vector<expression> list_of(expression&& first, expression&& second) {
     auto out = list_of(std::move(first));
     out.push_back(std::move(second));
     return out;
+}
+
+std::span<const expression> row_pairs(const expression& of) {
+    if (of.function == nullptr || of.function->name != "(row)") return {};
+    for (std::size_t index = 0; index < of.arguments.size(); index += 2) {
+        if (of.arguments[index].constant.is_null) return {};
+    }
+    return of.arguments;
 }
 
 std::vector<std::uint32_t> columns_read(std::span<const expression> of) {

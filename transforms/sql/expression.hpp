@@ -68,9 +68,14 @@ expression constant_expression(type is, int at, const datum& value);
 expression derived_expression(type is, int at, std::shared_ptr<derived_value> value);
 expression expression_over(expression_kind kind, type is, int at,
                            std::vector<expression> arguments);
+// The value of a constant text, or the items of a constant array of text; otherwise empty.
+std::span<const datum> literal_texts(const expression& of);
 // An initializer list would copy the trees.
 std::vector<expression> list_of(expression&& only);
 std::vector<expression> list_of(expression&& first, expression&& second);
+
+// The names and values, in turn, of a whole row that has only named columns; otherwise empty.
+std::span<const expression> row_pairs(const expression& of);
 
 // The columns of the row that they read, also through derived values; in order, each once.
 std::vector<std::uint32_t> columns_read(std::span<const expression> of);

@@ -374,10 +374,14 @@ bool to_json(call_context& in, type is, const datum& of, json& into) {
     if (const auto* by = find_output(is.id); by != nullptr) {
         if (!by->run(in, &of, text)) return false;
     }
-    const auto shown = text.text();
+    auto shown = text.text();
     const bool is_number = category_of(is) == type_category::number;
     // NaN and infinities are strings, as is what is no number.
     const bool is_plain = is_number && base::is_digit(shown.back());
+    // A number of jsonb is a numeric, which has no exponent.
+    const bool is_real = is.id == type_id::float4 || is.id == type_id::float8;
+    if (datum exact; is_real && shown.contains('e') && read_decimal(shown, in.memory, exact))
+        shown = text_of_decimal(exact, in.memory);
     into = is_plain ? data::make_text(WEIR_JSON, shown) : data::make_string(shown);
     return true;
 }

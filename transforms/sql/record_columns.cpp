@@ -119,6 +119,22 @@ void record_row::note_call(std::string_view name, std::span<const expression> ar
     }
     if (is_member_access(name) && arguments.size() == 2 && arguments[1].is_literal_text())
         note_member(arguments[0], arguments[1]);
+    if ((is_member_access(name) || name == "-") && arguments.size() == 2)
+        note_row_columns(arguments[0], arguments[1]);
+}
+
+// Postgres accepts any name here, but to_jsonb(u) - 'pasword' publishes what it is meant to hide.
+void record_row::note_row_columns(const expression& row, const expression& names) {
+    const auto pairs = row_pairs(row);
+    if (pairs.empty() || shape_.missing_is_null) return;
+    std::vector<std::string_view> known;
+    for (std::size_t index = 0; index < pairs.size(); index += 2)
+        known.push_back(pairs[index].constant.text());
+    for (const auto& each : literal_texts(names)) {
+        if (each.is_null || std::ranges::count(known, each.text()) > 0) continue;
+        warn(names.at, fmt::format("the row has no column \"{}\"; {}", each.text(),
+                                   name_suggestion(each.text(), known)));
+    }
 }
 
 void record_row::note_member(const expression& of, const expression& name) {

@@ -106,6 +106,7 @@ class record_row final : public scope {
                                                         std::string_view name);
     result<column> describe(const std::string& name, origin from, int at);
     void note_member(const expression& of, const expression& name);
+    void note_row_columns(const expression& row, const expression& names);
 
     void warn_of_hidden_columns(const row_schema& other);
     void prepare(const schema_pointer& schema);

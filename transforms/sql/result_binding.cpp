@@ -54,7 +54,25 @@ result<const syntax_node*> referred(const syntax_node& of, const select_statemen
     }
     if (of.kind != node_kind::column || of.names.size() != 1) return &of;
     const auto found = std::ranges::find(outputs, of.names.front(), output_name);
-    return found == outputs.end() ? &of : &found->value;
+    if (found == outputs.end()) return &of;
+    const auto is_rival = [&](const select_output& each) {
+        return each.name == of.names.front() && !each.is_from_star &&
+               !is_same(each.value, found->value);
+    };
+    if (!found->name.empty() && !found->is_from_star && std::ranges::any_of(outputs, is_rival))
+        return refuse(of.at, fmt::format("{} \"{}\" is ambiguous", clause, of.names.front()));
+    return &found->value;
+}
+
+// `columns` is the bound select list. A * over untyped records selects every member.
+bool is_selected(const syntax_node& written, const expression& bound,
+                 const select_statement& select, std::span<const expression> columns) {
+    for (std::size_t index = 0; index < columns.size(); ++index) {
+        const auto& output = select.outputs[index];
+        if (output.is_all || is_same(written, output.value)) return true;
+        if (is_same_column(bound, columns[index])) return true;
+    }
+    return false;
 }
 
 result<void> bind_count(const std::optional<syntax_node>& of, binder& with, std::string_view what,
@@ -198,6 +216,7 @@ result<void> result_rows::bind_outputs(const select_statement& of, binder& with,
         outputs_.push_back({program(*bound), bound->type});
         return bound;
     };
+    std::vector<expression> distinct;
     for (const auto& each : of.outputs) {
         if (each.is_all && is_grouped_)
             return refuse(each.value.at, "* cannot be used with GROUP BY");
@@ -205,6 +224,7 @@ result<void> result_rows::bind_outputs(const select_statement& of, binder& with,
         if (!bound) return std::unexpected(bound.error());
         if (auto fits = check_star(each, bound->type); !fits) return fits;
         columns_.push_back({output_name(each), bound->type, each.is_all, bound->is_type_guessed});
+        if (is_distinct_) distinct.push_back(*bound);
     }
     if (of.order_by.size() > from_items_max)
         return refuse(of.order_by.back().by.at,
@@ -213,6 +233,9 @@ result<void> result_rows::bind_outputs(const select_statement& of, binder& with,
         const auto written = referred(each.by, of, "ORDER BY");
         const auto bound = written ? add(**written, "ORDER BY") : std::unexpected(written.error());
         if (!bound) return std::unexpected(bound.error());
+        if (is_distinct_ && !is_selected(**written, *bound, of, distinct))
+            return refuse(each.by.at,
+                          "for SELECT DISTINCT, ORDER BY expressions must appear in select list");
         order_.push_back({.is_descending = each.is_descending,
                           .nulls_first = each.nulls_first.value_or(each.is_descending)});
     }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "transforms/sql/aggregate.hpp"
 #include "transforms/sql/binder.hpp"
 #include "transforms/sql/from_scope.hpp"
 
@@ -126,6 +127,22 @@ bool find_innermost_sets(syntax_node& of, std::vector<syntax_node*>& into) {
     if (has_set || set_function_of(of) == nullptr) return has_set;
     into.push_back(&of);
     return true;
+}
+
+// The rows are made before the expression is computed, so they cannot depend on its conditions or
+// stay within its aggregates.
+result<void> check_set_places(const syntax_node& of, std::string_view within = {}) {
+    if (!within.empty() && set_function_of(of) != nullptr)
+        return refuse(of.at, fmt::format("{} returns rows, which is not allowed in {}; move it to "
+                                         "FROM",
+                                         of.names.back(), within));
+    if (of.kind == node_kind::case_when) within = "CASE";
+    if (of.kind == node_kind::coalesce) within = "COALESCE";
+    if (of.kind == node_kind::call && is_aggregate(of.names.back())) within = "an aggregate";
+    for (const auto& each : of.arguments) {
+        if (auto allowed = check_set_places(each, within); !allowed) return allowed;
+    }
+    return {};
 }
 
 // The column, or the whole row, that a call in a select list stands for.
@@ -259,14 +276,20 @@ result<from_table> bind_function(from_scope& names, const select_origin& origin)
 
 // As in Postgres, calls side by side advance together, and a nested call is an outer loop.
 result<void> bind_selected_sets(from_scope& names, select_statement& select) {
+    std::vector<syntax_node*> expressions;
+    for (auto& each : select.outputs)
+        expressions.push_back(&each.value);
+    for (auto& each : select.group_by)
+        expressions.push_back(&each);
+    for (auto& each : select.order_by)
+        expressions.push_back(&each.by);
+    for (const auto* each : expressions) {
+        if (auto allowed = check_set_places(*each); !allowed) return allowed;
+    }
     while (true) {
         std::vector<syntax_node*> calls;
-        for (auto& each : select.outputs)
-            find_innermost_sets(each.value, calls);
-        for (auto& each : select.group_by)
-            find_innermost_sets(each, calls);
-        for (auto& each : select.order_by)
-            find_innermost_sets(each.by, calls);
+        for (auto* each : expressions)
+            find_innermost_sets(*each, calls);
         if (calls.empty()) return {};
         if (auto bound = bind_innermost_sets(names, calls); !bound) return bound;
     }

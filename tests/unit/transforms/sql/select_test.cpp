@@ -263,6 +263,27 @@ TEST(comparisons_in_lists, convert_numbers_like_the_operator) {
         )x");
 }
 
+TEST(selects, refuse_what_has_no_single_meaning) {
+    check_cases(R"x(
+        SELECT CASE WHEN id = 1 THEN unnest(tags) END FROM t
+            ==> [unn] unnest returns rows, which is not allowed in CASE;
+        SELECT coalesce(upper(unnest(tags)), 'x') FROM t
+            ==> [unn] unnest returns rows, which is not allowed in COALESCE;
+        SELECT count(jsonb_object_keys(labels)) FROM t
+            ==> [jso] jsonb_object_keys returns rows, which is not allowed in an aggregate;
+        SELECT unnest(CASE WHEN id = 7 THEN tags END)::text FROM t ==> b, a, b;
+        SELECT CASE WHEN id = 7 THEN ARRAY(SELECT unnest(tags)::text) END FROM t ==> {b,a,b};
+        SELECT DISTINCT kind FROM t ORDER BY id ==> [id] for SELECT DISTINCT, ORDER BY;
+        SELECT DISTINCT id FROM t ORDER BY -id ==> [-id] for SELECT DISTINCT, ORDER BY;
+        SELECT DISTINCT id AS n, id + 1 FROM t ORDER BY t.id, id + 1, n, 2 ==> 7 8;
+        SELECT DISTINCT count(*) FROM t GROUP BY id ORDER BY count(*) ==> 1;
+        SELECT DISTINCT s.* FROM (SELECT id FROM t) s ORDER BY s.id ==> 7;
+        SELECT DISTINCT unnest(tags)::text FROM t ORDER BY unnest(tags)::text ==> a, b;
+        SELECT id AS a, kind AS a FROM t ORDER BY a ==> [a] ORDER BY "a" is ambiguous;
+        SELECT id AS a, id AS a FROM t ORDER BY a ==> 7 7;
+        )x");
+}
+
 TEST(selects, refuse_by_name_what_needs_state) {
     check_cases(R"x(
         SELECT id FROM t UNION SELECT id FROM t ==> [UNI] UNION is not supported;
