@@ -8,6 +8,7 @@
 
 #include "base/json/escape.hpp"
 #include "base/log_hiding.hpp"
+#include "base/text/terminal.hpp"
 #include "base/text/utf8.hpp"
 
 namespace weir::base {
@@ -48,20 +49,13 @@ spdlog::level::level_enum to_spdlog(log_level level) {
     return spdlog::level::info;
 }
 
-// What a terminal obeys instead of showing it.
-bool is_control(std::string_view character) {
-    const auto first = static_cast<unsigned char>(character.front());
-    if (character.size() == 1) return first < 0x20 || first == 0x7f;
-    return first == 0xc2 && static_cast<unsigned char>(character[1]) < 0xa0;
-}
-
 std::string printable(std::string_view text) {
     std::string out;
     while (!text.empty()) {
         const auto found = front_sequence(text);
         const auto character = text.substr(0, found.size);
         text.remove_prefix(found.size);
-        if (found.valid && !is_control(character)) {
+        if (found.valid && !steers_terminal(code_point(character))) {
             out += character;
             continue;
         }

@@ -22,6 +22,7 @@
 #include "cli/tools/output.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/record_views.hpp"
+#include "transforms/sql/characters.hpp"
 #include "transforms/sql/parser.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -30,6 +31,8 @@ namespace {
 using connect::data::stream_input;
 using connect::kafka::message;
 using std::chrono::steady_clock;
+using transforms::sql::byte_of_character;
+using transforms::sql::count_characters;
 using transforms::sql::query;
 
 struct sql_options {
@@ -78,11 +81,18 @@ std::string shown_problem(const std::string& text, const transforms::sql::proble
     const auto before = text.rfind('\n', at == 0 ? 0 : at - 1);
     const auto begin = before == text.npos || at == 0 ? 0 : before + 1;
     const auto end = std::min(text.find('\n', at), text.size());
-    auto shown = text.substr(begin, end - begin);
-    std::ranges::replace_if(shown, base::is_whitespace, ' ');
+    constexpr std::size_t context_max = 100;
+    const auto front = text.substr(begin, at - begin);
+    const auto back = text.substr(at, end - at);
+    const auto count = count_characters(front);
+    const auto first = byte_of_character(front, count - std::min(count, context_max));
+    const auto last = byte_of_character(back, context_max);
     const auto line = 1 + std::ranges::count(text.substr(0, at), '\n');
-    return fmt::format("{}\nLINE {}: {}\n{}^", what.text, line, shown,
-                       std::string(at - begin + fmt::format("LINE {}: ", line).size(), ' '));
+    auto shown = fmt::format("LINE {}: {}{}", line, first > 0 ? "..." : "", front.substr(first));
+    const auto column = count_characters(shown);
+    shown += back.substr(0, last) + (last < back.size() ? "..." : "");
+    std::ranges::replace_if(shown, base::is_whitespace, ' ');
+    return fmt::format("{}\n{}\n{}^", what.text, shown, std::string(column, ' '));
 }
 
 rows_style style_of(const sql_options& options, const query& asked) {

@@ -7,6 +7,7 @@
 #include "base/json/scanner.hpp"
 #include "base/log.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/terminal.hpp"
 #include "base/text/utf8.hpp"
 #include "base/time/time_text.hpp"
 
@@ -39,16 +40,15 @@ std::string escaped_lines(std::string_view text) {
 
 std::string terminal_json(std::string_view json) {
     std::string out;
-    for (std::size_t at = 0; at < json.size(); ++at) {
-        const auto code = static_cast<unsigned char>(json[at]);
-        const auto after = at + 1 < json.size() ? static_cast<unsigned char>(json[at + 1]) : 0U;
-        if (code == 0x7f) {
-            out += "\\u007f";
-        } else if (code == 0xc2 && after < 0xa0) {
-            out += fmt::format("\\u{:04x}", after);
-            ++at;
+    while (!json.empty()) {
+        const auto found = base::front_sequence(json);
+        const auto character = json.substr(0, found.size);
+        json.remove_prefix(found.size);
+        const auto code = base::code_point(character);
+        if (found.valid && code != '\n' && base::steers_terminal(code)) {
+            out += fmt::format("\\u{:04x}", code);
         } else {
-            out += json[at];
+            out += character;
         }
     }
     return out;

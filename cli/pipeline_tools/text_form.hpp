@@ -14,7 +14,7 @@ namespace weir::cli::pipeline_tools {
 std::string escaped(std::string_view data);
 // The same for each line of a text.
 std::string escaped_lines(std::string_view text);
-// JSON text with DEL and U+0080 to U+009F as escapes. JSON allows them, but terminals obey them.
+// JSON Lines with escapes for the characters that JSON allows but that steer a terminal.
 std::string terminal_json(std::string_view json);
 // A JSON string with its quotes; what is not UTF-8 as U+FFFD.
 std::string json_string(std::string_view text);

@@ -34,6 +34,7 @@ struct stream_definition {
     stream_format format = stream_format::rows;
     bool missing_is_null = false;  // a column that the topic lacks is no error
     stream_input input = stream_input::automatic;
+    bool is_tolerant = false;  // a bad record does not stop the task
 };
 
 struct stream_problem {

@@ -74,6 +74,7 @@ class component_reader {
         made_.settings = plugin::component_settings(made_.name, directory(), std::move(settings_));
         made_.settings.set_tolerant(made_.errors.tolerated == tolerance::all ||
                                     !made_.errors.dead_letter_topic.empty());
+        made_.stream.is_tolerant = made_.errors.tolerated == tolerance::all;
         if (is_transform()) read_sql(from_, context_, made_);
         if (connector_ != nullptr) ask_connector(errors_before);
         context_.into.result.components.push_back(std::move(made_));

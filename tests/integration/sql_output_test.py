@@ -11,7 +11,7 @@ import confluent_kafka
 from node import WEIR, Node
 from pipeline_process import weir
 
-ESCAPES = {"name\x1b[2J": "a\x9b31m\x1b]0;title\x07", "n": "\x1b[H"}
+ESCAPES = {"name\x1b[2J": "a\x9b31m\x1b]0;title\x07\u202e", "n": "\x1b[H"}
 
 
 def produce(node, topic, rows):
@@ -68,9 +68,15 @@ def escapes_control_characters(node):
     everything = "SELECT * FROM escapes"
     for shown in (ask(node, everything), on_terminal(node, "SELECT n::int FROM escapes"),
                   *(on_terminal(node, "--format", each, everything) for each in ("csv", "json"))):
-        assert "[H" in shown and not set(shown) & set("\x1b\x9b\x07"), shown
+        assert "[H" in shown and not set(shown) & set("\x1b\x9b\x07\u202e"), shown
     assert json.loads(on_terminal(node, "--json", everything).removesuffix("END")) == ESCAPES
     assert cells(node, everything) == [list(ESCAPES), list(ESCAPES.values())]
+
+
+def shows_a_part_of_a_long_query(node):
+    said = weir("sql", "--bootstrap", node.address, f"SELECT {'é,' * 9000} FROM t, {'é,' * 9000}")
+    _, line, mark = said.stderr.splitlines()
+    assert len(line) < 250 and line[len(mark) - 1:].startswith("FROM t"), said.stderr
 
 
 def main():
@@ -78,6 +84,7 @@ def main():
         prints_late_members(node)
         guards_formulas(node)
         escapes_control_characters(node)
+        shows_a_part_of_a_long_query(node)
 
 
 main()
