@@ -57,6 +57,7 @@ struct container_log {
             lines.push_back({.stream = static_cast<std::uint8_t>(kind & 1),
                              .partial = (kind & 2) != 0,
                              .text = std::string_view(letters).substr(at, 1)});
+            lines.back().time = "2026-01-01T12:00:00Z";  // a line without one is never joined
             begins.push_back(content.size());
             content += "0123456789";
         }
