@@ -35,6 +35,9 @@ bool is_misdirected(const answer& given, server_kind server) {
     const std::string_view body = given.body;
     if (body.starts_with("Client sent an HTTP request to an HTTPS server")) return true;
     if (body.contains("<title>400 The plain HTTP request was sent to HTTPS port")) return true;
+    // Loki's limits on label names; the names come from the option `labels`.
+    if (server == server_kind::loki)
+        return body.contains(" label names; limit ") || body.contains("' has label name too long");
     return server == server_kind::index &&
            (body.contains("contains unrecognized parameter") || body.contains("index is missing"));
 }
@@ -53,6 +56,11 @@ bool blocks_request(const answer& given, server_kind server, const retry_policy&
     return policy.covers(status) && (is_store ? says_unavailable(status) : status == 429);
 }
 
+bool is_of_data_stream(const bulk_item& item) {
+    return item.error.starts_with(
+        "illegal_argument_exception: only write ops with an op_type of create");
+}
+
 // Whether the error describes the index or the cluster. Only the start of an error is compared,
 // because the rest may quote the document.
 bool blocks_item(const bulk_item& item, const bulk_action& action, const retry_policy& policy) {
@@ -63,16 +71,15 @@ bool blocks_item(const bulk_item& item, const bulk_action& action, const retry_p
     const std::string_view error = item.error;
     if (item.status == 401 || item.status == 403 || item.status == 404) return true;
     if (says_unavailable(item.status) && policy.covers(item.status)) return true;
+    if (is_of_data_stream(item)) return !action.is_delete && !action.may_create;
     if (error.starts_with("invalid_index_name_exception")) return !action.key_names_index;
     if (error.starts_with("illegal_argument_exception: Validation Failed"))
         return error.contains("shards open");
     return std::ranges::any_of(of_index, [error](auto each) { return error.starts_with(each); });
 }
 
-// "only write ops with an op_type of create are allowed in data streams"
 bool wants_create(const bulk_item& item, const bulk_action& action) {
-    return item.status == 400 && action.may_create &&
-           item.error.find("op_type of create") != std::string::npos;
+    return item.status == 400 && action.may_create && is_of_data_stream(item);
 }
 
 verdict judge_item(const bulk_item& item, const bulk_action& action, const retry_policy& policy) {
@@ -91,6 +98,8 @@ verdict judge_item(const bulk_item& item, const bulk_action& action, const retry
     out.what = is_retried || wants_create(item, action) ? fate::again : fate::refused;
     out.reason = "status " + std::to_string(item.status);
     if (!item.error.empty()) out.reason += ", " + item.error;
+    if (out.is_blocked && is_of_data_stream(item))
+        out.reason += "; set op = \"create\", or write to an ordinary index";
     return out;
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
 #include "base/time/time_text.hpp"
 #include "connectors/http/hash.hpp"
 #include "connectors/http/json_text.hpp"
@@ -51,6 +52,18 @@ std::string closed_labels(std::string labels, bool is_late, std::int64_t time_ms
     return labels += '}';
 }
 
+// Loki's label parser rejects U+FFFD, which is also what invalid bytes would become.
+void append_label_value(std::string_view value, std::string& into) {
+    if (base::ascii_size(value) == value.size()) return append_json_text(value, into);
+    while (!value.empty()) {
+        const auto next = base::front_sequence(value);
+        const auto character = value.substr(0, next.size);
+        append_json_text(next.valid && base::code_point(character) != 0xfffd ? character : "?",
+                         into);
+        value.remove_prefix(next.size);
+    }
+}
+
 // The file source's field `path`. In an access log, `path` is that of a request instead, which
 // would create a stream for each URL.
 std::string_view log_file_of(const weir_record& record, std::string& scratch) {
@@ -95,7 +108,7 @@ void loki_streams::add_label(std::string_view name, std::string_view value) {
     labels_ += labels_.empty() ? "{\"" : ",\"";
     labels_ += name;
     labels_ += "\":\"";
-    append_json_text(value, labels_);
+    append_label_value(value, labels_);
     labels_ += '"';
 }
 

@@ -71,18 +71,19 @@ verdict http_sink::judge_answer(std::uint32_t request, const answer& given) {
     const auto& shape = options_.body.bulk;
     const bool has_own_id = shape.id == document_id::unique || shape.id == document_id::offset;
     const bool key_names_index = shape.index.needs_key();
+    // Also after the switch to create, because requests in flight were built before it.
+    const bool may_create = shape.operation != bulk_operation::update && !shape.id_is_key();
     std::vector<bulk_action> actions;
     for (const auto number : plan_.records_of(request)) {
         const bool is_delete = records_[number].value.kind == WEIR_NULL;
         const bool creates = shape.operation == bulk_operation::create && !is_delete;
         const bool is_ours = may_have_worked || has_own_id;
-        const bool may_create = shape.operation == bulk_operation::index && !shape.id_is_key();
         actions.push_back({is_delete, creates, is_ours, may_create, key_names_index});
     }
     auto each = judge_bulk(given, actions, options_.retry, base::wall_ms());
     attempts_[request].has_items = !each.items.empty();
     if (!each.items.empty()) take_items(request, each);
-    if (each.wants_create) {
+    if (each.wants_create && shape.operation != bulk_operation::create) {
         options_.body.bulk.operation = bulk_operation::create;
         host_.info("the index is a data stream; switching to op = \"create\"");
     }

@@ -75,6 +75,11 @@ void file_sink::check(const sdk::settings& settings, bool reach, sdk::problems& 
         into.add(option, reason);
     if (const auto doubt = doubt_of(settings.text("path")); !doubt.empty())
         into.warn("path", doubt);
+    const auto& rows = options.rows;
+    if (wrong.empty() && rows.format == row_format::csv && !rows.header && rows.columns.empty())
+        into.warn("csv.header",
+                  "each file takes its columns from its first record, so their order can differ "
+                  "between files; set columns");
     if (!reach || !wrong.empty()) return;
     const auto writable = may_write_below(options.path.directory());
     if (!writable) into.add("path", writable.error().reason);

@@ -41,7 +41,8 @@ inline constexpr std::array<sdk::option, 15> option_table = {{
     {.name = "columns",
      .type = WEIR_OPTION_LIST,
      .text = "CSV columns; other fields are omitted with a warning. Default: the fields of a "
-             "file's first record. A record with another field begins a new file."},
+             "file's first record. A record with another field begins a new file. Required if "
+             "path has no {offset}."},
     {.name = "csv.separator", .initial = ",", .text = "Character that separates CSV fields."},
     {.name = "csv.header",
      .type = WEIR_OPTION_BOOLEAN,

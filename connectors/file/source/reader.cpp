@@ -48,7 +48,9 @@ std::string_view reader::text_of(const segment& at, std::string_view line) {
 
 bool reader::give_text(std::string_view text, std::uint64_t offset, bool cut,
                        const line_origin& from) {
-    if (!cut || settings_.long_lines == long_line::cut) {
+    // A long line of zeros is a hole; it is counted, but makes no record.
+    if (!cut ||
+        (settings_.long_lines == long_line::cut && text.find_first_not_of('\0') != text.npos)) {
         if (!into_.add(text, offset, from)) return false;
     } else if (settings_.long_lines == long_line::dead_letter) {
         if (!into_.add_bad(text, offset)) return false;

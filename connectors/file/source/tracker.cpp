@@ -119,7 +119,8 @@ void tracker::look(steady_time now) {
                                                           settings_.rescan, poll_interval));
         forget_gone(now);
         for (const auto& [id, each] : files_) {
-            if (each->refused) queue(*each);
+            const bool lacks_trailer = each->inflated && !each->inflated->is_complete();
+            if (each->refused || lacks_trailer) queue(*each);
         }
     }
     if (first_round_) catalog_.report_missing();

@@ -13,6 +13,13 @@ constexpr auto unlisted_interval = 50ms;
 constexpr auto join_retry_interval = 50ms;
 // A file that was moved out of sight is followed so long after its last line.
 constexpr auto moved_away_wait = 30s;
+// A compressed file without its trailer is truncated if it has not been written for this long.
+constexpr auto trailer_wait = 60s;
+
+std::string read_problem(const tracked& file) {
+    if (!file.inflated || !file.inflated->is_damaged()) return "cannot read " + file.at.path;
+    return file.at.path + " is damaged and cannot be decompressed; replace, remove or exclude it";
+}
 
 }  // namespace
 
@@ -155,7 +162,7 @@ bool tracker::read_one(tracked& file, steady_time now) {
     } else if (result == read_result::truncated) {
         truncated(file);
     } else {
-        file.problem = "cannot read " + file.at.path;
+        file.problem = read_problem(file);
         failed(file, file.problem);
     }
     if (!has_moved) return result != read_result::full;
@@ -189,7 +196,15 @@ void tracker::at_end(tracked& file, steady_time now) {
             file.at.size = facts->size;
             file.at.modified_ns = facts->modified_ns;
         }
-        if (file.inflated->is_damaged()) failed(file, file.at.path + " is damaged");
+        if (file.inflated->is_damaged()) {
+            file.problem = read_problem(file);
+            failed(file, file.problem);
+        } else if (!file.inflated->is_complete() &&
+                   now - time_of_write(file.at.modified_ns, now) >= trailer_wait) {
+            file.problem = file.at.path +
+                           " ends within its compressed data, so its last lines are missing; "
+                           "replace, remove or exclude it";
+        }
     }
     if (file.rest.bytes == 0) return;
     if (!file.resting) resting_.push_back(&file);

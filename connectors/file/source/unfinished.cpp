@@ -28,7 +28,10 @@ file_rest::time events_due(const file_rest& rest, const rest_context& file) {
 
 rest_plan plan_for_current(const file_rest& rest, const rest_context& file) {
     const bool has_timer = file.line_wait.count() > 0;
-    if (has_timer && rest.half == half_line::plain) {
+    // Nothing will close an object at the end of a complete compressed file.
+    const bool is_line =
+        rest.half == half_line::plain || (file.is_complete && rest.half == half_line::open);
+    if (has_timer && is_line) {
         // The line may belong to the event before it, so that event waits too.
         const auto due = rest.seen_at + file.line_wait;
         return {unfinished::give_all, rest.has_lines ? std::max(due, events_due(rest, file)) : due};

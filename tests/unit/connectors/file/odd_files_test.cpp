@@ -47,9 +47,9 @@ TEST_F(odd_files, holes_are_not_read_and_the_lines_after_them_are) {
     fs::resize_file(log, 2 * sparse_bytes + 100);
     append(log, "b\n");
     start();
-    ASSERT_EQ(rig.records().size(), 3U);
+    ASSERT_EQ(rig.records().size(), 2U);
     EXPECT_EQ(rig.records()[0].text, "a");
-    EXPECT_EQ(rig.records()[2].text, "b");
+    EXPECT_EQ(rig.records()[1].text, "b");
     EXPECT_TRUE(rig.has_said("has lines longer than"));
 }
 

@@ -437,6 +437,23 @@ TEST_F(file_source, a_damaged_compressed_file_gives_what_is_whole_and_is_told) {
     }));
 }
 
+TEST_F(file_source, a_truncated_compressed_file_is_a_problem_until_it_is_complete) {
+    const auto path = rig.path("a.gz");
+    rig.set("paths", lines{path.string()});
+    const auto last = gzipped("last\n");
+    write_file(path, gzipped("first\n") + last.substr(0, 11));
+    make_older(path, 100);
+    run();
+    const auto problem = path.string() +
+                         " ends within its compressed data, so its last lines are missing; "
+                         "replace, remove or exclude it";
+    EXPECT_EQ(rig.await_problem(problem), problem);
+    append(path, last.substr(11));
+    ASSERT_TRUE(rig.wait_for(2));
+    EXPECT_EQ(rig.texts(), (lines{"first", "last"}));
+    EXPECT_EQ(rig.await_problem(""), "");
+}
+
 TEST_F(file_source, reading_from_the_end_is_for_files_of_the_very_first_start) {
     rig.set("read_from", "end");
     write_file(log, "before\nhalf");

@@ -51,6 +51,9 @@ TEST(unfinished, each_kind_of_rest_has_its_time) {
         if (each.action != unfinished::wait) EXPECT_EQ(plan.due, file_rest::time(each.due));
     }
     file.is_current = true;
+    file.is_complete = true;
+    EXPECT_EQ(plan_for({.bytes = 1, .half = half_line::open}, file, {}).action,
+              unfinished::give_all);
     file.line_wait = 0s;
     EXPECT_EQ(plan_for({.bytes = 1, .half = half_line::plain}, file, {}).action, unfinished::wait);
 }

@@ -99,6 +99,12 @@ TEST(bulk_sink, creates_documents_in_a_data_stream) {
             EXPECT_EQ(each.status, WEIR_OK) << sdk::view(each.reason);
     }
     EXPECT_THAT(server.requests(), SizeIs(3));
+    // Several requests are in flight when the first response shows the data stream.
+    task parallel(elasticsearch_option_table(), {{"url", server.url()}, {"batch.max", "1"}});
+    for (int key = 0; key < 8; ++key)
+        records.add(std::to_string(key), "{}");
+    for (const auto& each : parallel.put(records.all))
+        EXPECT_EQ(each.status, WEIR_OK) << sdk::view(each.reason);
 }
 
 TEST(bulk_sink, tries_conflicts_again_that_are_none_of_its_own) {

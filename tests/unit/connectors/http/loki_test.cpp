@@ -83,6 +83,14 @@ TEST(loki_lines, of_files_have_a_stream_each_but_those_of_requests_do_not) {
     EXPECT_EQ(loki.newest_ns.size(), 3U);
 }
 
+TEST(loki_lines, have_no_replacement_character_in_a_label) {
+    loki_server loki;
+    record_list records;
+    records.add("\xc3\xa9-\xff-\xef\xbf\xbd", "line");
+    loki.deliver(records, {{"labels", "a,{key}"}});
+    EXPECT_TRUE(loki.newest_ns.contains("{\"a\":\"\xc3\xa9-?-?\"}"));
+}
+
 TEST(loki_lines, that_are_late_get_a_stream_of_their_hour) {
     loki_server loki;
     record_list records;

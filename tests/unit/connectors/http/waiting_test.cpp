@@ -36,6 +36,8 @@ TEST(waiting, is_for_responses_that_describe_the_server) {
         EXPECT_EQ(name(400, server, "Client sent an HTTP request to an HTTPS server."), "blocked");
     }
     EXPECT_EQ(name(400, server_kind::index, "request contains unrecognized parameter"), "blocked");
+    EXPECT_EQ(name(400, server_kind::loki, "stream '{}' has 16 label names; limit 15"), "blocked");
+    EXPECT_EQ(name(400, server_kind::loki, "stream '{}' has label name too long: 'a'"), "blocked");
     EXPECT_EQ(name(404, server_kind::by_record), "refused");
     EXPECT_EQ(name(401, server_kind::by_record), "blocked");
 }
@@ -59,6 +61,9 @@ TEST(waiting, is_for_items_that_describe_the_index) {
         {503, "unavailable_shards_exception: [u][0] primary shard is not active", "blocked"},
         {404, "index_not_found_exception: no such index [a] and [require_alias]", "blocked"},
         {404, "index_not_found_exception: no such index [a]", "blocked", "done"},
+        {400, "illegal_argument_exception: only write ops with an op_type of create are allowed",
+         "blocked", "refused"},
+        {400, "mapper_parsing_exception: value: 'op_type of create'", "refused", "refused"},
         {500, "exception: other", "again", "again"},
         {400, "mapper_parsing_exception: value: 'index_closed_exception'", "refused", "refused"}};
     for (const auto& each : cases) {
