@@ -152,8 +152,10 @@ struct table_facts {
     struct column_version {
         std::string name;
         std::int16_t number = 0;
-        std::uint32_t written_by = 0;  // the transaction that created or last altered it
-        bool fills_old_rows = false;   // it was added with a default, without a rewrite
+        // The transaction that created or last altered it, or its default if it has one: ALTER
+        // TYPE writes both, but VACUUM FULL writes only the column, to clear fills_old_rows.
+        std::uint32_t written_by = 0;
+        bool fills_old_rows = false;  // it was added with a default, without a rewrite
     };
     // A partitioned table above it, or a table that it inherits from.
     struct ancestor {

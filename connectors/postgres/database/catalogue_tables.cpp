@@ -100,8 +100,8 @@ database_result<void> read_sizes(sql_session& on, const string& ids, const table
 
 database_result<void> read_columns(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
-        "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, a.attnum, a.xmin, "
-        "a.atthasmissing, c.relfilenode, c.reltoastrelid, " +
+        "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, a.attnum, "
+        "coalesce(d.xmin, a.xmin) AS xmin, a.atthasmissing, c.relfilenode, c.reltoastrelid, " +
             string(collation_column) +
             "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
             "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute "

@@ -20,6 +20,7 @@ struct table_shape {
     std::uint32_t toast = 0;    // checksum of the TOAST table's OID; 0: there is none
     std::uint32_t label_count = 0;
     std::uint32_t labels = 0;  // checksum of the transactions that wrote its enum labels
+    std::uint32_t key = 0;     // checksum of the names of its key columns; 0: not known
     bool has_identity = false;
     bool had_key_collision = false;  // two rows shared a deferrable key
 

@@ -201,11 +201,12 @@ sdk::outcome postgres_source::open() {
                                .claim = stored_.claim,
                                .history = history(),
                                .is_first = !was_opened_,
-                               .lacks_publication = std::exchange(lacks_publication_, false),
+                               .lacks_publication = lacks_publication_,
                                .waits_for_slot = slot_tries_ > 0 && !settings_.slot.retries,
                                .stop = stop_.get_token()});
     if (!opened) return fail(count_try(std::move(opened.error())));
     opened_ = std::move(*opened);
+    lacks_publication_ = false;
     slot_tries_ = 0;
     report(opened_.captured.findings);
     return opened_.claim ? await_claim() : begin_reading();

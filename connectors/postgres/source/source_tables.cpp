@@ -99,6 +99,8 @@ void postgres_source::begin_backfill() {
     forbidden_ = std::move(owed.forbidden);
     for (const auto& each : owed.warnings)
         host_.warn(each);
+    for (const auto& each : owed.lasting_warnings)
+        warn_once(each);
     for (const auto& each : owed.unread)
         warn_once("table " + each +
                   " was created or published after the source started: its changes are "

@@ -84,6 +84,9 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
         const relation of = {.schema = std::string(schema), .table = std::string(table)};
         return text_for(wanted.statements, of) != nullptr;
     };
+    history.uses_table_key = [&](const relation& of) {
+        return std::ranges::is_permutation(record_key(of, settings.events), of.key);
+    };
     return find_owed(now.tables, now.via_root, now.listed, std::move(history));
 }
 
@@ -99,6 +102,9 @@ backfill_options options_of_backfill(const source_settings& settings, const open
                             .keep = kept_columns(settings)};
     // The reader's thread works on its own copy.
     out.add_aliases = [own = columns](table_facts& table) mutable { own.follow(table); };
+    out.hides = [&rules = settings.events.columns](const relation& of, const column& each) {
+        return rules.excludes(of, each) || rules.change_of(of, each) != nullptr;
+    };
     // A chunk is held in memory.
     if (wanted.chunk_rows > 0)
         out.chunk_rows = std::min(out.chunk_rows, static_cast<std::uint64_t>(wanted.chunk_rows));

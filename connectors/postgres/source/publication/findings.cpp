@@ -33,6 +33,7 @@ class capture_judgement {
         }
         for (const auto& each : now_.tables) {
             if (each.captured || via_root()) judge_identity(each);
+            if (each.captured && each.root == 0) judge_generated(each);
         }
         if (!via_root()) judge_roots(captured);
         judge_publication();
@@ -58,6 +59,24 @@ class capture_judgement {
                           "back-filled (snapshot.repair). To avoid this, make the key NOT "
                           "DEFERRABLE or set message.key.columns");
         }
+    }
+
+    // A partition has the generated columns of its root, so the root is reported instead.
+    void judge_generated(const table_facts& table) {
+        const auto& of = table.of;
+        auto names = table.generated;
+        std::erase_if(names, [&](const string& name) {
+            return std::ranges::find(of.columns, name, &column::name) != of.columns.end() ||
+                   !settings_.events.columns.captures(of, {.name = name});
+        });
+        if (names.empty()) return;
+        out_.warn("tables", table.name() +
+                                " has generated columns that Postgres does not publish (" +
+                                base::join(names, ", ") +
+                                "), so its records lack them. List them in columns.exclude, or on "
+                                "Postgres 18 publish stored ones with ALTER PUBLICATION " +
+                                connection::identifier(settings_.publication.name) +
+                                " SET (publish_generated_columns = stored)");
     }
 
     // The policies of a partitioned table do not apply when its partitions are read directly.

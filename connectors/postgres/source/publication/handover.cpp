@@ -59,6 +59,12 @@ database_result<streamed_publication> choose_publication(sql_session& on,
     if (!former) return std::unexpected(former.error());
     if (!*former) {
         if (!is_missing && !is_known) return out;
+        if (stored.publication_id == now.id) {
+            out.gap = "publication \"" + now.name +
+                      "\" had another name for a while after the stored position " +
+                      to_text(stored.at) + ": Postgres cannot send the changes of that time";
+            return out;
+        }
         out.gap = "publication \"" + now.name + "\" was created after the stored position " +
                   to_text(stored.at) +
                   ", and the previous publication no longer exists: changes made in " +

@@ -45,12 +45,18 @@ bool is_before(std::uint32_t one, std::uint32_t other) {
     return static_cast<std::int32_t>(one - other) < 0;
 }
 
-std::string drift_warning(const holder& each, const table_drift& drift, bool is_read) {
+enum class repair : std::uint8_t { none, back_fill, needs_upgrade };
+
+std::string drift_warning(const holder& each, const table_drift& drift, repair how) {
     auto out = "table " + each.table->name();
     if (each.table != each.named) out += ", a partition of " + each.named->name() + ",";
     out += " " + drift.cause;
-    if (is_read) {
+    if (how == repair::back_fill) {
         out += ": Weir reads its rows again";
+    } else if (how == repair::needs_upgrade) {
+        out +=
+            ": its topic may differ from the table. To read its rows again, upgrade to Postgres 14 "
+            "or take a snapshot with a separate source";
     } else if (drift.needs_read) {
         out +=
             ": its topic may differ from the table. To read its rows again, enable snapshots for "
@@ -58,6 +64,8 @@ std::string drift_warning(const holder& each, const table_drift& drift, bool is_
     }
     if (drift.misses_deletes)
         out += ". Rows that were deleted without an event remain in the topic; delete them there";
+    if (drift.changes_keys)
+        out += ". Its earlier records remain in the topic under their old keys; delete them there";
     return out;
 }
 
@@ -84,9 +92,7 @@ class comparison {
         const auto drift = drift_of(each, before);
         const bool is_due =
             drift ? drift->needs_read && history_.repairs : is_owed(*each.table, before);
-        if (drift)
-            out_.warnings.push_back(
-                drift_warning(each, *drift, is_wanted && is_due && history_.can_read));
+        if (drift) warn_of(each, *drift, is_wanted && is_due);
         if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
             return out_.forbidden.push_back(now.name);
@@ -94,7 +100,7 @@ class comparison {
             read(each);
             return keep(now);
         }
-        out_.unread.push_back(now.name);
+        if (!drift) out_.unread.push_back(now.name);
         if (before != nullptr) keep(*before);
     }
 
@@ -113,13 +119,23 @@ class comparison {
   private:
     void keep(known_table each) { out_.known.tables.push_back(std::move(each)); }
 
+    void warn_of(const holder& each, const table_drift& drift, bool is_due) {
+        if (is_due && !history_.can_read)
+            return out_.lasting_warnings.push_back(
+                drift_warning(each, drift, repair::needs_upgrade));
+        out_.warnings.push_back(
+            drift_warning(each, drift, is_due ? repair::back_fill : repair::none));
+    }
+
     std::optional<table_drift> drift_of(const holder& each, const known_table* before) const {
         if (before == nullptr || before->id != each.table->of.id) return std::nullopt;
-        return find_drift(*each.table, *before,
-                          {.is_under_root = each.table != each.named,
-                           .missed_operations = missed_operations(
-                               {history_.known->publication, out_.known.publication}),
-                           .keep = history_.keep});
+        return find_drift(
+            *each.table, *before,
+            {.is_under_root = each.table != each.named,
+             .missed_operations =
+                 missed_operations({history_.known->publication, out_.known.publication}),
+             .uses_table_key = !history_.uses_table_key || history_.uses_table_key(each.named->of),
+             .keep = history_.keep});
     }
 
     // Postgres publishes nothing when rows leave together with their table.

@@ -27,6 +27,7 @@ struct capture_history {
     table_choice by_statement;          // read by a SELECT of the user's; empty: none
     bool repairs = true;                // rows that changed without events are read again
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
+    std::function<bool(const relation&)> uses_table_key = {};       // empty: all tables do
 };
 
 struct owed_tables {
@@ -38,6 +39,8 @@ struct owed_tables {
     std::vector<std::string> forbidden;
     // Topics that differ from their tables, and what is done about it.
     std::vector<std::string> warnings;
+    // These are returned again at each call, until the server can read the table.
+    std::vector<std::string> lasting_warnings;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

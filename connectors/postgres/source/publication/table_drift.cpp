@@ -22,6 +22,23 @@ std::uint32_t label_checksum(std::span<const std::uint32_t> writers) {
     return writers.empty() ? 0 : short_checksum(sum);
 }
 
+// Record keys contain the names of their columns, so a rename changes them too.
+std::uint32_t key_checksum(const relation& table) {
+    std::uint64_t sum = 0;
+    for (const auto place : table.key) {
+        for (const char each : table.columns[place].name + ",")
+            sum = sum * 131 + static_cast<unsigned char>(each);
+    }
+    return short_checksum(sum);
+}
+
+// ALTER TABLE replaces the TOAST table when it rewrites; VACUUM FULL and CLUSTER keep it. They also
+// erase the sign that a column was added with a default, so a new column counts as a rewrite.
+bool was_rewritten(const table_shape& before, const table_shape& now) {
+    if (now.file == before.file || now.columns == before.columns) return false;
+    return now.toast == 0 || now.toast != before.toast || now.last_column > before.last_column;
+}
+
 const column* added_with_default(const table_facts& table, const table_shape& before,
                                  const drift_context& context) {
     for (const auto& each : table.versions) {
@@ -53,6 +70,31 @@ std::optional<table_drift> drift_of_new_file(const table_facts& table, const tab
                        .needs_read = false};
 }
 
+std::optional<table_drift> drift_of_rows(const table_facts& table, const known_table& before,
+                                         const drift_context& context) {
+    if (table.published_since != before.since)
+        return table_drift{
+            .cause = "was not published for a while, or its row filter or column list changed",
+            .misses_deletes = true};
+    if (context.missed_operations)
+        return table_drift{.cause =
+                               "may have changes that were not published, because the publish "
+                               "option of its publication was altered",
+                           .misses_deletes = true};
+    const auto& was = before.shape;
+    if (was.had_key_collision)
+        return table_drift{.cause = "had two rows with the same deferrable key in a transaction"};
+    if (was.file == 0) return std::nullopt;
+    if (const auto* added = added_with_default(table, was, context))
+        return table_drift{.cause = "has a new column " + added->name + " with a default"};
+    const auto now = shape_of(table);
+    if (was_rewritten(was, now)) return table_drift{.cause = "was rewritten by ALTER TABLE"};
+    if (now.label_count >= was.label_count &&
+        label_checksum(std::span(table.label_writers).first(was.label_count)) != was.labels)
+        return table_drift{.cause = "has an enum column with a renamed label"};
+    return now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
+}
+
 }  // namespace
 
 table_shape shape_of(const table_facts& table) {
@@ -66,6 +108,7 @@ table_shape shape_of(const table_facts& table) {
             .toast = table.toast == 0 ? 0 : short_checksum(table.toast),
             .label_count = static_cast<std::uint32_t>(table.label_writers.size()),
             .labels = label_checksum(table.label_writers),
+            .key = key_checksum(table.of),
             .has_identity = has_identity(table)};
 }
 
@@ -88,30 +131,12 @@ bool missed_operations(const publication_history& history) {
 std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,
                                       const drift_context& context) {
     if (table.published_since == 0) return std::nullopt;  // it is read when it is published
-    if (table.published_since != before.since)
-        return table_drift{
-            .cause = "was not published for a while, or its row filter or column list changed",
-            .misses_deletes = true};
-    if (context.missed_operations)
-        return table_drift{.cause =
-                               "may have changes that were not published, because the publish "
-                               "option of its publication was altered",
-                           .misses_deletes = true};
-    const auto& was = before.shape;
-    if (was.had_key_collision)
-        return table_drift{.cause = "had two rows with the same deferrable key in a transaction"};
-    if (was.file == 0) return std::nullopt;
-    if (const auto* added = added_with_default(table, was, context))
-        return table_drift{.cause = "has a new column " + added->name + " with a default"};
-    const auto now = shape_of(table);
-    if (now.columns != was.columns) {
-        if (now.file == was.file) return std::nullopt;
-        return table_drift{.cause = "was rewritten by ALTER TABLE"};
-    }
-    if (now.label_count >= was.label_count &&
-        label_checksum(std::span(table.label_writers).first(was.label_count)) != was.labels)
-        return table_drift{.cause = "has an enum column with a renamed label"};
-    return now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
+    auto out = drift_of_rows(table, before, context);
+    const bool is_comparable = context.uses_table_key && before.shape.key != 0;
+    if (!is_comparable || before.shape.key == key_checksum(table.of)) return out;
+    if (!out || !out->needs_read) out = table_drift{.cause = "has different key columns"};
+    out->changes_keys = true;
+    return out;
 }
 
 }  // namespace weir::connectors::postgres

@@ -18,11 +18,13 @@ struct table_drift {
     std::string cause;            // continues "table NAME "
     bool needs_read = true;       // a back-fill corrects the existing rows
     bool misses_deletes = false;  // which no back-fill corrects
+    bool changes_keys = false;    // earlier records have other keys
 };
 
 struct drift_context {
     bool is_under_root = false;  // a partition whose records have the root's name
     bool missed_operations = false;
+    bool uses_table_key = true;  // false: options choose the record key
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
 };
 // `before` is the same relation as `table`.

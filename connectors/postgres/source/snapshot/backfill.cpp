@@ -42,6 +42,7 @@ struct backfill::inner {
     sdk::host host;
     backfill_state state;
     partition_roots roots;
+    decltype(backfill_options::hides) hides;
     record_name reading;  // whose changes are of interest
     std::optional<chunk_reader> reader;
     change_window window;
@@ -63,8 +64,14 @@ struct backfill::inner {
     std::optional<double> chunk_from;
     std::optional<double> chunk_to;
 
-    inner(const sdk::host& to, partition_roots named, backfill_state from)
-        : host(to), state(std::move(from)), roots(std::move(named)) {}
+    inner(const sdk::host& to, const backfill_options& options, backfill_state from)
+        : host(to), state(std::move(from)), roots(options.roots), hides(options.hides) {}
+
+    bool hides_key(const relation& of) const {
+        return hides && std::ranges::any_of(places_of(key, of), [&](std::size_t place) {
+                   return hides(of, of.columns[place]);
+               });
+    }
 
     void begin_table() {
         window.clear();
@@ -172,8 +179,9 @@ void backfill::inner::place(table_chunk chunk) {
         std::ranges::rotate(state.tables, state.tables.begin() + 1);
         return begin_table();
     }
-    chunk_from = number_of(table.after);
-    chunk_to = number_of(placed->last_key);
+    if (placed->of) table.hides_key = hides_key(placed->of->of);
+    chunk_from = table.hides_key ? std::nullopt : number_of(table.after);
+    chunk_to = table.hides_key ? std::nullopt : number_of(placed->last_key);
     if (!placed->ends_table) {
         window.forget(placed->seen);
         table.after = placed->last_key;
@@ -186,7 +194,7 @@ void backfill::inner::place(table_chunk chunk) {
 }
 
 backfill::backfill(const sdk::host& host, backfill_options options, backfill_state from)
-    : inner_(std::make_unique<inner>(host, options.roots, std::move(from))) {
+    : inner_(std::make_unique<inner>(host, options, std::move(from))) {
     if (inner_->state.empty()) return;
     inner_->reader.emplace(host, std::move(options));
     inner_->begin_table();

@@ -29,6 +29,7 @@ struct backfill_state {
         std::string schema;
         std::string name;
         std::vector<std::string> after;  // by key column; empty: from the beginning
+        bool hides_key = false;  // `after` is not stored, so a restart reads the whole table
     };
     std::vector<table> tables;
 
@@ -59,6 +60,8 @@ struct backfill_options {
     std::function<bool(const relation&, const column&)> keep = {};
     // Sets the aliases by which column rules match; called on the reader's thread.
     std::function<void(table_facts&)> add_aliases = {};
+    // Whether the column's values must stay out of positions and metrics; empty: none must.
+    std::function<bool(const relation&, const column&)> hides = {};
 };
 
 struct backfill_progress {

@@ -57,8 +57,9 @@ std::string backfill_state::to_text() const {
     for (const auto& each : tables) {
         add_text(out, each.schema);
         add_text(out, each.name);
-        out += std::to_string(each.after.size()) + ';';
-        for (const auto& value : each.after)
+        const auto stored = std::span(each.after).first(each.hides_key ? 0 : each.after.size());
+        out += std::to_string(stored.size()) + ';';
+        for (const auto& value : stored)
             add_text(out, value);
     }
     return out;

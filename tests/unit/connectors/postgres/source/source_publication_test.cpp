@@ -288,6 +288,65 @@ TEST_F(source_of_tables, are_read_again_after_changes_without_events) {
     EXPECT_TRUE(rig_->has_logged("table public.a was truncated"));
 }
 
+TEST_F(source_of_tables, are_read_again_for_a_new_key_but_not_after_vacuum_full) {
+    run("CREATE TABLE b (id int PRIMARY KEY); ALTER TABLE b ADD n int DEFAULT 1");
+    run("CREATE TABLE c (id int PRIMARY KEY); ALTER TABLE c ADD n int DEFAULT 1");
+    run("CREATE TABLE d (id int PRIMARY KEY, t text); ALTER TABLE d ADD n int DEFAULT 1");
+    run("ALTER TABLE d ALTER n DROP DEFAULT");
+    run("CREATE TABLE e (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)");
+    begin();
+    EXPECT_TRUE(rig_->has_logged("public.e has generated columns that Postgres does not publish"));
+    rig_->crash();
+    run("VACUUM FULL b, d");
+    run("ALTER TABLE c ALTER n TYPE int USING n + 1");
+    run("ALTER TABLE a RENAME id TO uid; INSERT INTO a VALUES (2)");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("r a 2")) << rig_->error();
+    EXPECT_TRUE(rig_->has_logged("table public.a has different key columns"));
+    EXPECT_TRUE(rig_->has_logged("table public.c was rewritten"));
+    EXPECT_FALSE(rig_->has_logged("table public.b "));
+    EXPECT_FALSE(rig_->has_logged("table public.d "));
+}
+
+TEST_F(source_of_tables, keep_masked_keys_out_of_positions_and_metrics_in_a_back_fill) {
+    run("CREATE TABLE b (id int8 PRIMARY KEY)");
+    rig_->set("columns.mask", "public.b.id");
+    rig_->set("snapshot.chunk_rows", "100");
+    run("INSERT INTO b SELECT 777000777000 + g FROM generate_series(1, 250) g");
+    begin();
+    rig_->crash();
+    const auto before = rig_->records().size();
+    run("ALTER TABLE b ADD n int DEFAULT 1");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(soon([&] {
+        if (rig_->poll(10ms)) rig_->commit();
+        for (const auto& [partition, offset] : rig_->positions())
+            EXPECT_THAT(offset, Not(HasSubstr("777000777")));
+        return rig_->records().size() == before + 250;
+    }));
+    EXPECT_EQ(rig_->metric("debezium_metrics_ChunkTo"), -1);
+}
+
+TEST_F(source_of_tables, treats_a_publication_that_had_another_name_as_a_gap) {
+    run("CREATE PUBLICATION p FOR ALL TABLES");
+    rig_->set("publication.name", "p");
+    rig_->set("publication.mode", "existing");
+    begin();
+    if (sql_->server_version() >= 180000) GTEST_SKIP() << "the server skips a missing publication";
+    run("ALTER PUBLICATION p RENAME TO q");
+    run("INSERT INTO a VALUES (2)");
+    EXPECT_TRUE(soon(
+        [&] { return !rig_->poll() && rig_->error().contains("the replication stream failed"); }));
+    EXPECT_FALSE(rig_->poll());
+    EXPECT_THAT(rig_->error(), HasSubstr("there is no publication"));
+    run("ALTER PUBLICATION q RENAME TO p");
+    EXPECT_TRUE(soon([&] { return !rig_->poll() && rig_->status() == WEIR_FATAL; }));
+    EXPECT_THAT(rig_->error(), HasSubstr("had another name"));
+    rig_->set("on_gap", "accept");
+    ASSERT_TRUE(rig_->start());
+    EXPECT_TRUE(comes("r a 2")) << rig_->error();
+}
+
 TEST_F(source_of_tables, have_the_columns_that_they_had_when_the_slot_was_made) {
     // It waits for an open transaction; a column comes meanwhile.
     const auto open = server_->connect("published");

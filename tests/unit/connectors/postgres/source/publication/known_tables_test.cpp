@@ -100,6 +100,7 @@ TEST_F(owed_rows, are_those_of_a_table_that_is_another_or_was_published_again) {
 
 TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
     a().of.columns = {{.name = "id", .number = 1}};
+    a().of.key = {0};
     a().versions = {{"id", 1, 600}};
     a().versions_file = a().toast = 50;
     a().label_writers = {500, 500};
@@ -119,8 +120,21 @@ TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
         {[&](table_facts& table) { add_column(table, true); }, "new column plan"},
         {[](table_facts& table) { table.versions[0].written_by = 850; }, ""},  // SET NOT NULL
         {[](table_facts& table) { table.versions_file = 51; }, ""},            // VACUUM FULL
-        {[](table_facts& table) { table.versions_file = table.versions[0].written_by = 850; },
+        {[](table_facts& table) {
+             table.versions_file = table.toast = table.versions[0].written_by = 850;
+         },
          "rewritten by ALTER TABLE"},
+        // VACUUM FULL of a table with a column that was added with a default.
+        {[](table_facts& table) { table.versions_file = table.versions[0].written_by = 850; }, ""},
+        {[&](table_facts& table) {
+             add_column(table, false);
+             table.versions_file = 51;
+         },
+         "rewritten by ALTER TABLE"},
+        {[](table_facts& table) { table.label_writers[0] = table.versions[0].written_by = 850; },
+         "renamed label"},
+        {[](table_facts& table) { table.of.key.clear(); }, "old keys"},
+        {[](table_facts& table) { table.of.columns[0].name = "uid"; }, "old keys"},
         {[](table_facts& table) { table.versions_file = table.toast = 51; }, "UNLOGGED"},
         {[](table_facts& table) { table.label_writers.push_back(850); }, ""},
         {[](table_facts& table) { table.label_writers[0] = 850; }, "renamed label"},
@@ -136,6 +150,23 @@ TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
             EXPECT_THAT(got.warnings, testing::Each(testing::HasSubstr(warning)));
         }
     }
+}
+
+TEST_F(owed_rows, are_none_after_a_change_of_a_key_that_records_do_not_use) {
+    history_.known->tables[0].shape.key = 77;
+    EXPECT_THAT(owed_of_a(), ElementsAre("a"));
+    history_.uses_table_key = [](const relation&) { return false; };
+    EXPECT_THAT(owed_of_a(), IsEmpty());
+}
+
+TEST_F(owed_rows, come_with_one_lasting_warning_on_postgres_13) {
+    all_.resize(1);
+    a().published_since = 850;
+    history_.can_read = false;
+    const auto got = find();
+    EXPECT_THAT(got.lasting_warnings, ElementsAre(testing::HasSubstr("upgrade to Postgres 14")));
+    EXPECT_THAT(got.warnings, IsEmpty());
+    EXPECT_THAT(got.unread, IsEmpty());
 }
 
 TEST_F(owed_rows, are_all_after_operations_may_not_have_been_published) {

@@ -47,6 +47,17 @@ TEST(position, what_is_written_is_read_again) {
     EXPECT_NE(offset_of(sample()).find("\"lsn\":\"1/10\""), std::string::npos);
 }
 
+TEST(position, keeps_a_shape_with_or_without_its_key) {
+    stored_position got;
+    const known_tables tables = {
+        .tables = {{"public.a", 1, 2, {.file = 3, .key = 4}}}, .filter = "", .added = {}};
+    EXPECT_TRUE(take_position(tables_partition, offset_of(tables), got).value());
+    EXPECT_EQ(got.tables, tables);
+    const auto* older = R"({"version":2,"tables":["public.a"],"shapes":["3:0:0:0:0:0:0"]})";
+    ASSERT_TRUE(take_position(tables_partition, older, got));
+    EXPECT_EQ(got.tables.value_or(tables).tables[0].shape, table_shape{.file = 3});
+}
+
 TEST(position, what_is_damaged_is_refused_and_what_is_foreign_is_not_ours) {
     stored_position got;
     EXPECT_FALSE(take_position(R"({"file":"x"})", "{}", got).value());
