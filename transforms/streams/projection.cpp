@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "base/text/numbers.hpp"
 #include "transforms/sql/moment.hpp"
@@ -48,32 +49,27 @@ std::optional<std::int64_t> epoch_us(std::string_view text) {
     return std::llround(number * unit_us);
 }
 
-// `of` is a timestamptz or a text. Null keeps the time of the input.
-result<void> set_timestamp(sql::row_expression& of, row_cells row, const sql::evaluation& in,
-                           topic_record& into) {
-    static const sql::column_decoder by_text({.is = data::encoding::zoned_timestamp});
-    auto time = known_value(of, row, in);
-    if (!time) return std::unexpected(time.error());
-    if (time->is_null) return {};
-    if (of.is == sql::text_type) {
-        sql::call_context context{.memory = in.memory, .now_us = in.now_us};
-        if (const auto counted = epoch_us(time->text())) {
-            time->integer = *counted;
-        } else if (!by_text.decode(context, data::make_string(time->text()), *time)) {
-            return refuse(of.at, context.error);
-        }
+// The columns of a whole row in the order of jsonb. Of those with one name the last counts.
+std::vector<value_member> members_of_row(const sql::expression& of) {
+    const auto pairs = sql::row_pairs(of);
+    std::map<std::pair<std::size_t, std::string_view>, sql::type> sorted;
+    for (std::size_t index = 0; index < pairs.size(); index += 2) {
+        const auto name = pairs[index].constant.text();
+        sorted[{name.size(), name}] = pairs[index + 1].type;
     }
-    if (time->integer < 0 || sql::is_endless(time->integer))
-        return refuse(of.at, "_timestamp must be finite and not before 1970");
-    into.timestamp_ms = time->integer / 1000;
-    return {};
+    std::vector<value_member> out;
+    out.reserve(sorted.size());
+    for (const auto& [key, is] : sorted)
+        out.push_back({std::string(key.second), is});
+    return out;
 }
 
 }  // namespace
 
-result<projection> projection::bind(const sql::select_statement& statement,
-                                    sql::row_source& source) {
+result<projection> projection::bind(const sql::select_statement& statement, sql::row_source& source,
+                                    bool is_tolerant) {
     projection out(source.row());
+    out.is_tolerant_ = is_tolerant;
     out.default_topic_ = statement.into;
     sql::binder with(source.names(), source.constants());
     for (const auto& each : statement.outputs) {
@@ -101,6 +97,7 @@ result<void> projection::add_part(part which, sql::expression bound, sql::binder
     if (parts_[which]) return refuse(bound.at, fmt::format("{} is specified more than once", name));
     const auto category = sql::category_of(bound.type);
     auto wanted = bound.type;
+    if (which == part::value) row_members_ = members_of_row(bound);
     if (which == part::headers) wanted = {type_id::jsonb};
     if (which == part::timestamp) {
         const bool is_read = category == sql::type_category::number ||
@@ -144,13 +141,18 @@ bool projection::copies_value() const {
 }
 
 data::typed_columns projection::declared_columns() const {
+    auto members = row_members_;
+    for (const auto& each : columns_) {
+        if (each.is_all) return {};
+        members.push_back({each.name, each.value.is});
+    }
     data::typed_columns out;
     bool is_needed = row_->schema() != nullptr;
-    for (const auto& each : columns_) {
+    for (const auto& [name, is] : members) {
         // A typed * would read the system column instead of a member with its name.
-        if (each.is_all || sql::record_row::hides_member(each.name)) return {};
-        is_needed = is_needed || !survives_json(each.value.is);
-        out.push_back({each.name, declared_type(each.value.is, *row_)});
+        if (sql::record_row::hides_member(name)) return {};
+        is_needed = is_needed || !survives_json(is);
+        out.push_back({name, declared_type(is, *row_)});
     }
     return is_needed ? out : data::typed_columns();
 }
@@ -226,9 +228,36 @@ result<void> projection::set_target(row_cells row, const sql::evaluation& in, to
 
 result<void> projection::set_details(row_cells row, const sql::evaluation& in, topic_record& into) {
     if (parts_[part::timestamp]) {
-        if (auto set = set_timestamp(*parts_[part::timestamp], row, in, into); !set) return set;
+        if (auto set = set_timestamp(row, in, into); !set) return set;
     }
     return parts_[part::headers] ? set_headers(row, in, into) : result<void>();
+}
+
+// The part is a timestamptz or a text. Null keeps the time of the input.
+result<void> projection::set_timestamp(row_cells row, const sql::evaluation& in,
+                                       topic_record& into) {
+    auto& of = *parts_[part::timestamp];
+    static const sql::column_decoder by_text({.is = data::encoding::zoned_timestamp});
+    auto time = known_value(of, row, in);
+    if (!time) return std::unexpected(time.error());
+    if (time->is_null) return {};
+    if (of.is == sql::text_type) {
+        sql::call_context context{.memory = in.memory, .now_us = in.now_us};
+        if (const auto counted = epoch_us(time->text())) {
+            time->integer = *counted;
+        } else if (!by_text.decode(context, data::make_string(time->text()), *time)) {
+            return refuse(of.at, context.error);
+        }
+    }
+    if (time->integer >= 0 && !sql::is_endless(time->integer)) {
+        into.timestamp_ms = time->integer / 1000;
+        return {};
+    }
+    constexpr std::string_view rule = "_timestamp must be finite and not before 1970";
+    if (is_tolerant_) return refuse(of.at, std::string(rule));
+    if (!std::exchange(has_warned_of_time_, true))
+        row_->warn(of.at, fmt::format("{}; the time of the input is kept instead", rule));
+    return {};
 }
 
 result<void> projection::set_headers(row_cells row, const sql::evaluation& in, topic_record& into) {

@@ -25,9 +25,16 @@ struct output_column {
     bool is_string = false;
 };
 
+struct value_member {
+    std::string name;
+    sql::type is;
+};
+
 class projection {
   public:
-    static result<projection> bind(const sql::select_statement& statement, sql::row_source& source);
+    // Unless `is_tolerant`, a time that no record can have is replaced instead of refused.
+    static result<projection> bind(const sql::select_statement& statement, sql::row_source& source,
+                                   bool is_tolerant);
 
     std::vector<output_column>& columns() { return columns_; }
     bool has_raw_value() const { return parts_[part::value].has_value(); }
@@ -62,6 +69,7 @@ class projection {
     result<void> add_column(const sql::select_output& written, const sql::expression& bound);
     result<optional_text> bytes_of(part which, row_cells row, const sql::evaluation& in);
     result<optional_text> restored(const json& of, int at, data::arena& memory);
+    result<void> set_timestamp(row_cells row, const sql::evaluation& in, topic_record& into);
     result<void> set_headers(row_cells row, const sql::evaluation& in, topic_record& into);
     result<json> json_of(sql::row_expression& of, row_cells row, const sql::evaluation& in);
     optional_text text_of(const json& of, data::arena& memory);
@@ -70,7 +78,10 @@ class projection {
     sql::record_row* row_;
     std::vector<output_column> columns_;
     std::array<std::optional<sql::row_expression>, part::count> parts_;
+    std::vector<value_member> row_members_;  // if the value is a whole row
     std::string default_topic_;
+    bool is_tolerant_ = false;
+    bool has_warned_of_time_ = false;
     bool reads_headers_ = false;
     std::vector<const sql::unchanged_value*> passed_on_;  // those that have had their warning
     bool has_warned_of_bytes_ = false;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "transforms/sql/parser.hpp"
 #include "transforms/streams/statement_plan.hpp"
@@ -40,6 +41,22 @@ result<void> refuse_state(const sql::select_statement& of) {
     return refuse(clause->at, fmt::format("{} is not supported in a transform, which handles one "
                                           "record at a time; `weir sql` supports it",
                                           clause->name));
+}
+
+// The record with null in place of a blank `message`; nothing if it has none or is a change.
+std::optional<sql::decoded_record> without_blank_message(sql::decoded_record of,
+                                                         data::arena& memory) {
+    if (of.row == nullptr || !of.change.empty()) return std::nullopt;
+    const auto* message = sql::json_member(*of.row, "message");
+    if (message == nullptr || message->kind != WEIR_STRING) return std::nullopt;
+    if (data::text(*message).find_first_not_of(base::c_whitespace) != std::string_view::npos)
+        return std::nullopt;
+    const auto members = data::items(*of.row);
+    const auto pairs = memory.take_array<json>(members.size());
+    std::ranges::copy(members, pairs.begin());
+    pairs[static_cast<std::size_t>(message - members.data())] = data::make_null();
+    of.row = sql::kept_json(data::make_map(pairs), memory);
+    return of;
 }
 
 class sql_transform final : public data::stream_transform {
@@ -86,7 +103,7 @@ class sql_transform final : public data::stream_transform {
             if (done) continue;
             // Logs have blank lines. A statement that cannot read one skips it.
             out.resize(own_first);
-            if (decoded.is_blank) continue;
+            if (decoded.is_blank || fails_for_blank_message(*each, input)) continue;
             out.resize(first);
             return done;
         }
@@ -131,7 +148,7 @@ class sql_transform final : public data::stream_transform {
 
     plan_result bind(const sql::select_statement& syntax, const sql::schema_pointer& schema) const {
         return statement_plan::bind(
-            syntax, {schema, definition_.missing_is_null, definition_.input}, definition_.format);
+            syntax, {schema, definition_.missing_is_null, definition_.input}, definition_);
     }
 
     plan_result& plan_for(statement& of, const sql::schema_pointer& schema) const {
@@ -217,6 +234,18 @@ class sql_transform final : public data::stream_transform {
                              each.topic)}});
         }
         return {};
+    }
+
+    // A source that adds fields to each line writes a blank line as {"message": "", ...}. The
+    // message is the cause of an error if the statement succeeds without it.
+    bool fails_for_blank_message(statement& of, const plan_input& input) const {
+        const auto without = without_blank_message(input.record, input.in.memory);
+        std::vector<topic_record> unused;
+        if (!without || !run(of, {*without, input.decoder, input.in, unused})) return false;
+        (*plan_for(of, input.record))
+            ->row()
+            .warn(-1, "records are skipped because the statement cannot read their blank message");
+        return true;
     }
 
     // Tombstones and truncates have no column types, and need none.

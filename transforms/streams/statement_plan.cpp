@@ -58,17 +58,16 @@ bool has_more_than_key(const json* row, const json* key) {
 
 }  // namespace
 
-result<std::unique_ptr<statement_plan>> statement_plan::bind(sql::select_statement syntax,
-                                                             sql::topic_shape shape,
-                                                             data::stream_format format) {
+result<std::unique_ptr<statement_plan>> statement_plan::bind(
+    sql::select_statement syntax, sql::topic_shape shape, const data::stream_definition& options) {
     auto source = sql::row_source::bind(syntax, std::move(shape));
     if (!source) return std::unexpected(source.error());
-    auto columns = projection::bind(syntax, **source);
+    auto columns = projection::bind(syntax, **source, options.is_tolerant);
     if (!columns) return std::unexpected(columns.error());
     std::unique_ptr<statement_plan> out(
         new statement_plan(std::move(*source), std::move(*columns)));
     out->is_log_ = out->source_->row().uses("_op") || out->row().reads_old_row();
-    if (format == data::stream_format::rows) {
+    if (options.format == data::stream_format::rows) {
         out->declare_types();
         return out;
     }
@@ -141,7 +140,11 @@ result<void> statement_plan::apply(const plan_input& input) {
     }
     if (is_log_ || (!removes && record.change.empty())) return write_rows(input);
     if (record.row != nullptr) targets_check_.take(record, input.decoder, input.in.memory);
-    return removes || may_replace_row(record) ? write_change(input) : write_rows(input);
+    const auto first = input.out.size();
+    auto done = removes || may_replace_row(record) ? write_change(input) : write_rows(input);
+    if (input.out.size() > first + 1 && !events_)
+        targets_check_.note_results(std::span(input.out).subspan(first));
+    return done;
 }
 
 result<void> statement_plan::write_change(const plan_input& input) {

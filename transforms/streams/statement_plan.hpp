@@ -19,7 +19,7 @@ class statement_plan {
   public:
     static result<std::unique_ptr<statement_plan>> bind(sql::select_statement syntax,
                                                         sql::topic_shape shape,
-                                                        data::stream_format format);
+                                                        const data::stream_definition& options);
 
     // Results for the statement's own topic have an empty one.
     result<void> apply(const plan_input& input);

@@ -24,6 +24,13 @@ bool is_plain_in_keys(const sql::record_row& row, std::string_view name) {
 
 target_check::target_check(const projection& columns, sql::record_row& row)
     : row_(&row), replaces_key_(columns.key_part() != nullptr) {
+    if (const auto* key = columns.key_part()) {
+        key_ignores_row_ = std::ranges::all_of(key->columns, [&](std::uint32_t index) {
+            const auto name = row.column_name(index);
+            return name == "_offset" || name == "_partition" || name == "_timestamp" ||
+                   name == "_topic";
+        });
+    }
     for (const auto* part : {columns.topic_part(), columns.key_part()}) {
         if (part == nullptr) continue;
         is_computed_ = true;
@@ -40,6 +47,12 @@ target_check::target_check(const projection& columns, sql::record_row& row)
 
 void target_check::examine(const sql::decoded_record& change, const json* key) {
     has_seen_key_ = true;
+    if (key_ignores_row_) {
+        row_->warn(at_,
+                   "_key is not computed from the row, so updates and deletes do not find their "
+                   "row in the output; use its columns, or select _op for a log of changes");
+        return;
+    }
     const auto key_members = key == nullptr ? std::span<const json>() : data::items(*key);
     bool contains_key = !key_members.empty();
     for (std::size_t index = 0; index < key_members.size(); index += 2) {
@@ -62,6 +75,18 @@ void target_check::examine(const sql::decoded_record& change, const json* key) {
 void target_check::note_unknown_old_target() {
     if (!has_warned_of_old_rows_)
         warn_of_old_rows("updates lack the old row; set REPLICA IDENTITY FULL on the table");
+}
+
+void target_check::note_results(std::span<const topic_record> results) {
+    if (has_warned_of_shared_key_) return;
+    const auto replaces = [](const topic_record& first, const topic_record& second) {
+        return first.value && first.key && first.key == second.key && first.topic == second.topic;
+    };
+    if (std::ranges::adjacent_find(results, replaces) == results.end()) return;
+    has_warned_of_shared_key_ = true;
+    row_->warn(at_,
+               "one row of the table yields several rows with the same key, of which compaction "
+               "and sinks keep only the last; select a distinct value AS _key");
 }
 
 void target_check::warn_of_old_rows(std::string_view cause) {

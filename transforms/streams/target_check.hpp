@@ -18,6 +18,8 @@ class target_check {
         if (depends_on_order_ && change.record->partition > 0) warn_of_partitions();
     }
     void note_unknown_old_target();
+    // For a change that yields several records.
+    void note_results(std::span<const topic_record> results);
 
   private:
     struct member {
@@ -35,6 +37,8 @@ class target_check {
     int at_ = -1;
     bool is_computed_ = false;
     bool replaces_key_ = false;  // by a value that does not contain the input's key
+    bool key_ignores_row_ = false;
+    bool has_warned_of_shared_key_ = false;
     bool has_seen_key_ = false;
     bool depends_on_order_ = false;
     bool has_warned_of_old_rows_ = false;

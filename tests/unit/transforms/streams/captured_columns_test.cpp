@@ -62,12 +62,23 @@ constexpr column_case as_in_postgres[] = {
 
 TEST(captured_columns, behave_as_in_postgres_also_behind_a_view) {
     for (const auto& [type, value, expression, expected] : as_in_postgres) {
-        for (const auto* from : {"t", "mid; INSERT INTO mid SELECT v FROM t"}) {
+        for (const auto* from : {"t", "mid; INSERT INTO mid SELECT v FROM t",
+                                 "mid; INSERT INTO mid SELECT to_jsonb(s) - 'x' AS _value "
+                                 "FROM (SELECT 1 AS long, 2 AS x, v, 3 AS a FROM t) s"}) {
             const auto sql = fmt::format("SELECT {} AS r FROM {}", expression, from);
             EXPECT_THAT(over_column(type, value, sql),
                         ElementsAre(fmt::format(R"(out k {{"r":{}}})", expected)))
                 << type << ": " << sql;
         }
+    }
+}
+
+TEST(captured_columns, are_suggested_for_a_name_that_the_whole_row_lacks) {
+    for (const auto* expression : {"to_jsonb(t) - 'pasword'", "to_jsonb(t) ->> 'pasword'",
+                                   "to_jsonb(t) - '{password,pasword}'::text[]"}) {
+        const auto sql = fmt::format("SELECT {} AS r FROM t", expression);
+        EXPECT_EQ(over_column("s", R"("x")", sql, "password").back(),
+                  R"(? the row has no column "pasword"; did you mean "password"?)");
     }
 }
 

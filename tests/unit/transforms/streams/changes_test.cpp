@@ -42,6 +42,22 @@ TEST(changes, remove_a_row_that_may_have_been_in_the_view) {
                 ElementsAre(tombstone));
 }
 
+TEST(changes, warn_of_keys_that_do_not_identify_a_row) {
+    const auto warning_of = [](const char* sql) {
+        const auto last = as_rows(event('c', "", "[5,6]"), sql).back();
+        return last.starts_with('?') ? last : "";
+    };
+    for (const auto* sql : {"SELECT unnest(v) AS n FROM t", "SELECT id AS _key, unnest(v) FROM t"})
+        EXPECT_THAT(warning_of(sql), HasSubstr("several rows with the same key")) << sql;
+    for (const auto* sql :
+         {"SELECT id, gen_random_uuid() AS _key FROM t", "SELECT id, _offset AS _key FROM t"})
+        EXPECT_THAT(warning_of(sql), HasSubstr("_key is not computed from the row")) << sql;
+    for (const auto* sql : {"SELECT n, id || ':' || n AS _key FROM t, unnest(v) n",
+                            "SELECT n, 'x' || n AS _topic FROM t, unnest(v) n",
+                            "SELECT _op, unnest(v), gen_random_uuid() AS _key FROM t"})
+        EXPECT_EQ(warning_of(sql), "") << sql;
+}
+
 TEST(changes, yield_one_tombstone_for_a_delete_and_its_tombstone) {
     const auto gone = event('d', "1", "");
     EXPECT_THAT(transformed({view}, {{.key = key, .value = gone}, {.key = key}}),

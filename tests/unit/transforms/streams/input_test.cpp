@@ -22,6 +22,16 @@ TEST(input, that_is_blank_is_never_a_bad_record) {
     EXPECT_THAT(over("SELECT message FROM t", ""), ElementsAre(R"(out - {"message":""})"));
 }
 
+TEST(input, with_fields_beside_a_blank_message_is_skipped) {
+    const auto* sql = "SELECT f.n, path::int FROM t, parse_regex(message, '(?<n>x)') f";
+    EXPECT_THAT(over(sql, R"({"message":" ","path":1})"),
+                ElementsAre(HasSubstr("? records are skipped")));
+    for (const auto* value : {R"({"message":"y","path":1})", R"({"message":"","path":"/a"})"})
+        EXPECT_THAT(over(sql, value), ElementsAre(HasSubstr("does not match"))) << value;
+    EXPECT_THAT(over("SELECT message FROM t", R"({"message":"","path":1})"),
+                ElementsAre(R"(out - {"message":""})"));
+}
+
 TEST(input, that_only_looks_like_an_envelope_keeps_its_members) {
     for (const std::string value :
          {R"({"op":"rename","source":{},"after":{"a":1}})",

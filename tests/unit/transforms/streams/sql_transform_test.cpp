@@ -45,6 +45,25 @@ TEST(sql_transform, reads_the_time_of_a_line_in_any_unit) {
                 ElementsAre(HasSubstr("! invalid input syntax for type timestamp")));
 }
 
+TEST(sql_transform, keeps_the_time_of_the_input_for_one_that_no_record_can_have) {
+    const auto* sql = "SELECT 1 AS a, ts AS _timestamp FROM t";
+    for (const auto* value : {R"({"ts":"0001-01-01T00:00:00Z"})", R"({"ts":-62135596800})",
+                              R"({"ts":"infinity"})", R"({"ts":1e30})"}) {
+        const data::topic_record record{.timestamp_ms = 5, .value = value};
+        EXPECT_THAT(transformed({.sql = sql}, {record}),
+                    ElementsAre(R"(out - {"a":1} @5)", HasSubstr("the time of the input is kept")));
+        EXPECT_THAT(transformed({.sql = sql, .is_tolerant = true}, {record}),
+                    ElementsAre("! _timestamp must be finite and not before 1970"));
+    }
+}
+
+TEST(sql_transform, writes_reals_without_an_exponent) {
+    EXPECT_THAT(
+        over("SELECT 1e20::float8 a, to_jsonb(-1.5e-7::float8) b, ARRAY[1e10::real] c FROM t",
+             "{}"),
+        ElementsAre(R"(out - {"a":100000000000000000000,"b":-0.00000015,"c":[10000000000]})"));
+}
+
 TEST(sql_transform, parses_only_the_lines_that_pass_the_conditions_on_the_record) {
     const std::string sql =
         "SELECT f.* FROM t, parse_logfmt(message) f WHERE f.n > 1 AND message NOT LIKE '#%'";
