@@ -181,6 +181,7 @@ row_types types_of(const schema& of) {
         if (view(each.key) == omitted_hint) out.omitted.emplace_back(view(each.value));
     }
     out.placeholder = parameter_of(row, placeholder_hint).value_or("");
+    out.is_exact = parameter_of(row, exact_hint).has_value();
     return out;
 }
 
@@ -200,6 +201,7 @@ std::vector<std::string> write_types_headers(const row_types& types) {
     for (const auto& each : types.omitted)
         append_sized_text(each, second.append(";o"));
     if (!types.placeholder.empty()) append_sized_text(types.placeholder, second.append(";p"));
+    if (types.is_exact) second.append(";x(0)");
     const bool is_captured = types.role == record_role::captured;
     std::vector<std::string> out;
     if (is_captured) out.push_back("1:" + first);
@@ -241,6 +243,7 @@ std::optional<row_types> read_types_header(std::string_view header, const value&
         if (!from.letter(key) || !from.sized_text(item)) return std::nullopt;
         if (key == 'o') out.omitted.push_back(item);
         if (key == 'p') out.placeholder = item;
+        if (key == 'x') out.is_exact = true;
     }
     if (!from.rest.empty()) return std::nullopt;
     return out;

@@ -15,6 +15,8 @@ namespace weir::connect::data {
 
 inline constexpr std::string_view types_header = "__weir.types";
 inline constexpr std::string_view debezium_placeholder = "__debezium_unavailable_value";
+// How the key of a table's definition event begins.
+inline constexpr std::string_view definition_key_prefix = R"({"__weir.definition")";
 
 // Schema parameters by which a source adds to the header. Converters do not write them.
 inline constexpr std::string_view hint_prefix = "__weir.";
@@ -22,6 +24,7 @@ inline constexpr std::string_view encoding_hint = "__weir.encoding";  // a lette
 inline constexpr std::string_view caveat_hint = "__weir.caveat";      // a letter
 inline constexpr std::string_view omitted_hint = "__weir.omitted";    // of a row; one per column
 inline constexpr std::string_view placeholder_hint = "__weir.placeholder";  // of a row
+inline constexpr std::string_view exact_hint = "__weir.exact";              // of a row
 
 // The values are the letters of the header.
 enum class encoding : char {
@@ -106,6 +109,7 @@ struct row_types {
     std::vector<std::string> omitted = {};  // unchanged TOAST values that the row lacks
     std::string placeholder = {};           // for such a value; empty: Debezium's
     record_role role = record_role::captured;
+    bool is_exact = false;  // values other than booleans and integers are Postgres's text
 };
 
 // The fields of a struct; for a Debezium event, those of its row.
