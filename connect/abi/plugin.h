@@ -227,6 +227,12 @@ typedef struct weir_settings {
      * should then keep the ids, labels and format of that release, unless an option is set. */
     uint32_t began_earlier;
     uint32_t reserved_2;
+    /* The value of the option `tasks`; 0 if unknown. */
+    uint64_t task_count;
+    /* In check() and verify() of a sink: the settings of the pipeline's sources that have the same
+     * `type` and may write its input. */
+    const struct weir_settings* const* sources;
+    uint64_t source_count;
 } weir_settings;
 
 /* ---- host services --------------------------------------------------------------------------- */
@@ -268,6 +274,9 @@ typedef struct weir_host {
        succeed. The task's status shows the reason until it is replaced; an empty one clears it.
        May be null, or beyond `size`. */
     void (*set_problem)(void* context, weir_text reason);
+    /* Within put() of a sink with weir_sink_wish.cuts: 1 if the topic of the record at `index` may
+       have been loading when the record was written. May be null, or beyond `size`. */
+    uint8_t (*is_loading)(void* context, uint64_t index);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole
@@ -280,7 +289,10 @@ typedef enum weir_batch_flag {
     /* Do not commit yet: the source transaction continues in the next batch. */
     WEIR_BATCH_OPEN = 1,
     /* No more input is available right now: commit without waiting. */
-    WEIR_BATCH_DRAINED = 2
+    WEIR_BATCH_DRAINED = 2,
+    /* The source captures a database, so the host writes a cut with each commit. Such a source sets
+       this flag and `loading` in every batch, also in an empty one. */
+    WEIR_BATCH_CUTS = 4
 } weir_batch_flag;
 
 /* The result of poll(). Its positions are committed when all records up to and including this batch
@@ -292,6 +304,14 @@ typedef struct weir_batch {
     uint32_t position_count;
     const weir_record* records;
     const weir_position* positions;
+    /* The topics whose existing rows are incomplete after this batch. If the list changes in a
+     * batch that is not open, the host commits that batch at once, even without records. */
+    const weir_text* loading;
+    uint64_t loading_count;
+    /* Topics that the host creates after it has committed this batch, such as those of empty
+     * tables. */
+    const weir_text* topics;
+    uint64_t topic_count;
 } weir_batch;
 
 typedef struct weir_source {
@@ -326,7 +346,9 @@ typedef struct weir_source {
 typedef enum weir_form {
     WEIR_FORM_TYPED = 0, /* decoded and transformed values */
     WEIR_FORM_BYTES = 1, /* serialized bytes after transforms, or null */
-    WEIR_FORM_JSON = 2   /* kind WEIR_JSON, or null */
+    WEIR_FORM_JSON = 2,  /* kind WEIR_JSON, or null */
+    /* Parsed JSON with the types of its row: see connect/data/FORMAT.md. */
+    WEIR_FORM_ROWS = 3
 } weir_form;
 
 typedef struct weir_sink_wish {
@@ -339,6 +361,12 @@ typedef struct weir_sink_wish {
     uint32_t wait_ms;
     /* Number of records that ends the wait early; 0 means records_max. */
     uint32_t records_enough;
+    /* 1: the sink stores its offsets together with its data. The host then calls resume() and
+     * commit() instead of committable() and flush(). It commits only between the transactions of a
+     * captured database, and passes the partitions of a topic in the order of their writer. */
+    uint32_t cuts;
+    /* With `cuts`: the bytes of keys and values at which a put() is full. 0: no limit. */
+    uint32_t bytes_max;
 } weir_sink_wish;
 
 /* The result for one record of put(). `reason` must stay valid until the task's next call. */
@@ -355,6 +383,18 @@ typedef struct weir_partition {
     int64_t offset; /* open: first offset to read; close: committed offset; -1 if unknown. See also
                        committable(). */
 } weir_partition;
+
+/* A point at which a sink's input is consistent. */
+typedef struct weir_cut {
+    uint32_t size;
+    uint32_t reserved;
+    /* Each open partition, with the next offset to read; -1 if that is not known yet. */
+    const weir_partition* partitions;
+    uint64_t partition_count;
+    /* The input topics whose existing rows are incomplete. */
+    const weir_text* loading;
+    uint64_t loading_count;
+} weir_cut;
 
 typedef struct weir_sink {
     uint32_t size;
@@ -389,6 +429,16 @@ typedef struct weir_sink {
     weir_status (*updated)(const weir_host* host, const weir_settings* before,
                            const weir_settings* now, weir_error* error);
     weir_status (*deleted)(const weir_host* host, const weir_settings* before, weir_error* error);
+    /* With weir_sink_wish.cuts. Called after open() with the same partitions; for a new topic, that
+     * may be between put() and commit(). On entry, `offset` is the first offset that the partition
+     * still has. The sink replaces it with the offset to read from, or -1 for the option `start`.
+     */
+    weir_status (*resume)(void* task, weir_partition* partitions, uint64_t count,
+                          weir_error* error);
+    /* With weir_sink_wish.cuts. Commits all that put() accepted since the last commit, together
+     * with the cut; dead letters are durable by then. A task that is destroyed rolls back, so put()
+     * and commit() report a temporary error as WEIR_RESTART. */
+    weir_status (*commit)(void* task, const weir_cut* cut, weir_error* error);
 } weir_sink;
 
 /* ---- the plugin ------------------------------------------------------------------------------ */

@@ -14,6 +14,8 @@
 namespace weir::connect::data {
 
 inline constexpr std::string_view types_header = "__weir.types";
+// Orders the records of a topic across its partitions: see connect/worker/FORMAT.md.
+inline constexpr std::string_view order_header = "__weir.order";
 inline constexpr std::string_view debezium_placeholder = "__debezium_unavailable_value";
 // How the key of a table's definition event begins.
 inline constexpr std::string_view definition_key_prefix = R"({"__weir.definition")";

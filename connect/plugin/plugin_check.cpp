@@ -68,7 +68,7 @@ std::optional<std::string> check_functions(const weir_connector& given) {
         return std::nullopt;
     }
     const auto& table = *given.sink;
-    if (table.size < sizeof(weir_sink)) return "has a sink table that is too short";
+    if (table.size < offsetof(weir_sink, resume)) return "has a sink table that is too short";
     const bool whole = table.create != nullptr && table.put != nullptr &&
                        table.request_stop != nullptr && table.destroy != nullptr;
     if (!whole) return "lacks one of create, put, request_stop and destroy";

@@ -41,6 +41,12 @@ class host {
         if (from_ == nullptr || from_->size <= offsetof(weir_host, set_problem)) return;
         if (from_->set_problem != nullptr) from_->set_problem(from_->context, text(reason));
     }
+    // Within put() of a sink that follows cuts: whether the topic of the record at `index` may have
+    // been loading when the record was written.
+    bool is_loading(std::size_t index) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, is_loading)) return false;
+        return from_->is_loading != nullptr && from_->is_loading(from_->context, index) != 0;
+    }
 
   private:
     void log(uint32_t level, std::string_view line) const {

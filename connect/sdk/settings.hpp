@@ -50,6 +50,19 @@ class settings {
         constexpr auto end = offsetof(weir_settings, began_earlier) + sizeof(uint32_t);
         return from_->size < end || from_->began_earlier != 0;
     }
+    // The value of the option `tasks`; 0 if unknown.
+    std::uint64_t task_count() const {
+        constexpr auto end = offsetof(weir_settings, task_count) + sizeof(uint64_t);
+        return from_->size >= end ? from_->task_count : 0;
+    }
+    // In check() and verify() of a sink: the sources of the same type that may write its input.
+    std::vector<settings> sources() const {
+        std::vector<settings> out;
+        constexpr auto end = offsetof(weir_settings, source_count) + sizeof(uint64_t);
+        for (uint64_t index = 0; from_->size >= end && index < from_->source_count; ++index)
+            out.emplace_back(*from_->sources[index]);
+        return out;
+    }
 
     bool has(std::string_view name) const { return find(name) != nullptr; }
     // An unset option without a default reads as empty, 0 or false.

@@ -33,6 +33,17 @@ class sink {
     }
     // Makes buffered records durable.
     virtual outcome flush() { return ok(); }
+    // With weir_sink_wish.cuts: replaces each offset, which is the partition's first, with the
+    // offset to read from, or with -1 for the option `start`.
+    virtual outcome resume(std::span<weir_partition> partitions) {
+        (void)partitions;
+        return fatal("a sink that follows cuts must implement resume()");
+    }
+    // With weir_sink_wish.cuts: commits all that put() accepted, together with the cut.
+    virtual outcome commit(const weir_cut& cut) {
+        (void)cut;
+        return fatal("a sink that follows cuts must implement commit()");
+    }
     // Asks a running call to return soon. Any thread may call this at any time.
     virtual void request_stop() {}
 };
@@ -58,7 +69,15 @@ struct sink_functions {
                               weir_sink_wish* wish, weir_error* error) {
         return guarded(error, [&] {
             std::unique_ptr<sink> made;
-            auto ended = Sink::create(host(from), settings(*given), *wish, made);
+            // The structure of an older host ends before `cuts`.
+            const auto size =
+                wish->size < sizeof(*wish) ? offsetof(weir_sink_wish, cuts) : sizeof(*wish);
+            weir_sink_wish whole = {};
+            std::memcpy(&whole, wish, size);
+            auto ended = Sink::create(host(from), settings(*given), whole, made);
+            std::memcpy(wish, &whole, size);
+            if (whole.cuts != 0 && size < sizeof(whole))
+                return fatal("this sink needs a newer version of Weir");
             if (ended.is_ok()) *task = made.release();
             return ended;
         });
@@ -91,6 +110,15 @@ struct sink_functions {
     }
     static weir_status flush(void* task, weir_error* error) {
         return guarded(error, [&] { return static_cast<sink*>(task)->flush(); });
+    }
+    static weir_status resume(void* task, weir_partition* partitions, uint64_t count,
+                              weir_error* error) {
+        return guarded(error, [&] {
+            return static_cast<sink*>(task)->resume({partitions, static_cast<std::size_t>(count)});
+        });
+    }
+    static weir_status commit(void* task, const weir_cut* cut, weir_error* error) {
+        return guarded(error, [&] { return static_cast<sink*>(task)->commit(*cut); });
     }
     static void request_stop(void* task) { static_cast<sink*>(task)->request_stop(); }
     static void destroy(void* task) {
@@ -126,8 +154,8 @@ struct sink_functions {
     }
 
     static constexpr weir_sink table = {
-        sizeof(weir_sink), 0,     check,        create,  open,    close,   put,
-        committable,       flush, request_stop, destroy, created, updated, deleted};
+        sizeof(weir_sink), 0,       check,   create,  open,    close,  put,   committable, flush,
+        request_stop,      destroy, created, updated, deleted, resume, commit};
 };
 
 }  // namespace detail

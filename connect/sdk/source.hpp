@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <string>
+#include <vector>
 
 #include "connect/sdk/host.hpp"
 #include "connect/sdk/settings.hpp"
@@ -19,7 +21,24 @@ struct source_batch {
     std::span<const weir_position> positions;
     bool open = false;     // do not commit: the source transaction continues in the next batch
     bool drained = false;  // nothing more at the moment: commit now
+    bool cuts = false;
+    std::span<const std::string> loading;
+    std::span<const std::string> topics;
+
+    // Makes the host write cuts, and lists the topics whose existing rows are incomplete after this
+    // batch. A source that captures a database calls it for every batch.
+    void set_loading(std::span<const std::string> names) {
+        cuts = true;
+        loading = names;
+    }
+    // The host creates these topics after it has committed this batch.
+    void create_topics(std::span<const std::string> names) { topics = names; }
 };
+
+namespace detail {
+template <class Source>
+struct source_functions;
+}
 
 class source {
   public:
@@ -33,6 +52,24 @@ class source {
     }
     // Asks a running poll() to return soon. Any thread may call this at any time.
     virtual void request_stop() {}
+
+  private:
+    template <class Source>
+    friend struct detail::source_functions;
+
+    void pass_topics(const source_batch& from, weir_batch& batch) {
+        if (batch.size < offsetof(weir_batch, topic_count) + sizeof(batch.topic_count)) return;
+        batch_topics_.resize(from.loading.size() + from.topics.size());
+        auto* rest = std::ranges::transform(from.loading, batch_topics_.data(), text).out;
+        std::ranges::transform(from.topics, rest, text);
+        if (from.cuts) batch.flags |= WEIR_BATCH_CUTS;
+        batch.loading = batch_topics_.data();
+        batch.loading_count = from.loading.size();
+        batch.topics = rest;
+        batch.topic_count = from.topics.size();
+    }
+
+    std::vector<weir_text> batch_topics_;
 };
 
 // A record without key or headers, for the topic in the pipeline file.
@@ -85,6 +122,7 @@ struct source_functions {
             batch->record_count = static_cast<uint32_t>(out.records.size());
             batch->positions = out.positions.data();
             batch->position_count = static_cast<uint32_t>(out.positions.size());
+            static_cast<source*>(task)->pass_topics(out, *batch);
             return ended;
         });
     }

@@ -168,7 +168,7 @@ void check_stop(const subject& of, const weir_connector& connector) {
 
 void check_sink(const subject& of, const weir_connector& connector) {
     const auto& sink = *connector.sink;
-    EXPECT_GE(sink.size, sizeof(weir_sink)) << "weir_sink.size is too small";
+    EXPECT_GE(sink.size, offsetof(weir_sink, resume)) << "weir_sink.size is too small";
     ASSERT_TRUE(sink.create && sink.put && sink.request_stop && sink.destroy)
         << "a sink must implement create, put, request_stop and destroy";
     {
