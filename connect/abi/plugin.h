@@ -230,9 +230,12 @@ typedef struct weir_settings {
     /* The value of the option `tasks`; 0 if unknown. */
     uint64_t task_count;
     /* In check() and verify() of a sink: the settings of the pipeline's sources that have the same
-     * `type` and may write its input. */
+     * `type` and may write its input. A source or sink with `smt` is never paired. */
     const struct weir_settings* const* sources;
     uint64_t source_count;
+    /* In check() and verify() of a sink: the option `from`, which has topics and patterns. */
+    const weir_text* inputs;
+    uint64_t input_count;
 } weir_settings;
 
 /* ---- host services --------------------------------------------------------------------------- */
@@ -338,6 +341,13 @@ typedef struct weir_source {
     weir_status (*updated)(const weir_host* host, const weir_settings* before,
                            const weir_settings* now, weir_error* error);
     weir_status (*deleted)(const weir_host* host, const weir_settings* before, weir_error* error);
+    /* Starts to read tables again, or only reports the progress if `request` is empty. Both texts
+     * are the JSON of the REST route /connectors/NAME/snapshot; `progress` must stay valid until
+     * the task's next call. WEIR_BAD_RECORD rejects the request, WEIR_FATAL says that this source
+     * cannot serve it, and after WEIR_RETRY the host asks again after the next poll(); the task
+     * continues in each case. Until an accepted request is durable, an empty one must return
+     * WEIR_RETRY. Optional. */
+    weir_status (*snapshot)(void* task, weir_text request, weir_text* progress, weir_error* error);
 } weir_source;
 
 /* ---- sinks ----------------------------------------------------------------------------------- */
@@ -396,6 +406,25 @@ typedef struct weir_cut {
     uint64_t loading_count;
 } weir_cut;
 
+/* The limits of a sink's verify(), and the host's services for it. */
+typedef struct weir_verifier {
+    uint32_t size;
+    uint32_t wait_ms;  /* the longest wait for the sink to catch up */
+    uint64_t rows_max; /* a table's comparison ends after this many differences; 0: no limit */
+    void* context;
+    /* Reports one JSON object of `weir verify --json`. */
+    void (*report)(void* context, weir_text finding);
+    /* Remembers where the sink's input topics end now. */
+    weir_status (*mark_input)(void* context, weir_error* error);
+    /* Given the sink's next offsets: WEIR_OK if no record before the mark is unread, WEIR_RETRY if
+     * one is, and WEIR_FATAL if that is unknown. */
+    weir_status (*reached_mark)(void* context, const weir_partition* partitions, uint64_t count,
+                                weir_error* error);
+    /* Returns the number of committed positions of the named source, or 0 if they cannot be read.
+     * They are valid until the next call. */
+    uint64_t (*read_positions)(void* context, weir_text source, const weir_position** positions);
+} weir_verifier;
+
 typedef struct weir_sink {
     uint32_t size;
     uint32_t reserved;
@@ -439,6 +468,10 @@ typedef struct weir_sink {
      * with the cut; dead letters are durable by then. A task that is destroyed rolls back, so put()
      * and commit() report a temporary error as WEIR_RESTART. */
     weir_status (*commit)(void* task, const weir_cut* cut, weir_error* error);
+    /* Compares the destination with the data of settings.sources, without a task. Differences are
+     * reported through `verifier` and are not errors. Optional. */
+    weir_status (*verify)(const weir_settings* settings, const weir_verifier* verifier,
+                          weir_error* error);
 } weir_sink;
 
 /* ---- the plugin ------------------------------------------------------------------------------ */

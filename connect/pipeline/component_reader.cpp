@@ -326,7 +326,8 @@ class component_reader {
         for (auto index = errors_before; index < context_.into.errors.size(); ++index)
             wrong.insert(context_.into.errors[index].key);
         const bool reach = context_.options.reach && wrong.empty();
-        for (auto& each : plugin::check_settings(*connector_, made_.settings, reach)) {
+        const auto around = surroundings_of(made_, context_.into.result);
+        for (auto& each : plugin::check_settings(*connector_, made_.settings, reach, around)) {
             const bool echo =
                 !wrong.empty() &&
                 (each.option.empty() || wrong.contains(fmt::format("{}.{}", key_, each.option)));

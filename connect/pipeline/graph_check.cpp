@@ -139,6 +139,19 @@ void check_transforms(reading& of) {
 
 }  // namespace
 
+plugin::surroundings surroundings_of(const component& of, const pipeline& in) {
+    plugin::surroundings out = {.task_count = of.tasks, .inputs = of.from};
+    for (const auto& each : in.components) {
+        if (each.kind != component_kind::source || each.type != of.type) continue;
+        // After smt, the source's settings say nothing about the records that the sink gets.
+        if (!each.smt.empty() || !of.smt.empty()) continue;
+        const auto written = each.topic.empty() ? "*" : pattern_of_template(each.topic);
+        const auto meets = [&](const auto& input) { return patterns_meet(written, input); };
+        if (std::ranges::any_of(of.from, meets)) out.sources.push_back(&each.settings);
+    }
+    return out;
+}
+
 void check_graph(reading& of) {
     check_names(of);
     check_dead_letters(of);

@@ -236,17 +236,27 @@ reading read_pipeline(const config::document& from, const reading_options& optio
     node_reader(from, out).read(options.environment);
     const component_context context{
         .options = options, .data_dir = out.result.data_dir, .into = out, .files = from};
+    // Sources are read first, because a sink's check needs them. They keep their place in the list.
+    if (const auto* sources = config::find_entry(from.root, "source")) {
+        for (const auto& each : sources->value.entries)
+            read_component(component_kind::source, each, context);
+    }
+    auto& components = out.result.components;
+    const auto source_count = std::ssize(components);
     for (const auto& table : from.root.entries) {
         if (std::ranges::find(tables, table.key) == tables.end()) {
             complain_of_table(table, out);
             continue;
         }
         if (!holds_components(table.key)) continue;
-        const auto kind = table.key == "source" ? component_kind::source
-                          : table.key == "sink" ? component_kind::sink
-                                                : component_kind::transform;
-        for (const auto& each : table.value.entries)
-            read_component(kind, each, context);
+        if (table.key == "source") {
+            std::ranges::rotate(components, components.begin() + source_count);
+        } else {
+            const auto kind =
+                table.key == "sink" ? component_kind::sink : component_kind::transform;
+            for (const auto& each : table.value.entries)
+                read_component(kind, each, context);
+        }
         const bool plain = table.value.kind != value_kind::table;
         if (plain) complain_of_table(table, out);
     }

@@ -85,6 +85,8 @@ void read_cluster(const config::document_value& from, reading& into);
 void add_types_for_sql(pipeline& of);
 // What the components are to each other: names, topics.
 void check_graph(reading& of);
+// The result points into `in`.
+plugin::surroundings surroundings_of(const component& of, const pipeline& in);
 
 // Tells the components that read files which ones Weir writes.
 void set_own_files(const reading_options& options, pipeline& of);

@@ -47,6 +47,32 @@ weir_settings component_settings::abi_view(std::vector<weir_setting>& items,
             .reserved_2 = 0};
 }
 
+void component_settings::with_abi(const surroundings& around,
+                                  const std::function<void(const weir_settings&)>& use) const {
+    struct source_view {
+        std::vector<weir_setting> items;
+        std::vector<std::vector<weir_text>> texts;
+        weir_settings settings = {};
+    };
+    std::vector<source_view> views(around.sources.size());
+    std::vector<const weir_settings*> sources(views.size());
+    for (std::size_t index = 0; index < views.size(); ++index) {
+        auto& each = views[index];
+        each.settings = around.sources[index]->abi_view(each.items, each.texts);
+        sources[index] = &each.settings;
+    }
+    std::vector<weir_text> inputs(around.inputs.size());
+    std::ranges::transform(around.inputs, inputs.begin(), text_of);
+    with_abi([&](weir_settings view) {
+        view.task_count = static_cast<std::uint64_t>(around.task_count);
+        view.sources = sources.data();
+        view.source_count = sources.size();
+        view.inputs = inputs.data();
+        view.input_count = inputs.size();
+        use(view);
+    });
+}
+
 std::vector<std::pair<std::string, std::string>> component_settings::shown() const {
     std::vector<std::pair<std::string, std::string>> out;
     for (const auto& each : all_) {

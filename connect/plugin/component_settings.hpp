@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,15 @@ struct component_setting {
     bool secret = false;  // a secret option, or a value that has something out of ${...} in it
 
     bool operator==(const component_setting&) const = default;
+};
+
+class component_settings;
+
+// What check() and verify() learn about a component beyond its connector's options.
+struct surroundings {
+    std::int32_t task_count = 0;
+    std::vector<std::string> inputs = {};
+    std::vector<const component_settings*> sources = {};
 };
 
 class component_settings {
@@ -55,6 +65,8 @@ class component_settings {
         view.own_file_count = own_files.size();
         return use(view);
     }
+    void with_abi(const surroundings& around,
+                  const std::function<void(const weir_settings&)>& use) const;
     // name = value lines for logs and REST; secrets as they are written, or ****.
     std::vector<std::pair<std::string, std::string>> shown() const;
 

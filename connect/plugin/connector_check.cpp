@@ -19,15 +19,13 @@ void take(void* context, weir_text option, weir_text reason) {
 }  // namespace
 
 std::vector<finding> check_settings(const weir_connector& of, const component_settings& settings,
-                                    bool reach) {
+                                    bool reach, const surroundings& around) {
     std::vector<finding> out;
     const auto check = of.source != nullptr ? of.source->check : of.sink->check;
     if (check == nullptr) return out;
     try {
-        settings.with_abi([&](const weir_settings& given) {
-            check(&given, reach ? 1 : 0, take, &out);
-            return 0;
-        });
+        settings.with_abi(
+            around, [&](const weir_settings& given) { check(&given, reach ? 1 : 0, take, &out); });
     } catch (const std::exception& thrown) {
         out.push_back({{}, std::string("the connector's check threw: ") + thrown.what()});
     } catch (...) {

@@ -16,6 +16,6 @@ struct finding {
 // With `reach` it also looks whether files, servers and rights are there, which may take a while.
 // What a connector says may have secrets in it.
 std::vector<finding> check_settings(const weir_connector& of, const component_settings& settings,
-                                    bool reach);
+                                    bool reach, const surroundings& around = {});
 
 }  // namespace weir::connect::plugin

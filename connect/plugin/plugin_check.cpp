@@ -61,7 +61,8 @@ std::optional<std::string> check_functions(const weir_connector& given) {
     }
     if (given.source != nullptr) {
         const auto& table = *given.source;
-        if (table.size < sizeof(weir_source)) return "has a source table that is too short";
+        if (table.size < offsetof(weir_source, snapshot))
+            return "has a source table that is too short";
         const bool whole = table.create != nullptr && table.poll != nullptr &&
                            table.request_stop != nullptr && table.destroy != nullptr;
         if (!whole) return "lacks one of create, poll, request_stop and destroy";

@@ -63,6 +63,14 @@ class settings {
             out.emplace_back(*from_->sources[index]);
         return out;
     }
+    // In check() and verify() of a sink: the option `from`.
+    std::vector<std::string> inputs() const {
+        std::vector<std::string> out;
+        constexpr auto end = offsetof(weir_settings, input_count) + sizeof(uint64_t);
+        for (uint64_t index = 0; from_->size >= end && index < from_->input_count; ++index)
+            out.emplace_back(view(from_->inputs[index]));
+        return out;
+    }
 
     bool has(std::string_view name) const { return find(name) != nullptr; }
     // An unset option without a default reads as empty, 0 or false.

@@ -7,6 +7,7 @@
 
 #include "connect/sdk/host.hpp"
 #include "connect/sdk/settings.hpp"
+#include "connect/sdk/verifier.hpp"
 
 namespace weir::sdk {
 
@@ -53,6 +54,7 @@ namespace detail {
 // Sink has static functions:
 //   outcome create(host, settings, weir_sink_wish&, std::unique_ptr<sink>& task)
 //   void check(settings, bool reach, problems&)                                     optional
+//   outcome verify(settings, verifier)                                              optional
 template <class Sink>
 struct sink_functions {
     static void check(const weir_settings* given, uint8_t reach, weir_problem_function report,
@@ -152,10 +154,19 @@ struct sink_functions {
             return ok();
         });
     }
+    static constexpr decltype(weir_sink::verify) verify() {
+        if constexpr (requires { &Sink::verify; }) {
+            return [](const weir_settings* given, const weir_verifier* with, weir_error* error) {
+                return guarded(error,
+                               [&] { return Sink::verify(settings(*given), verifier(*with)); });
+            };
+        }
+        return nullptr;
+    }
 
     static constexpr weir_sink table = {
-        sizeof(weir_sink), 0,       check,   create,  open,    close,  put,   committable, flush,
-        request_stop,      destroy, created, updated, deleted, resume, commit};
+        sizeof(weir_sink), 0,       check,   create,  open,    close,  put,    committable, flush,
+        request_stop,      destroy, created, updated, deleted, resume, commit, verify()};
 };
 
 }  // namespace detail

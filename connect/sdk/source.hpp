@@ -87,6 +87,8 @@ namespace detail {
 // Source has static functions:
 //   outcome create(host, settings, std::span<const weir_position>, std::unique_ptr<source>& task)
 //   void check(settings, bool reach, problems&)                                     optional
+// Its task may have this member; see weir_source.snapshot:
+//   outcome serve_snapshot(std::string_view request, std::string_view& progress)
 template <class Source>
 struct source_functions {
     static void check(const weir_settings* given, uint8_t reach, weir_problem_function report,
@@ -161,10 +163,24 @@ struct source_functions {
             return ok();
         });
     }
+    static constexpr decltype(weir_source::snapshot) snapshot() {
+        if constexpr (requires { &Source::serve_snapshot; }) {
+            return [](void* task, weir_text request, weir_text* progress, weir_error* error) {
+                return guarded(error, [&] {
+                    auto* self = static_cast<Source*>(static_cast<source*>(task));
+                    std::string_view answer;
+                    auto ended = self->serve_snapshot(view(request), answer);
+                    *progress = text(answer);
+                    return ended;
+                });
+            };
+        }
+        return nullptr;
+    }
 
     static constexpr weir_source table = {
-        sizeof(weir_source), 0,       check,   create,  poll,   committed,
-        request_stop,        destroy, created, updated, deleted};
+        sizeof(weir_source), 0,       check,   create,  poll,    committed,
+        request_stop,        destroy, created, updated, deleted, snapshot()};
 };
 
 }  // namespace detail
