@@ -210,7 +210,8 @@ std::vector<capture_figures> captures_of(const reading& now) {
 }
 
 bool is_internal(const topic_figures& topic) {
-    return topic.name.starts_with("__") || topic.name == "connect-offsets";
+    return topic.name.starts_with("__") || topic.name == "connect-offsets" ||
+           topic.name == "weir-cuts";
 }
 
 bool is_about(std::string_view problem, const connector_figures& connector) {

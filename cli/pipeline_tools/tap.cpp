@@ -150,6 +150,7 @@ void tap::show(const message& record) {
     for (const auto& each :
          wants_headers ? record.headers() : std::vector<connect::kafka::header>()) {
         if (each.key == connect::data::types_header) continue;
+        if (each.key == connect::data::order_header) continue;
         shown.headers.push_back({.key = each.key, .value = optional_text(each.value)});
     }
     if (options_.key_only && how_.format == record_format::line) {

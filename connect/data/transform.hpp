@@ -45,6 +45,9 @@ class record_transform {
     // Whether the record goes on. What it is made of then lives in `memory`; its schemas as long as
     // the transform, or as they did.
     virtual std::expected<bool, transform_error> apply(record& change, arena& memory) = 0;
+    // The same for a record that describes a whole topic: applies only the steps that choose its
+    // topic. A step that takes values apart drops the record, unless its value is empty.
+    virtual std::expected<bool, transform_error> route(record& change, arena& memory) = 0;
 };
 
 using transform_factory =

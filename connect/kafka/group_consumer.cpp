@@ -184,7 +184,10 @@ struct group_consumer::state {
     // What is no record is told and let go.
     bool is_record(rd_kafka_message_t* from) const {
         if (from->err == RD_KAFKA_RESP_ERR_NO_ERROR) return true;
-        report(problem_of(*from));
+        auto problem = problem_of(*from);
+        if (from->err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
+            problem.error.code = offset_out_of_range;
+        report(problem);
         rd_kafka_message_destroy(from);
         return false;
     }
@@ -225,7 +228,8 @@ client_result<std::unique_ptr<group_consumer>> group_consumer::create(client_opt
         const auto& defaults = options.membership_settings;
         options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
     }
-    options.settings.emplace_back("auto.offset.reset", "earliest");
+    options.settings.emplace_back("auto.offset.reset",
+                                  how.continues_after_reset ? "earliest" : "error");
     options.on_log = [self = made.get(), log = std::move(options.on_log)](const log_event& line) {
         if (!self->resets.add(line) && log) log(line);
     };
@@ -249,6 +253,24 @@ client_result<void> group_consumer::subscribe(const std::vector<std::string>& to
         rd_kafka_topic_partition_list_add(list.get(), each.c_str(), RD_KAFKA_PARTITION_UA);
     const auto error = rd_kafka_subscribe(state_->client->get(), list.get());
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return std::unexpected(error_of(error));
+    return {};
+}
+
+client_result<void> group_consumer::assign(const std::vector<assignment>& partitions) {
+    if (partitions.empty()) return {};
+    auto* client = state_->client->get();
+    if (!state_->reader)
+        return result_of(rd_kafka_incremental_assign(client, list_of(partitions).get()));
+    state_->reader->add(partitions);
+    return {};
+}
+
+client_result<void> group_consumer::unassign(const std::vector<assignment>& partitions) {
+    if (partitions.empty()) return {};
+    auto* client = state_->client->get();
+    if (!state_->reader)
+        return result_of(rd_kafka_incremental_unassign(client, list_of(partitions).get()));
+    state_->reader->remove(partitions);
     return {};
 }
 
@@ -320,6 +342,13 @@ client_result<std::vector<assignment>> group_consumer::begin_offsets(std::vector
                                                                      milliseconds timeout) {
     for (auto& each : of)
         each.offset = from_beginning;
+    return offsets_at_times(state_->client->get(), std::move(of), timeout);
+}
+
+client_result<std::vector<assignment>> group_consumer::end_offsets(std::vector<assignment> of,
+                                                                   milliseconds timeout) {
+    for (auto& each : of)
+        each.offset = from_end;
     return offsets_at_times(state_->client->get(), std::move(of), timeout);
 }
 

@@ -26,6 +26,8 @@ class group_consumer {
     struct reading {
         client_choice client = client_choice::automatic;  // fetches the records
         bool starts_at_end = false;                       // if the group has no offset
+        // False: the owner stops reading at on_reset, which it then gets at any log level.
+        bool continues_after_reset = true;
     };
     // `options` must set group.id. Automatic commits are turned off.
     static client_result<std::unique_ptr<group_consumer>> create(client_options options,
@@ -36,6 +38,10 @@ class group_consumer {
 
     // Topics, or patterns that begin with ^.
     client_result<void> subscribe(const std::vector<std::string>& topics);
+    // In place of subscribe(): reads these partitions too, from their offsets, without joining the
+    // group. unassign() discards what was fetched of its partitions.
+    client_result<void> assign(const std::vector<assignment>& partitions);
+    client_result<void> unassign(const std::vector<assignment>& partitions);
     // Waits for the first record at most `wait`, then for `count_max` of them at most `linger`;
     // adds them to `into`. Returns how many.
     struct poll_times {
@@ -54,6 +60,9 @@ class group_consumer {
     // Asks the leaders for the first offset of each partition.
     client_result<std::vector<assignment>> begin_offsets(std::vector<assignment> of,
                                                          milliseconds timeout);
+    // The same for the ends; with read_committed, these are the last stable offsets.
+    client_result<std::vector<assignment>> end_offsets(std::vector<assignment> of,
+                                                       milliseconds timeout);
     // What the group's coordinator calls it; empty before it has joined.
     std::string member_id() const;
     // Of the last rebalance; -1 before it has joined.

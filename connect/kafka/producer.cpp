@@ -55,7 +55,8 @@ struct producer_state {
         delivery out{.tag = reinterpret_cast<std::uint64_t>(message->_private),
                      .error = std::nullopt,
                      .partition = message->partition,
-                     .offset = message->offset};
+                     .offset = message->offset,
+                     .topic = rd_kafka_topic_name(message->rkt)};
         if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) out.error = error_of(message->err);
         on_delivery(out);
     }
@@ -134,7 +135,7 @@ client_result<std::unique_ptr<producer>> producer::create(client_options options
                                                           reports which) {
     // Settings given come later and win.
     options.settings.insert(options.settings.begin(), {"partitioner", "murmur2_random"});
-    const bool all = which == reports::all;
+    const bool all = which != reports::failures;
     if (!all) options.settings.emplace_back("delivery.report.only.error", "true");
     auto made = std::make_unique<producer_state>();
     made->on_delivery = std::move(on_delivery);

@@ -42,10 +42,12 @@ struct delivery {
     std::optional<client_error> error;
     std::int32_t partition = -1;
     std::int64_t offset = -1;
+    std::string_view topic = {};  // of a delivered record; valid during the report
 };
 
-// Of which records a producer hears: all, or those only that were not delivered.
-enum class reports : std::uint8_t { all, failures };
+// Of which records a producer hears: all, those only that were not delivered, or those and at least
+// the last record of each batch.
+enum class reports : std::uint8_t { all, failures, batch_ends };
 
 class producer {
   public:

@@ -60,6 +60,11 @@ void check_dead_letters(reading& of) {
     }
 }
 
+// A transform may change the topic; a connector may name topics itself.
+std::string written_by(const component& source) {
+    return source.topic.empty() || !source.smt.empty() ? "*" : pattern_of_template(source.topic);
+}
+
 // All that something of this pipeline may write.
 std::vector<std::string> written_topics(const pipeline& of) {
     std::vector<std::string> out;
@@ -67,10 +72,7 @@ std::vector<std::string> written_topics(const pipeline& of) {
         if (!each.errors.dead_letter_topic.empty()) out.push_back(each.errors.dead_letter_topic);
         for (const auto& route : each.routes)
             out.push_back(route.to.empty() ? "*" : route.to);
-        if (each.kind != component_kind::source) continue;
-        // A transform may change the topic; a connector may name topics itself.
-        const bool open = each.topic.empty() || !each.smt.empty();
-        out.push_back(open ? "*" : pattern_of_template(each.topic));
+        if (each.kind == component_kind::source) out.push_back(written_by(each));
     }
     return out;
 }
@@ -137,6 +139,18 @@ void check_transforms(reading& of) {
     }
 }
 
+void find_capturing_sources(pipeline& of) {
+    for (auto& sink : of.components) {
+        for (const auto& each : of.components) {
+            if (each.kind != component_kind::source || each.type != sink.type) continue;
+            const auto meets = [&](const auto& in) { return patterns_meet(written_by(each), in); };
+            if (each.delivery == delivery_mode::exactly_once &&
+                std::ranges::any_of(sink.from, meets))
+                sink.captured_by.push_back(each.name);
+        }
+    }
+}
+
 }  // namespace
 
 plugin::surroundings surroundings_of(const component& of, const pipeline& in) {
@@ -157,6 +171,7 @@ void check_graph(reading& of) {
     check_dead_letters(of);
     check_transforms(of);
     check_inputs(of);
+    find_capturing_sources(of.result);
 }
 
 }  // namespace weir::connect::pipeline

@@ -82,6 +82,8 @@ struct component {
     bool from_beginning = true;  // where a group without positions begins
     std::int32_t tasks = 1;
     std::string assignment = "roundrobin";  // how partitions are divided among the tasks
+    // The exactly_once sources of the sink's own type that may write its input.
+    std::vector<std::string> captured_by;
 
     // Of a transform, which also reads like a sink and writes like a source.
     data::stream_definition stream;

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "connect/errors/verdict.hpp"
+#include "connect/worker/record_failure.hpp"
+
 namespace weir::connect::worker {
 namespace {
 
@@ -64,6 +67,28 @@ kafka::client_result<void> dead_letter_writer::write(const kafka::message& what,
     }
     ++waiting_;
     return {};
+}
+
+std::expected<void, run_end> dead_letter_writer::settle(const kafka::message& message,
+                                                        errors::failure failed) {
+    auto& counts = setup_.metrics->errors;
+    const auto from = origin_of(setup_, message);
+    const auto why = tell_failure(setup_, from, std::move(failed));
+    switch (errors::verdict_of(setup_.component->errors)) {
+        case errors::verdict::skip:
+            ++counts.records_skipped;
+            return {};
+        case errors::verdict::dead_letter: {
+            ++counts.dead_letter_requests;
+            auto written = write(message, why);
+            if (written) return {};
+            ++counts.dead_letter_failures;
+            return std::unexpected(may_heal("cannot write dead letters: " + written.error().text));
+        }
+        case errors::verdict::fail:
+            break;
+    }
+    return std::unexpected(cannot_heal(errors::place_and_reason(from, why)));
 }
 
 kafka::client_result<void> dead_letter_writer::flush() {

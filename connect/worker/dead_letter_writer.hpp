@@ -22,6 +22,8 @@ class dead_letter_writer {
     dead_letter_writer(const dead_letter_writer&) = delete;
     dead_letter_writer& operator=(const dead_letter_writer&) = delete;
 
+    // Applies the error policy to a bad record: skips it, writes it, or ends the run.
+    std::expected<void, run_end> settle(const kafka::message& message, errors::failure failed);
     // The record's own bytes; durable after flush().
     kafka::client_result<void> write(const kafka::message& what, const errors::failure& why);
     kafka::client_result<void> flush();

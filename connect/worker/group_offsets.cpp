@@ -11,6 +11,7 @@ kafka::client_result<std::unique_ptr<kafka::consumer>> make_offsets_client(
     options.on_log = {};
     options.settings.emplace_back("group.id", group_of(setup));
     options.settings.emplace_back("enable.auto.commit", "false");
+    options.settings.emplace_back("allow.auto.create.topics", "false");
     // With read_committed, the query of offsets would wait for a transform's open transaction.
     options.settings.emplace_back("isolation.level", "read_uncommitted");
     return kafka::consumer::create(std::move(options), {});

@@ -13,8 +13,6 @@ namespace {
 
 // How long a crash may leave behind a member that is not on disk yet.
 constexpr milliseconds unnamed_poll{5};
-constexpr std::int16_t unknown_topic_or_partition = 3;  // Kafka's numbers
-constexpr std::int16_t inconsistent_topic_id = 103;
 constexpr milliseconds begin_query_timeout{1000};
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
@@ -27,15 +25,9 @@ std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_
 
 }  // namespace
 
-group_reader::~group_reader() {
-    if (!consumer_) return;
-    if (setup_.control->is_given_up()) consumer_->abandon();
-}
-
-read_result group_reader::open() {
-    const auto& component = *setup_.component;
-    const auto topics = subscription_of(component.from, component.errors.dead_letter_topic);
-    auto options = client_options_of(setup_, "consumer");
+kafka::client_options reader_options_of(const task_setup& setup,
+                                        const kafka::setting_list& own_defaults) {
+    auto options = client_options_of(setup, "consumer");
     // The user's settings win over these, but for what the guarantees rest on.
     std::vector<std::pair<std::string, std::string>> defaults = {
         // With half of it a fast sink of one partition waits for its fetches half of the time.
@@ -49,7 +41,7 @@ read_result group_reader::open() {
         // Within this time a topic that a pattern matches is found.
         {"topic.metadata.refresh.interval.ms", "1000"},
     };
-    if (setup_.options->is_clustered) {
+    if (setup.options->is_clustered) {
         // A frozen coordinator sends no error, so the client must keep asking for its successor.
         defaults.emplace_back("coordinator.query.interval.ms", "1000");
         // That request may go to the frozen broker too. A large fetch can need more time than this.
@@ -57,15 +49,29 @@ read_result group_reader::open() {
                                        {"api.version.request.timeout.ms", "3000"},
                                        {"socket.connection.setup.timeout.ms", "3000"}};
     }
-    if (!topics.hidden.empty()) defaults.emplace_back("topic.blacklist", topics.hidden);
+    defaults.insert(defaults.end(), own_defaults.begin(), own_defaults.end());
     options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
     options.settings.emplace_back("isolation.level", "read_committed");
     options.settings.emplace_back("enable.partition.eof", "true");
     // All partitions go and come together: revocations() relies on it.
-    options.settings.emplace_back("partition.assignment.strategy", component.assignment);
+    options.settings.emplace_back("partition.assignment.strategy", setup.component->assignment);
     options.settings.emplace_back("allow.auto.create.topics", "false");
+    options.settings.emplace_back("group.id", group_of(setup));
+    return options;
+}
+
+group_reader::~group_reader() {
+    if (!consumer_) return;
+    if (setup_.control->is_given_up()) consumer_->abandon();
+}
+
+read_result group_reader::open() {
+    const auto& component = *setup_.component;
+    const auto topics = subscription_of(component.from, component.errors.dead_letter_topic);
+    kafka::setting_list defaults;
+    if (!topics.hidden.empty()) defaults.emplace_back("topic.blacklist", topics.hidden);
+    auto options = reader_options_of(setup_, defaults);
     group_ = group_of(setup_);
-    options.settings.emplace_back("group.id", group_);
     auto made = kafka::group_consumer::create(
         std::move(options),
         {.on_assigned = [this](const auto& what) { on_assigned(what); },

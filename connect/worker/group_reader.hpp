@@ -16,6 +16,13 @@ namespace weir::connect::worker {
 
 using read_result = std::expected<void, run_end>;
 
+inline constexpr std::int16_t unknown_topic_or_partition = 3;  // Kafka's numbers
+inline constexpr std::int16_t inconsistent_topic_id = 103;
+
+// The settings of the consumer of a sink or transform.
+kafka::client_options reader_options_of(const task_setup& setup,
+                                        const kafka::setting_list& own_defaults);
+
 class group_reader {
   public:
     using partitions = std::vector<kafka::assignment>;

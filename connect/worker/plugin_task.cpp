@@ -13,6 +13,7 @@ namespace weir::connect::worker {
 namespace {
 
 constexpr std::size_t line_bytes_max = 8192;
+constexpr std::uint32_t records_max_by_default = 8192;
 
 call_end end_of_call(weir_status status, const weir_error& error, std::string_view what) {
     if (status == WEIR_OK) return {};
@@ -58,7 +59,8 @@ plugin_host::plugin_host(const task_setup& setup)
              .log = &plugin_host::log,
              .metric = &plugin_host::metric,
              .retrying = &plugin_host::retrying,
-             .set_problem = &plugin_host::set_problem};
+             .set_problem = &plugin_host::set_problem,
+             .is_loading = &plugin_host::is_loading};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -86,6 +88,11 @@ void plugin_host::set_problem(void* context, weir_text reason) {
     const auto* self = static_cast<const plugin_host*>(context);
     if (!self->control_) return;  // a hook has no run
     self->control_->set_partial_trouble(std::string(data::view(reason).substr(0, line_bytes_max)));
+}
+
+std::uint8_t plugin_host::is_loading(void* context, std::uint64_t index) {
+    const auto flags = static_cast<const plugin_host*>(context)->loading_;
+    return index < flags.size() ? flags[index] : 0;
 }
 
 template <class Table>
@@ -130,6 +137,7 @@ call_end source_plugin::create(const stores::positions& positions, std::int64_t 
         given.push_back({data::text_of(partition), data::text_of(offset)});
     prepare(*error_);
     const auto status = setup_.component->settings.with_abi([&](weir_settings settings) {
+        settings.task_count = 1;
         settings.record_bytes_max = static_cast<std::uint64_t>(record_bytes_max);
         return table_.create(host_->abi(), &settings, given.data(), given.size(), &task_,
                              error_.get());
@@ -152,6 +160,16 @@ call_end source_plugin::committed(std::uint64_t batches) {
     return end_of_call(table_.committed(task_, batches, error_.get()), *error_, "committed");
 }
 
+call_end source_plugin::snapshot(std::string_view request, std::string& progress) {
+    if (table_.snapshot == nullptr)
+        return {WEIR_BAD_RECORD, "a source of this type does not take snapshots"};
+    prepare(*error_);
+    weir_text answer = {};
+    const auto status = table_.snapshot(task_, data::text_of(request), &answer, error_.get());
+    if (status == WEIR_OK) progress = data::view(answer);
+    return {status, end_of_call(status, *error_, "snapshot").reason};
+}
+
 sink_plugin::sink_plugin(const task_setup& setup)
     : plugin_task(setup, sink_table(*setup.connector)) {}
 
@@ -160,10 +178,12 @@ call_end sink_plugin::create(weir_sink_wish& wish) {
     wish.size = sizeof(weir_sink_wish);
     prepare(*error_);
     const auto status = setup_.component->settings.with_abi([&](weir_settings settings) {
+        settings.task_count = static_cast<std::uint64_t>(setup_.component->tasks);
         settings.cluster_id = data::text_of(setup_.origin.cluster_id);
         settings.began_earlier = setup_.origin.began_earlier ? 1 : 0;
         return table_.create(host_->abi(), &settings, &task_, &wish, error_.get());
     });
+    if (wish.records_max == 0) wish.records_max = records_max_by_default;
     return begun(status);
 }
 
@@ -181,11 +201,36 @@ call_end sink_plugin::close(std::span<const weir_partition> partitions) {
                        *error_, "close");
 }
 
-call_end sink_plugin::put(std::span<const weir_record> records, std::span<weir_result> results) {
+call_end sink_plugin::put(std::span<const weir_record> records, std::span<weir_result> results,
+                          std::span<const std::uint8_t> is_loading) {
+    auto& metrics = *setup_.metrics;
+    const auto began = std::chrono::steady_clock::now();
+    if (!records.empty()) metrics.put_began_ms = base::steady_ms();
     prepare(*error_);
-    return end_of_call(
-        table_.put(task_, records.data(), records.size(), results.data(), error_.get()), *error_,
-        "put");
+    host_->set_loading(is_loading);
+    const auto status =
+        table_.put(task_, records.data(), records.size(), results.data(), error_.get());
+    host_->set_loading({});
+    metrics.put_began_ms = 0;
+    if (!records.empty() && !setup_.control->is_given_up())
+        metrics.count_batch(records.size(), microseconds_since(began));
+    return end_of_call(status, *error_, "put");
+}
+
+call_end sink_plugin::resume(std::span<weir_partition> partitions) {
+    if (table_.resume == nullptr) return {WEIR_FATAL, "the sink follows cuts but lacks resume()"};
+    prepare(*error_);
+    return end_of_call(table_.resume(task_, partitions.data(), partitions.size(), error_.get()),
+                       *error_, "resume");
+}
+
+call_end sink_plugin::commit(const weir_cut& cut) {
+    if (table_.commit == nullptr) return {WEIR_FATAL, "the sink follows cuts but lacks commit()"};
+    prepare(*error_);
+    setup_.metrics->put_began_ms = base::steady_ms();
+    const auto status = table_.commit(task_, &cut, error_.get());
+    setup_.metrics->put_began_ms = 0;
+    return end_of_call(status, *error_, "commit");
 }
 
 call_end sink_plugin::committable(std::span<weir_partition> partitions) {

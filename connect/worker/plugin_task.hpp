@@ -34,13 +34,17 @@ class plugin_host {
     plugin_host(const plugin_host&) = delete;
     plugin_host& operator=(const plugin_host&) = delete;
     const weir_host* abi() const { return &host_; }
+    // What is_loading() returns for each record of the next put().
+    void set_loading(std::span<const std::uint8_t> flags) { loading_ = flags; }
 
   private:
     static void log(void* context, std::uint32_t level, weir_text line);
     static void metric(void* context, const weir_metric* sample);
     static void retrying(void* context, weir_text reason);
     static void set_problem(void* context, weir_text reason);
+    static std::uint8_t is_loading(void* context, std::uint64_t index);
 
+    std::span<const std::uint8_t> loading_;
     std::string who_;
     std::shared_ptr<task_metrics> metrics_;
     std::shared_ptr<run_control> control_;
@@ -77,6 +81,7 @@ class source_plugin : public plugin_task<weir_source> {
     call_end create(const stores::positions& positions, std::int64_t record_bytes_max);
     call_end poll(milliseconds timeout, weir_batch& batch);
     call_end committed(std::uint64_t batches);
+    call_end snapshot(std::string_view request, std::string& progress);
 };
 
 class sink_plugin : public plugin_task<weir_sink> {
@@ -86,9 +91,13 @@ class sink_plugin : public plugin_task<weir_sink> {
     call_end create(weir_sink_wish& wish);
     call_end open(std::span<const weir_partition> partitions);
     call_end close(std::span<const weir_partition> partitions);
-    call_end put(std::span<const weir_record> records, std::span<weir_result> results);
+    // Also counts the batch in the task's metrics.
+    call_end put(std::span<const weir_record> records, std::span<weir_result> results,
+                 std::span<const std::uint8_t> is_loading = {});
     call_end committable(std::span<weir_partition> partitions);
     call_end flush();
+    call_end resume(std::span<weir_partition> partitions);
+    call_end commit(const weir_cut& cut);
 };
 
 // The hooks of a component; each may block. `before` of updated.

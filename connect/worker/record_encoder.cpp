@@ -20,6 +20,13 @@ base::bytes_view text_bytes(const weir_value& of) {
     return base::as_bytes(of.count == 0 ? std::string_view("") : data::text(of));
 }
 
+bool is_definition(const weir_value& key) {
+    if (is_text(key)) return data::text(key).starts_with(data::definition_key_prefix);
+    if (key.kind != WEIR_STRUCT || key.schema == nullptr) return false;
+    return key.schema->field_count == 1 &&
+           data::view(key.schema->fields[0].name) == "__weir.definition";
+}
+
 std::string problems_of(const std::vector<data::transform_problem>& all) {
     return base::join(all, "; ", [](const auto& each) {
         return fmt::format("smt step {}{}{}: {}", each.step + 1, each.option.empty() ? "" : ": ",
@@ -101,6 +108,24 @@ std::span<const kafka::header> record_encoder::with_types(std::span<const kafka:
     return out;
 }
 
+std::span<const kafka::header> record_encoder::with_order(std::span<const kafka::header> headers) {
+    core::order_buffer buffer;
+    const auto order = memory_.copy(core::write_order(cuts_.next_order(), buffer));
+    const auto out = memory_.take_array<kafka::header>(headers.size() + 1);
+    std::ranges::copy(headers, out.begin());
+    out.back() = {.key = data::order_header, .value = base::as_bytes(order)};
+    return out;
+}
+
+std::string_view record_encoder::routed_topic(weir_text topic) {
+    weir_record sample = {};
+    sample.topic = topic;
+    sample.timestamp_ms = now_ms_;
+    sample.value = data::make_text(WEIR_STRING, "");  // not a tombstone
+    if (tools_.transform && !tools_.transform->route(sample, memory_).value_or(false)) return {};
+    return data::view(sample.topic);
+}
+
 void record_encoder::push(const kafka::record& what) {
     out_bytes_ += (what.key ? what.key->size() : 0) + (what.value ? what.value->size() : 0);
     out_.push_back(what);
@@ -127,7 +152,8 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
         if (changed.value.kind == WEIR_JSON) {
             if (auto read = json_.read(data::text(changed.value), memory_)) changed.value = *read;
         }
-        auto kept = tools_.transform->apply(changed, memory_);
+        auto kept = is_definition(from.key) ? tools_.transform->route(changed, memory_)
+                                            : tools_.transform->apply(changed, memory_);
         if (!kept) {
             return failed_at(stage::transformation, kept.error().transform, kept.error().reason);
         }
@@ -150,6 +176,7 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
     out.key = *key;
     out.value = *value;
     out.headers = with_types(*headers, record->value);
+    if (cuts_.is_open() && topics_.is_partitioned(out)) out.headers = with_order(out.headers);
     if (record->partition >= 0) out.partition = record->partition;
     if (record->timestamp_ms >= 0) out.timestamp_ms = record->timestamp_ms;
     return out;

@@ -14,6 +14,7 @@
 #include "connect/data/transform.hpp"
 #include "connect/errors/dead_letter.hpp"
 #include "connect/kafka/producer.hpp"
+#include "connect/worker/cut_writer.hpp"
 #include "connect/worker/task_setup.hpp"
 #include "connect/worker/topic_writer.hpp"
 
@@ -35,12 +36,14 @@ std::expected<record_tools, std::string> make_tools(const task_setup& setup);
 
 class record_encoder {
   public:
-    record_encoder(const task_setup& setup, record_tools tools, topic_writer& topics)
+    record_encoder(const task_setup& setup, record_tools tools, topic_writer& topics,
+                   cut_writer& cuts)
         : component_(*setup.component),
           connector_type_(data::view(setup.connector->type)),
           task_(setup.task),
           tools_(std::move(tools)),
           topics_(topics),
+          cuts_(cuts),
           writes_types_(component_.writes_types()) {}
 
     // Adds the record to out(), or nothing when the transforms drop it. One that is too large is
@@ -50,6 +53,8 @@ class record_encoder {
     void add_dead_letter(const weir_record& from, const errors::failure& why);
     // Where it was meant to go.
     errors::origin origin_of(const weir_record& from) const;
+    // The name that the transforms give a topic; empty if they drop its records.
+    std::string_view routed_topic(weir_text topic);
 
     const std::vector<kafka::record>& out() const { return out_; }
     std::uint64_t out_bytes() const { return out_bytes_; }
@@ -66,6 +71,7 @@ class record_encoder {
     // Adds the column types of a captured table.
     std::span<const kafka::header> with_types(std::span<const kafka::header> headers,
                                               const weir_value& value);
+    std::span<const kafka::header> with_order(std::span<const kafka::header> headers);
     // The record of the topic; nothing when the transforms drop it.
     using encoded = std::expected<std::optional<kafka::record>, errors::failure>;
     encoded make(const weir_record& from);
@@ -77,6 +83,7 @@ class record_encoder {
     std::int32_t task_;
     record_tools tools_;
     topic_writer& topics_;
+    cut_writer& cuts_;
     bool writes_types_;
     // The values of the types headers; empty: not a table.
     std::unordered_map<const weir_schema*, std::vector<std::string>> types_;

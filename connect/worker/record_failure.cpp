@@ -14,6 +14,12 @@ errors::origin origin_of(const task_setup& setup, const kafka::message& record) 
             .timestamp_ms = record.timestamp_ms};
 }
 
+errors::failure put_failure(const task_setup& setup, const weir_result& result) {
+    return {.at = errors::stage::task_put,
+            .class_name = std::string(data::view(setup.connector->type)),
+            .reason = std::string(data::view(result.reason))};
+}
+
 errors::failure tell_failure(const task_setup& setup, const errors::origin& from,
                              errors::failure why) {
     auto& counts = setup.metrics->errors;

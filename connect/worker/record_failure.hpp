@@ -11,6 +11,7 @@ namespace weir::connect::worker {
 inline constexpr const char* how_to_skip = "; to skip such records, set dlq or tolerance = \"all\"";
 
 errors::origin origin_of(const task_setup& setup, const kafka::message& record);
+errors::failure put_failure(const task_setup& setup, const weir_result& result);
 
 // Counts and logs it. Gives it back as anybody may read it: a connector may put a secret into its
 // reason, and the dead letter topic is open to more people than the settings are.

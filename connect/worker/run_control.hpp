@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "connect/worker/core/supervision.hpp"
+#include "connect/worker/snapshot_calls.hpp"
 #include "connect/worker/worker_options.hpp"
 
 namespace weir::connect::worker {
@@ -22,6 +23,8 @@ inline constexpr std::chrono::milliseconds idle_poll{100};
 struct run_end {
     core::end_kind how = core::end_kind::asked;
     std::string reason;
+    bool restarts_soon = false;  // see core::event::ended
+    bool is_denied = false;      // by the cluster's access rules or policies
 };
 inline run_end asked() {
     return {};
@@ -104,6 +107,7 @@ class run_control : public std::enable_shared_from_this<run_control> {
 
     // Set before the run begins: it is at work.
     std::function<void()> on_began;
+    snapshot_calls snapshots;
 
   private:
     void tell_connector() {

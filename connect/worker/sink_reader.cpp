@@ -34,15 +34,15 @@ sink_reader::sink_reader(const task_setup& setup, sink_plugin& plugin, dead_lett
       letters_(letters) {}
 
 // A topic that was deleted and made again has the same name and other records.
-read_result sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
-    if (!kafka::builtin::supports_admin(setup_.options->client_settings)) return {};
+read_result set_topic_ids(const task_setup& setup, std::span<weir_partition> of) {
+    if (!kafka::builtin::supports_admin(setup.options->client_settings)) return {};
     std::vector<std::string> topics;
     topics.reserve(of.size());
     for (const auto& each : of)
         topics.emplace_back(data::view(each.topic));
     std::ranges::sort(topics);
     topics.erase(std::ranges::unique(topics).begin(), topics.end());
-    const auto ids = kafka::builtin::admin(setup_.options->bootstrap).topic_ids(topics);
+    const auto ids = kafka::builtin::admin(setup.options->bootstrap).topic_ids(topics);
     if (!ids) return std::unexpected(may_heal("cannot read the topics' ids: " + ids.error().text));
     for (auto& each : of) {
         const auto found = std::ranges::find(topics, data::view(each.topic));
@@ -52,24 +52,29 @@ read_result sink_reader::set_topic_ids(std::vector<weir_partition>& of) const {
     return {};
 }
 
-read_result sink_reader::open_partitions(const partitions& what) {
-    auto given = abi_partitions(what);
-    if (auto set = set_topic_ids(given); !set) return set;
-    auto& control = *setup_.control;
+read_result open_sink_partitions(const task_setup& setup, sink_plugin& plugin,
+                                 std::span<weir_partition> given) {
+    if (auto set = set_topic_ids(setup, given); !set) return set;
+    auto& control = *setup.control;
     const auto until_ms = base::steady_ms() + open_ms_max;
-    auto opened = plugin_.open(given);
+    auto opened = plugin.open(given);
     if (opened.status == WEIR_RETRY)
-        base::log_warn("{}: cannot open: {}; retrying", task_name(setup_), opened.reason);
+        base::log_warn("{}: cannot open: {}; retrying", task_name(setup), opened.reason);
     while (opened.status == WEIR_RETRY && base::steady_ms() < until_ms) {
-        setup_.metrics->count_retry(base::wall_ms());
+        setup.metrics->count_retry(base::wall_ms());
         control.set_trouble(opened.reason);
         control.wait(open_backoff);
         if (control.is_ending()) return std::unexpected(asked());
-        opened = plugin_.open(given);
+        opened = plugin.open(given);
         if (opened.is_ok()) control.set_trouble({});
     }
     if (!opened.is_ok()) return std::unexpected(end_of(opened));
     return {};
+}
+
+read_result sink_reader::open_partitions(const partitions& what) {
+    auto given = abi_partitions(what);
+    return open_sink_partitions(setup_, plugin_, given);
 }
 
 read_result sink_reader::close_partitions(const partitions& what, bool lost) {

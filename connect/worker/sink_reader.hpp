@@ -11,6 +11,13 @@
 
 namespace weir::connect::worker {
 
+inline constexpr std::int64_t idle_put_ms = 1000;
+
+read_result set_topic_ids(const task_setup& setup, std::span<weir_partition> of);
+// Sets the topic ids and calls the connector's open(), repeating it while it returns WEIR_RETRY.
+read_result open_sink_partitions(const task_setup& setup, sink_plugin& plugin,
+                                 std::span<weir_partition> given);
+
 class sink_reader final : public group_reader {
   public:
     // `plugin` and `letters` outlive it.
@@ -23,7 +30,6 @@ class sink_reader final : public group_reader {
     read_result open_partitions(const partitions& what);
     read_result close_partitions(const partitions& what, bool lost);
     read_result commit_offsets();
-    read_result set_topic_ids(std::vector<weir_partition>& of) const;
 
     sink_plugin& plugin_;
     dead_letter_writer& letters_;

@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
+#include "connect/worker/cut_sink_run.hpp"
 #include "connect/worker/record_decoder.hpp"
 #include "connect/worker/record_failure.hpp"
 #include "connect/worker/sink_reader.hpp"
@@ -15,9 +16,6 @@ namespace weir::connect::worker {
 namespace {
 
 using clock = std::chrono::steady_clock;
-
-constexpr std::size_t records_max_by_default = 8192;
-constexpr std::int64_t idle_put_ms = 1000;
 
 bool ends_task(const call_end& call) {
     return call.status == WEIR_FATAL || call.status == WEIR_RESTART;
@@ -37,23 +35,18 @@ struct batch_records {
 
 class sink_run {
   public:
-    sink_run(const task_setup& setup, record_tools tools)
+    sink_run(const task_setup& setup, sink_plugin& plugin, record_decoder& decoder)
         : setup_(setup),
           component_(*setup.component),
           control_(*setup.control),
           metrics_(*setup.metrics),
-          decoder_(setup, std::move(tools)),
+          decoder_(decoder),
           letters_(setup),
-          plugin_(setup),
+          plugin_(plugin),
           reader_(setup, plugin_, letters_) {}
 
-    run_end run() {
-        auto wish = weir_sink_wish{};
-        const auto made = plugin_.create(wish);
-        add(made.is_ok() ? metrics_.startups : metrics_.startup_failures);
-        if (!made.is_ok()) return end_of(made);
-        decoder_.set_forms(wish);
-        if (wish.records_max > 0) count_max_ = wish.records_max;
+    run_end run(const weir_sink_wish& wish) {
+        count_max_ = wish.records_max;
         linger_ = milliseconds(wish.wait_ms);
         count_enough_ = wish.records_enough;
         if (auto opened = reader_.open(); !opened) return end(opened.error());
@@ -189,7 +182,7 @@ class sink_run {
 
     read_result decode_one(const kafka::message& message, std::size_t index) {
         auto record = decoder_.decode(message);
-        if (!record) return settle(message, std::move(record.error()));
+        if (!record) return letters_.settle(message, std::move(record.error()));
         if (!*record) return {};
         batch_.records.push_back(**record);
         batch_.message_of.push_back(index);
@@ -199,13 +192,9 @@ class sink_run {
     read_result put_batch(const kafka::message_batch& from, errors::retry_schedule& retries) {
         auto& batch = batch_;
         batch.results.assign(batch.records.size(), weir_result{});
-        const auto began = clock::now();
-        metrics_.put_began_ms = base::steady_ms();
         const auto put = plugin_.put(batch.records, batch.results);
-        metrics_.put_began_ms = 0;
         put_at_ms_ = base::steady_ms();
         if (control_.is_given_up()) return std::unexpected(asked());
-        metrics_.count_batch(batch.records.size(), microseconds_since(began));
         if (ends_task(put)) return std::unexpected(end_of(put));
         if (put.status == WEIR_RETRY) {
             last_trouble_ = put.reason;
@@ -239,10 +228,8 @@ class sink_run {
                 batch.message_of[kept++] = batch.message_of[index];
                 continue;
             }
-            errors::failure why{.at = errors::stage::task_put,
-                                .class_name = std::string(data::view(setup_.connector->type)),
-                                .reason = std::string(reason)};
-            auto settled = settle(from.at(batch.message_of[index]), std::move(why));
+            auto settled =
+                letters_.settle(from.at(batch.message_of[index]), put_failure(setup_, result));
             if (settled) continue;
             // Those before it are done all the same.
             keep(kept, index);
@@ -262,29 +249,6 @@ class sink_run {
         };
         cut(batch_.records);
         cut(batch_.message_of);
-    }
-
-    // A record that cannot be processed goes the way that the error policy says.
-    read_result settle(const kafka::message& message, errors::failure failed) {
-        auto& counts = metrics_.errors;
-        const auto from = origin_of(setup_, message);
-        const auto why = tell_failure(setup_, from, std::move(failed));
-        switch (errors::verdict_of(component_.errors)) {
-            case errors::verdict::skip:
-                ++counts.records_skipped;
-                return {};
-            case errors::verdict::dead_letter: {
-                ++counts.dead_letter_requests;
-                auto written = letters_.write(message, why);
-                if (written) return {};
-                ++counts.dead_letter_failures;
-                return std::unexpected(
-                    may_heal("cannot write dead letters: " + written.error().text));
-            }
-            case errors::verdict::fail:
-                break;
-        }
-        return std::unexpected(cannot_heal(errors::place_and_reason(from, why)));
     }
 
     // What is still to be given again is what progress waits for.
@@ -353,15 +317,15 @@ class sink_run {
     const pipeline::component& component_;
     run_control& control_;
     task_metrics& metrics_;
-    record_decoder decoder_;
+    record_decoder& decoder_;
     dead_letter_writer letters_;
-    sink_plugin plugin_;
+    sink_plugin& plugin_;
     sink_reader reader_;
     kafka::message_batch messages_;
     kafka::message_batch early_;  // came while nothing was to be given
     batch_records batch_;
     std::map<core::partition_name, std::int64_t> first_waiting_;
-    std::size_t count_max_ = records_max_by_default;
+    std::size_t count_max_ = 0;
     milliseconds linger_{0};
     std::size_t count_enough_ = 0;
     std::int64_t commit_at_ms_ = 0;
@@ -377,7 +341,21 @@ run_end run_sink(const task_setup& setup) {
     if (!tools) return cannot_heal(tools.error());
     setup.metrics->clear_samples();
     setup.metrics->put_began_ms = 0;
-    return sink_run(setup, std::move(*tools)).run();
+    record_decoder decoder(setup, std::move(*tools));
+    sink_plugin plugin(setup);
+    auto wish = weir_sink_wish{};
+    const auto made = plugin.create(wish);
+    add(made.is_ok() ? setup.metrics->startups : setup.metrics->startup_failures);
+    decoder.set_forms(wish);
+    if (wish.cuts == 0)
+        return made.is_ok() ? sink_run(setup, plugin, decoder).run(wish) : end_of(made);
+    auto ended = made.is_ok() ? run_cut_sink(setup, plugin, decoder, wish) : end_of(made);
+    if (ended.how != core::end_kind::may_heal) return ended;
+    // A request to stop makes the connector's running call fail.
+    if (setup.control->is_ending()) return asked();
+    setup.history->trouble = ended.reason;
+    ended.restarts_soon = true;
+    return ended;
 }
 
 }  // namespace weir::connect::worker

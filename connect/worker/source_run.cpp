@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
+#include "connect/worker/captured_topics.hpp"
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/record_encoder.hpp"
 #include "connect/worker/record_failure.hpp"
@@ -32,8 +33,10 @@ class source_run {
           metrics_(*setup.metrics),
           retries_(component_.errors),
           out_(setup),
-          encoder_(setup, std::move(tools), out_),
-          writer_(setup, out_),
+          cuts_(setup, out_),
+          encoder_(setup, std::move(tools), out_, cuts_),
+          topics_(encoder_, cuts_),
+          writer_(setup, out_, cuts_),
           plugin_(setup) {}
 
     run_end run() {
@@ -63,6 +66,7 @@ class source_run {
 
     write_result step() {
         if (control_.is_paused() && !writer_.is_open()) return rest();
+        control_.snapshots.serve(plugin_);
         keep_pace();
         weir_batch batch;
         const auto began = clock::now();
@@ -78,7 +82,9 @@ class source_run {
         const bool drained = (batch.flags & WEIR_BATCH_DRAINED) != 0 || batch.record_count == 0;
         const auto pace = is_exactly_once() ? transaction_pace : batch_pace;
         if (drained && batch.record_count > 0) pace_until_ = polled_at + pace;
-        return commit_if_due(drained);
+        if (auto done = commit_if_due(drained); !done) return done;
+        // A reader that finds a topic must also find the cut that lists it as loading.
+        return cuts_.is_due() ? write_result() : topics_.create(component_, out_);
     }
 
     // A source that gives little often would have a transaction for each little. What comes while
@@ -143,6 +149,9 @@ class source_run {
             return std::unexpected(cannot_heal(
                 "poll() returned a null array with a nonzero count of records or positions"));
         }
+        if ((batch.flags & WEIR_BATCH_CUTS) != 0 && !cuts_.is_open()) {
+            if (auto opened = cuts_.open(); !opened) return opened;
+        }
         encoder_.clear();
         for (std::uint32_t index = 0; index < batch.record_count; ++index) {
             const auto& record = batch.records[index];
@@ -150,6 +159,7 @@ class source_run {
             if (encoded) continue;
             if (auto settled = settle(record, std::move(encoded.error())); !settled) return settled;
         }
+        if (auto taken = topics_.take(batch); !taken) return taken;
         add(metrics_.records_out, encoder_.out().size());
         if (encoder_.left_out() > 0) metrics_.errors.records_skipped += encoder_.left_out();
         auto sent = writer_.send({.records = encoder_.out(),
@@ -205,7 +215,8 @@ class source_run {
             return writer_.is_waiting() ? note_durable() : out_.serve(milliseconds(0));
         }
         if (!writer_.is_committable()) return {};
-        if (late || big || (drained && writer_.has_records())) return commit(false);
+        if (late || big || cuts_.is_due() || (drained && writer_.has_records()))
+            return commit(false);
         return {};
     }
 
@@ -214,7 +225,7 @@ class source_run {
     }
 
     write_result commit(bool all) {
-        has_committed_ = true;
+        if (writer_.has_content()) has_committed_ = true;
         const auto began = clock::now();
         return committed(
             all ? writer_.commit_all(setup_.options->request_timeout) : writer_.commit(), began);
@@ -262,7 +273,9 @@ class source_run {
     task_metrics& metrics_;
     errors::retry_schedule retries_;
     topic_writer out_;
+    cut_writer cuts_;
     record_encoder encoder_;
+    captured_topics topics_;
     source_writer writer_;
     source_plugin plugin_;
     clock::time_point pace_until_;  // no transaction begins before

@@ -17,22 +17,24 @@ constexpr milliseconds transaction_timeout{900000};
 
 }  // namespace
 
-void source_writer::on_delivered(std::uint64_t tag) {
-    if (tag != position_tag) {
-        tracker_.acknowledge(tag);
+void source_writer::on_delivered(const kafka::delivery& what) {
+    if (is_exactly_once()) {
+        cuts_.on_delivered(what);
+    } else if (what.tag != position_tag) {
+        tracker_.acknowledge(what.tag);
     } else if (--positions_waiting_ == 0) {
         durable_batches_ = positions_batches_;
     }
 }
 
 write_result source_writer::open() {
-    const auto id = fmt::format("connect-cluster-{}-{}", setup_.component->name, setup_.task);
+    const auto id = source_transactional_id(setup_.component->name);
     kafka::topic_spec positions{.name = std::string(stores::positions_topic),
                                 .partitions = 1,
                                 .configs = {{"cleanup.policy", "compact"}}};
     return out_.open({.transactional_id = is_exactly_once() ? id : "",
                       .transaction_timeout = transaction_timeout,
-                      .on_delivered = [this](std::uint64_t tag) { on_delivered(tag); },
+                      .on_delivered = [this](const auto& what) { on_delivered(what); },
                       .required_topic = std::move(positions)});
 }
 
@@ -90,9 +92,10 @@ std::expected<std::uint64_t, run_end> source_writer::commit_transaction() {
     tracker_.acknowledge_all();
     const auto done = tracker_.take();
     if (!done) return 0;
+    if (auto found = cuts_.collect_ends(); !found) return std::unexpected(found.error());
     if (auto sent = send_positions(*done, position_tag); !sent)
         return std::unexpected(sent.error());
-    if (auto finished = out_.commit(); !finished) return std::unexpected(finished.error());
+    if (auto finished = cuts_.commit(); !finished) return std::unexpected(finished.error());
     records_ = 0;
     bytes_ = 0;
     return done->batches;

@@ -17,14 +17,16 @@
 #include "connect/converters/strict_json.hpp"
 #include "connect/stores/position_json.hpp"
 #include "connect/worker/core/offset_tracker.hpp"
+#include "connect/worker/cut_writer.hpp"
 #include "connect/worker/topic_writer.hpp"
 
 namespace weir::connect::worker {
 
 class source_writer {
   public:
-    // `out` outlives it.
-    source_writer(const task_setup& setup, topic_writer& out) : setup_(setup), out_(out) {}
+    // `out` and `cuts` outlive it.
+    source_writer(const task_setup& setup, topic_writer& out, cut_writer& cuts)
+        : setup_(setup), out_(out), cuts_(cuts) {}
     source_writer(const source_writer&) = delete;
     source_writer& operator=(const source_writer&) = delete;
 
@@ -41,9 +43,13 @@ class source_writer {
     };
     write_result send(batch what);
     // Whether something is there to be committed, and can be.
-    bool is_committable() const { return tracker_.has_content() && !tracker_.is_open(); }
+    bool is_committable() const {
+        return (tracker_.has_content() || cuts_.is_due()) && !tracker_.is_open();
+    }
     // In the middle of a unit.
     bool is_open() const { return tracker_.is_open(); }
+    // Records or positions.
+    bool has_content() const { return tracker_.has_content(); }
     bool has_records() const { return records_ > 0; }
     std::uint64_t records() const { return records_; }
     // At least once: positions are under way, and commit() is to be asked soon.
@@ -68,13 +74,14 @@ class source_writer {
     std::optional<std::string> position_key(const std::string& partition);
     std::optional<std::string> position_value(const std::string& offset);
     std::expected<std::uint64_t, run_end> commit_transaction();
-    void on_delivered(std::uint64_t tag);
+    void on_delivered(const kafka::delivery& what);
     bool is_exactly_once() const {
         return setup_.component->delivery == pipeline::delivery_mode::exactly_once;
     }
 
     const task_setup& setup_;
     topic_writer& out_;
+    cut_writer& cuts_;
     core::offset_tracker tracker_;
     // A source has few partitions, most have one: its key is made once.
     std::optional<std::pair<std::string, std::string>> last_position_key_;

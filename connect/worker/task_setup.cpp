@@ -12,6 +12,10 @@ std::string task_name(const task_setup& of) {
                        of.task);
 }
 
+std::string source_transactional_id(const std::string& source) {
+    return fmt::format("connect-cluster-{}-0", source);  // a source has one task
+}
+
 std::string group_of(const task_setup& of) {
     return of.component->group.empty() ? "connect-" + of.component->name : of.component->group;
 }

@@ -8,6 +8,7 @@
 #include "connect/kafka/client.hpp"
 #include "connect/pipeline/pipeline.hpp"
 #include "connect/stores/member_store.hpp"
+#include "connect/worker/core/cut_format.hpp"
 #include "connect/worker/run_control.hpp"
 #include "connect/worker/task_metrics.hpp"
 #include "connect/worker/worker_options.hpp"
@@ -17,6 +18,14 @@ namespace weir::connect::worker {
 struct sink_origin {
     std::string cluster_id;
     bool began_earlier = false;
+};
+
+// What a run leaves for the next run of its task.
+struct task_history {
+    std::string cut_refusal;  // why a source may not write its cut
+    std::string trouble;      // of a sink that follows cuts, until it has committed again
+    // Where such a sink with `start` at the end found its partitions to end when it first ran.
+    std::optional<core::partition_offsets> first_ends;
 };
 
 struct task_setup {
@@ -29,10 +38,12 @@ struct task_setup {
     std::shared_ptr<run_control> control;
     std::shared_ptr<std::once_flag> takeover;  // shared by the tasks of a component
     sink_origin origin = {};                   // set when a run of a sink begins
+    std::shared_ptr<task_history> history = {};
 };
 
 // "source.applog-0": in log lines, client ids and thread names.
 std::string task_name(const task_setup& of);
+std::string source_transactional_id(const std::string& source);
 // The consumer group of a sink or transform.
 std::string group_of(const task_setup& of);
 // The cluster, the settings of the user and a log; what the caller adds comes later and wins.

@@ -5,6 +5,7 @@
 #include "base/text/glob.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/stores/position_store.hpp"
+#include "connect/worker/core/cut_format.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -50,6 +51,7 @@ subscription subscription_of(const std::vector<std::string>& from, std::string_v
     };
     if (!names_internal_topic(from)) hide("__", "^__");
     hide(stores::positions_topic, regex_of(stores::positions_topic));
+    hide(core::cuts_topic, regex_of(core::cuts_topic));
     hide(dead_letters, regex_of(dead_letters));
     return out;
 }
@@ -57,7 +59,8 @@ subscription subscription_of(const std::vector<std::string>& from, std::string_v
 bool is_subscribed(const std::string& topic, const std::vector<std::string>& from,
                    std::string_view dead_letters) {
     if (std::ranges::find(from, topic) != from.end()) return true;
-    if (topic == stores::positions_topic || topic == dead_letters) return false;
+    if (topic == stores::positions_topic || topic == core::cuts_topic || topic == dead_letters)
+        return false;
     if (topic.starts_with("__") && !names_internal_topic(from)) return false;
     return std::ranges::any_of(from,
                                [&](const auto& each) { return base::glob_matches(each, topic); });

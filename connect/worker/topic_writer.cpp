@@ -60,20 +60,29 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
             ")");
     }
     if (error.kind == kafka::client_errc::bad_setting) return cannot_heal(error.text);
-    return may_heal(error.text);
+    // TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED and POLICY_VIOLATION.
+    const bool is_denied = error.code == 29 || error.code == 31 || error.code == 44;
+    return {.how = core::end_kind::may_heal, .reason = error.text, .is_denied = is_denied};
 }
 
 void topic_writer::on_delivery(const kafka::delivery& what) {
     if (what.error && !failed_) failed_ = what.error;
-    if (!what.error && plan_.on_delivered) plan_.on_delivered(what.tag);
+    if (!what.error && plan_.on_delivered) plan_.on_delivered(what);
+    if (what.partition > 0) {
+        // Partitions may have been added.
+        const auto known = is_partitioned_.find(what.topic);
+        if (known != is_partitioned_.end()) known->second = true;
+    }
     ++reported_;
 }
 
 kafka::client_result<void> topic_writer::make_producer(kafka::client_options options) {
+    const auto in_transactions =
+        plan_.on_delivered ? kafka::reports::batch_ends : kafka::reports::failures;
     auto made = kafka::choose_producer(
         setup_.options->producer, std::move(options),
         [this](const auto& what) { on_delivery(what); },
-        is_transactional() ? kafka::reports::failures : kafka::reports::all);
+        is_transactional() ? in_transactions : kafka::reports::all);
     if (!made) return std::unexpected(made.error());
     producer_ = std::move(*made);
     return {};
@@ -201,6 +210,19 @@ const record_limits& topic_writer::limits_of(const kafka::record& what) {
     return limits_;
 }
 
+bool topic_writer::is_partitioned(const kafka::record& what) {
+    const auto known = is_partitioned_.find(what.topic);
+    if (known != is_partitioned_.end()) return known->second;
+    limits_of(what);
+    if (topic_failed_) return false;
+    const std::string name(what.topic);
+    const auto found = producer_->topic(name, setup_.options->request_timeout);
+    // A broker may not know a topic yet that was just created.
+    const bool is_new = found && found->partitions.empty();
+    return is_partitioned_[name] =
+               is_new ? setup_.component->partitions > 1 : !found || found->partitions.size() > 1;
+}
+
 void topic_writer::adapt(kafka::record& what, std::int64_t now_ms, data::arena& memory) {
     const auto& limits = limits_of(what);
     const auto& component = *setup_.component;
@@ -251,6 +273,9 @@ write_result topic_writer::send(std::span<const kafka::record> records, std::uin
         if (auto served = serve(queue_wait); !served) return served;
         if (is_transactional()) watch_progress(queued_, true);
     }
+    // librdkafka keeps a record until its delivery has been reported.
+    if (plan_.on_delivered && is_transactional() && producer_->native() != nullptr)
+        producer_->poll(milliseconds(0));
     return {};
 }
 
@@ -260,6 +285,15 @@ write_result topic_writer::send_offsets(const kafka::membership& of,
     const auto sent = producer_->send_offsets(of, offsets, setup_.options->request_timeout);
     if (!sent) return std::unexpected(end_of(sent.error()));
     return {};
+}
+
+write_result topic_writer::await_deliveries() {
+    for (;;) {
+        const bool is_flushed = producer_->flush(silent_wait_max);
+        if (auto served = serve(milliseconds(0)); !served || is_flushed) return served;
+        if (is_out_of_time()) return std::unexpected(may_heal("the cluster accepts no records"));
+        tell_trouble("no broker has acknowledged the records");
+    }
 }
 
 write_result topic_writer::flush(milliseconds timeout) {

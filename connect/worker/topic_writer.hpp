@@ -21,8 +21,8 @@ class topic_writer {
     struct plan {
         std::string transactional_id;  // empty: idempotent, without transactions
         milliseconds transaction_timeout{0};
-        // Without transactions: called for each acknowledged record.
-        std::function<void(std::uint64_t tag)> on_delivered = {};
+        // Called for each acknowledged record; with transactions, at least for a batch's last one.
+        std::function<void(const kafka::delivery&)> on_delivered = {};
         // Created first, so that open() fails if the cluster is unreachable.
         std::optional<kafka::topic_spec> required_topic = {};
     };
@@ -46,7 +46,10 @@ class topic_writer {
     write_result commit();
     void abort();
     bool in_transaction() const { return in_transaction_; }
+    const std::string& transactional_id() const { return plan_.transactional_id; }
 
+    // Waits as long as the cluster needs, unless the run has to end.
+    write_result await_deliveries();
     write_result flush(milliseconds timeout);
     // Lets the client work and returns its errors.
     write_result serve(milliseconds timeout);
@@ -55,6 +58,8 @@ class topic_writer {
 
     // Creates the topic if it is missing; valid until the next call.
     const record_limits& limits_of(const kafka::record& what);
+    // Whether the record's topic may have several partitions. Creates the topic if it is missing.
+    bool is_partitioned(const kafka::record& what);
     // Changes a record that its topic would reject, where that is better than stopping the task.
     void adapt(kafka::record& what, std::int64_t now_ms, data::arena& memory);
     // Room for key and value in a record of the component's topic.
@@ -89,6 +94,7 @@ class topic_writer {
     bool compresses_ = false;
     std::uint64_t keys_made_ = 0;
     std::int64_t time_warned_at_ms_ = 0;
+    std::map<std::string, bool, std::less<>> is_partitioned_;
     // Of limits_of().
     std::string limited_topic_;
     record_limits limits_;

@@ -14,6 +14,7 @@
 #include "connect/data/value.hpp"
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/stores/component_store.hpp"
+#include "connect/worker/cut_writer.hpp"
 #include "connect/worker/lag_watch.hpp"
 #include "connect/worker/metrics.hpp"
 #include "connect/worker/plugin_task.hpp"
@@ -156,8 +157,10 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
             if (ended.how != core::end_kind::asked) {
                 base::log_error("{}: {}", task_name(setup), ended.reason);
             }
-            tell(core::event::ended{
-                .now = base::steady_ms(), .how = ended.how, .reason = std::move(ended.reason)});
+            tell(core::event::ended{.now = base::steady_ms(),
+                                    .how = ended.how,
+                                    .reason = std::move(ended.reason),
+                                    .restarts_soon = ended.restarts_soon});
         };
         task->thread = std::thread(body);
     }
@@ -269,6 +272,8 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         begin_hook(lock, key, setup.control);
         std::thread thread([self = shared_from_this(), key, setup, before, told] {
             const auto end = call_deleted(setup, before);
+            if (end.is_ok() && setup.component->kind == pipeline::component_kind::source)
+                delete_cut(setup, source_transactional_id(setup.component->name));
             const std::lock_guard guard(self->mutex);
             const bool counts = self->end_hook(key, setup.control);
             *told = end.is_ok() ? outcome() : std::unexpected(end.reason);
@@ -332,7 +337,8 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
                            .members = members,
                            .metrics = std::make_shared<task_metrics>(),
                            .control = {},
-                           .takeover = takeover}));
+                           .takeover = takeover,
+                           .history = std::make_shared<task_history>()}));
         }
         for (const auto& each : entry.tasks)
             step(each, core::event::run_asked{base::steady_ms()});
@@ -492,6 +498,26 @@ worker::outcome worker::restart_task(const component_id& which, std::int32_t tas
         return std::unexpected(fmt::format("task {} does not exist", task));
     }
     state_->step(entry->tasks[index], core::event::restart_asked{base::steady_ms()});
+    return {};
+}
+
+worker::outcome worker::snapshot(const component_id& which,
+                                 const std::shared_ptr<snapshot_call>& call) {
+    const std::lock_guard lock(state_->mutex);
+    const auto* entry = state_->find(which);
+    if (entry == nullptr) {
+        return std::unexpected(
+            "the source does not run on this node; use the HTTP address of the node that shows it "
+            "as RUNNING");
+    }
+    const auto& task = *entry->tasks.front();
+    if (entry->goal != task_state::running) {
+        return std::unexpected(
+            fmt::format("the source is {}; resume it first", core::state_name(entry->goal)));
+    }
+    if (task.supervision.state() == task_state::failed || !task.control)
+        return std::unexpected("the source has failed: " + task.reason());
+    task.control->snapshots.add(call);
     return {};
 }
 

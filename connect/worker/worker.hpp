@@ -16,6 +16,7 @@
 #include "base/metrics.hpp"
 #include "connect/pipeline/pipeline.hpp"
 #include "connect/worker/core/supervision.hpp"
+#include "connect/worker/snapshot_calls.hpp"
 #include "connect/worker/worker_options.hpp"
 
 namespace weir::connect::worker {
@@ -89,6 +90,8 @@ class worker {
     outcome stop(const component_id& which);
     outcome restart(const component_id& which, bool only_failed = false);
     outcome restart_task(const component_id& which, std::int32_t task);
+    // Passes the call to a source. The error says why it is not running here.
+    outcome snapshot(const component_id& which, const std::shared_ptr<snapshot_call>& call);
 
     // Shuts down: stops all components and waits until they have ended or were abandoned.
     void stop_all();

@@ -1,8 +1,9 @@
-// What the worker reads back: records of the topic of positions, which anyone may write to, and the
+// What the worker reads back: positions, cuts and order headers, which anyone may write, and the
 // file of components. Whatever the text, there is a value that is written and read the same, or
 // none. Input: which of them, then the text.
 #include "connect/stores/component_store.hpp"
 #include "connect/stores/position_json.hpp"
+#include "connect/worker/core/cut_format.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
@@ -10,7 +11,7 @@ namespace {
 
 using namespace connect::stores;
 
-enum kind : std::uint8_t { position, components, kinds };
+enum kind : std::uint8_t { position, components, cuts, kinds };
 
 void try_position(std::string_view text) {
     if (const auto object = compact_object(text)) require(compact_object(*object) == object);
@@ -29,6 +30,13 @@ void try_components(std::string_view text) {
     require(again && again->size() <= all->size());
 }
 
+void try_cut(std::string_view text) {
+    using namespace connect::worker::core;
+    if (const auto cut = read_cut(text)) require(read_cut(write_cut(*cut)) == *cut);
+    order_buffer buffer;
+    require(read_order(write_order(read_order(text), buffer)) == read_order(text));
+}
+
 }  // namespace
 
 std::vector<base::bytes> seeds() {
@@ -38,6 +46,8 @@ std::vector<base::bytes> seeds() {
     };
     add(position, R"(["shop",{"server":"shop","n":1.5e3}])");
     add(position, R"({"lsn":123456789,"txid":null,"tables":["a","b"]})");
+    add(cuts, R"({"version":1,"n":17,"ends":{"a":{"0":812,"2":77},"b":{}},"loading":["b","a"]})");
+    add(cuts, "1766741234000017:42");
     add(components,
         R"({"source.shop":{"kind":"source","type":"count","settings":[{"name":"word","type":0,)"
         R"("written":"${env:A}","secret":true},{"name":"rate","type":2,"integer":7,"real":0.5,)"
@@ -54,6 +64,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto text = weir::base::as_text(rest);
     if (which == weir::fuzz::position) {
         weir::fuzz::try_position(text);
+    } else if (which == weir::fuzz::cuts) {
+        weir::fuzz::try_cut(text);
     } else {
         weir::fuzz::try_components(text);
     }

@@ -65,19 +65,47 @@ std::expected<found_step, std::string> find_step(std::string_view type) {
     return found_step{found->make, where == "$Key" ? side::key : side::value};
 }
 
+// What route() does with a step.
+enum class routing : std::uint8_t { skip, apply, drop_value };
+
+routing routing_of(const found_step& found, const data::transform_step& step) {
+    const auto make = found.make;
+    if (make == make_regex_router || make == make_timestamp_router) return routing::apply;
+    // A later predicate may test the header.
+    if (make == make_insert_header) return routing::apply;
+    if (make == make_filter && step.predicate.ends_with("TopicNameMatches")) return routing::apply;
+    const bool reshapes =
+        make == make_extract_field || make == make_flatten || make == make_hoist_field;
+    return reshapes && found.on == side::value ? routing::drop_value : routing::skip;
+}
+
 struct link {
     std::string type;
     made_step made;
     made_predicate only_if;  // null: always
     bool negate = false;
+    routing in_route = routing::skip;
 };
 
 class chain final : public data::record_transform {
   public:
     std::expected<bool, data::transform_error> apply(data::record& change,
                                                      data::arena& memory) override {
+        return run(change, memory, false);
+    }
+    std::expected<bool, data::transform_error> route(data::record& change,
+                                                     data::arena& memory) override {
+        return run(change, memory, true);
+    }
+
+    std::expected<bool, data::transform_error> run(data::record& change, data::arena& memory,
+                                                   bool only_routes) {
         for (const auto& each : links_) {
             if (each.only_if && each.only_if->test(change) == each.negate) continue;
+            if (only_routes && each.in_route != routing::apply) {
+                if (each.in_route == routing::drop_value && change.value.count > 0) return false;
+                continue;
+            }
             auto done = each.made->apply(change, memory);
             if (!done)
                 return std::unexpected(data::transform_error{each.type, std::move(done.error())});
@@ -93,6 +121,7 @@ class chain final : public data::record_transform {
         if (!found) {
             problems.push_back({"type", found.error()});
         } else {
+            added.in_route = routing_of(*found, step);
             added.made = found->make({.options = step.options,
                                       .on = found->on,
                                       .schemas = schemas_,

@@ -26,8 +26,9 @@ header_list with_repeated_headers(header_list selected, header_list input, data:
 header_list without_types(header_list headers, data::arena& memory) {
     if (headers.empty()) return headers;
     const auto out = memory.take_array<data::record_header>(headers.size());
-    const auto copied = std::ranges::remove_copy(headers, out.begin(), data::types_header,
-                                                 &data::record_header::key);
+    const auto copied = std::ranges::remove_copy_if(headers, out.begin(), [](const auto& each) {
+        return each.key == data::types_header || each.key == data::order_header;
+    });
     return {out.begin(), copied.out};
 }
 

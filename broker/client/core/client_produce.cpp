@@ -278,7 +278,8 @@ void client_core::deliver(const batch_ref& what, std::int64_t offset, effects& o
                                .count = run.count,
                                .partition = what->of->index,
                                .first_offset = offset,
-                               .error = {}});
+                               .error = {},
+                               .topic = what->of->topic->name});
         if (offset >= 0) offset += run.count;
     }
     queue_.remove(what);

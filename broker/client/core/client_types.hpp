@@ -113,6 +113,7 @@ struct report {
     std::int32_t partition = -1;
     std::int64_t first_offset = -1;
     std::optional<failure> error;
+    std::string_view topic = {};  // of delivered records; valid as long as the client
 };
 
 // Brokers have their node id; those of bootstrap are below 0.

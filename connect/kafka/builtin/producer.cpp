@@ -24,7 +24,7 @@ class producer_adapter final : public producer {
   public:
     producer_adapter(client::client_settings settings, delivery_function on_delivery, reports which)
         : on_delivery_(std::move(on_delivery)),
-          all_(which == reports::all),
+          which_(which),
           client_(std::move(settings), [this](const auto& each) { report(each); }) {}
 
     client_result<void> send(const record& what, std::uint64_t tag) override {
@@ -129,10 +129,17 @@ class producer_adapter final : public producer {
 
   private:
     void report(const client::report& what) {
-        if (!all_ && !what.error) return;
-        delivery out{
-            .tag = what.tag, .error = {}, .partition = what.partition, .offset = what.first_offset};
+        if (which_ == reports::failures && !what.error) return;
+        delivery out{.tag = what.tag,
+                     .error = {},
+                     .partition = what.partition,
+                     .offset = what.first_offset,
+                     .topic = what.topic};
         if (what.error) out.error = error_from(*what.error);
+        if (which_ == reports::batch_ends && !what.error) {
+            if (out.offset >= 0) out.offset += what.count - 1;
+            return on_delivery_(out);
+        }
         for (std::uint32_t index = 0; index < what.count; ++index) {
             on_delivery_(out);
             if (out.offset >= 0) ++out.offset;
@@ -140,7 +147,7 @@ class producer_adapter final : public producer {
     }
 
     delivery_function on_delivery_;
-    bool all_;
+    reports which_;
     std::vector<broker::protocol::header_view> headers_;
     std::optional<client::failure> why_;
     client::producer client_;

@@ -50,6 +50,8 @@ struct ended {
     time_ms now = 0;
     end_kind how = end_kind::asked;
     std::string reason;
+    // The task retries by restarting, so its backoff stops growing at four times the minimum.
+    bool restarts_soon = false;
 };
 struct tick {
     time_ms now = 0;

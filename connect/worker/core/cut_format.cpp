@@ -1,0 +1,125 @@
+#include "connect/worker/core/cut_format.hpp"
+
+#include <algorithm>
+
+#include "base/json/escape.hpp"
+#include "base/json/scanner.hpp"
+#include "base/text/numbers.hpp"
+
+namespace weir::connect::worker::core {
+namespace {
+
+using base::json::scanner;
+
+bool read_count(scanner& json, std::int64_t& count) {
+    count = base::parse_number<std::int64_t>(json.value().value_or("")).value_or(-1);
+    return count >= 0;
+}
+
+// Topic names never need escapes.
+bool is_plain_name(std::string_view name) {
+    const auto is_plain = [](unsigned char each) { return each != '\\' && each < 0x7f; };
+    return !name.empty() && std::ranges::all_of(name, is_plain);
+}
+
+bool read_ends(scanner& json, partition_offsets& ends) {
+    return json.members([&](std::string_view topic) {
+        if (!is_plain_name(topic)) return false;
+        return json.members([&](std::string_view number) {
+            const auto partition = base::parse_number<std::int32_t>(number).value_or(-1);
+            std::int64_t end = 0;
+            if (partition < 0 || !read_count(json, end)) return false;
+            raise_offset(ends, {std::string(topic), partition}, end);
+            return true;
+        });
+    });
+}
+
+bool read_loading(scanner& json, topic_list& loading) {
+    return json.items([&] {
+        const auto topic = json.string().value_or("");
+        add_topic(loading, topic);
+        return is_plain_name(topic);
+    });
+}
+
+}  // namespace
+
+std::int64_t offset_in(const partition_offsets& offsets, const partition_name& partition) {
+    const auto found = offsets.find(partition);
+    return found == offsets.end() ? 0 : found->second;
+}
+
+void raise_offset(partition_offsets& offsets, const partition_name& partition,
+                  std::int64_t offset) {
+    auto& known = offsets[partition];
+    known = std::max(known, offset);
+}
+
+void raise_offsets(partition_offsets& offsets, const partition_offsets& others) {
+    for (const auto& [partition, offset] : others)
+        raise_offset(offsets, partition, offset);
+}
+
+void add_topic(topic_list& topics, std::string_view topic) {
+    const auto place = std::ranges::lower_bound(topics, topic);
+    if (place == topics.end() || *place != topic) topics.insert(place, std::string(topic));
+}
+
+std::string write_cut(const cut& what) {
+    std::string out = R"({"version":1,"n":)";
+    out.append(std::to_string(what.n)).append(R"(,"ends":{)");
+    std::string_view topic;
+    for (const auto& [partition, end] : what.ends) {
+        if (partition.first == topic) {
+            out += ",\"";
+        } else {
+            if (!topic.empty()) out += "},";
+            topic = partition.first;
+            base::json::append_quoted(out, topic);
+            out += ":{\"";
+        }
+        out.append(std::to_string(partition.second)).append("\":").append(std::to_string(end));
+    }
+    if (!topic.empty()) out += '}';
+    out += R"(},"loading":[)";
+    for (const auto& each : what.loading) {
+        if (out.back() != '[') out += ',';
+        base::json::append_quoted(out, each);
+    }
+    out += "]}";
+    return out;
+}
+
+std::expected<cut, cut_error> read_cut(std::string_view text) {
+    scanner json(text);
+    cut out{.n = -1};
+    std::int64_t version = 0;
+    const bool is_read = json.members([&](std::string_view name) {
+        if (name == "version") return read_count(json, version);
+        if (name == "n") return read_count(json, out.n);
+        if (name == "ends") return read_ends(json, out.ends);
+        if (name == "loading") return read_loading(json, out.loading);
+        return json.value().has_value();
+    });
+    if (version > 1) return std::unexpected(cut_error::later_version);
+    if (!is_read || !json.at_end() || version != 1 || out.n < 0)
+        return std::unexpected(cut_error::invalid);
+    return out;
+}
+
+std::string_view write_order(record_order order, order_buffer& buffer) {
+    constexpr std::size_t digits_max = 20;
+    auto* next = std::to_chars(buffer.data(), buffer.data() + digits_max, order.n).ptr;
+    *next++ = ':';
+    return {buffer.data(), std::to_chars(next, next + digits_max, order.counter).ptr};
+}
+
+record_order read_order(std::string_view text) {
+    const auto n = base::take_number<std::uint64_t>(text);
+    if (!n || !text.starts_with(':')) return {};
+    const auto counter = base::parse_number<std::uint64_t>(text.substr(1));
+    return counter ? record_order{*n, *counter} : record_order{};
+}
+
+}  // namespace weir::connect::worker::core

@@ -1,0 +1,100 @@
+#include "connect/worker/core/step_queues.hpp"
+
+#include <algorithm>
+#include <span>
+
+namespace weir::connect::worker::core {
+namespace {
+
+using queue = step_queues::queue;
+
+// The partition with the topic's next record; null if there is none, or it may not be fetched yet.
+queue* next_in_order(std::span<queue* const> partitions) {
+    queue* first = nullptr;
+    bool is_certain = true;
+    for (auto* each : partitions) {
+        if (each->position() >= each->limit) continue;
+        if (each->records.empty()) {
+            is_certain = false;
+            continue;
+        }
+        const auto order = each->records.front().order;
+        if (order.n == 0) return each;
+        if (first == nullptr || order < first->records.front().order) first = each;
+    }
+    return is_certain ? first : nullptr;
+}
+
+}  // namespace
+
+void step_queues::add(const partition_name& partition, std::int64_t offset) {
+    auto& [name, added] = *queues_.try_emplace(partition).first;
+    added.topic = name.first;
+    added.fetched = offset;
+}
+
+queue* step_queues::find(const partition_name& partition) {
+    const auto found = queues_.find(partition);
+    return found == queues_.end() ? nullptr : &found->second;
+}
+
+// What a partition may hold when the common room is used up.
+std::size_t step_queues::share_of(const queue& of, std::int64_t offset) const {
+    return bytes_max_ / (offset < of.limit ? unfinished_.size() : queues_.size());
+}
+
+void step_queues::push(queue& into, queued_record record) {
+    if (into.is_suspended || record.offset < into.fetched) return;
+    if (bytes_ >= bytes_max_ && into.bytes > share_of(into, record.offset)) {
+        into.is_suspended = true;
+        return;
+    }
+    into.fetched = record.offset + 1;
+    into.bytes += record.size;
+    bytes_ += record.size;
+    into.records.push_back(std::move(record));
+}
+
+void step_queues::reach(const partition_name& partition, std::int64_t end) {
+    auto* found = find(partition);
+    if (found != nullptr && !found->is_suspended) found->fetched = std::max(found->fetched, end);
+}
+
+partition_offsets step_queues::resume() {
+    partition_offsets out;
+    for (auto& [name, each] : queues_) {
+        if (!each.is_suspended || each.bytes > share_of(each, each.fetched) / 2) continue;
+        each.is_suspended = false;
+        raise_offset(out, name, each.fetched);
+    }
+    return out;
+}
+
+std::int64_t step_queues::extend(queue& of, std::int64_t end) {
+    const auto added = end - std::max(of.limit, of.position());
+    if (added <= 0) return 0;
+    of.limit = end;
+    const auto siblings = std::ranges::equal_range(unfinished_, of.topic, {}, &queue::topic);
+    if (std::ranges::find(siblings, &of) == siblings.end()) unfinished_.insert(siblings.end(), &of);
+    return added;
+}
+
+void step_queues::take(record_batch& into) {
+    for (auto first = unfinished_.begin(); first != unfinished_.end();) {
+        const auto last = std::ranges::upper_bound(unfinished_, (*first)->topic, {}, &queue::topic);
+        while (!into.is_full()) {
+            auto* from = next_in_order({first, last});
+            if (from == nullptr) break;
+            auto& record = into.records.emplace_back(std::move(from->records.front()));
+            from->records.pop_front();
+            record.is_loading = record.offset < from->loaded_from;
+            from->bytes -= record.size;
+            bytes_ -= record.size;
+            into.bytes += record.size;
+        }
+        first = last;
+    }
+    std::erase_if(unfinished_, [](const auto* each) { return each->position() >= each->limit; });
+}
+
+}  // namespace weir::connect::worker::core

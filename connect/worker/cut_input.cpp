@@ -1,0 +1,237 @@
+// The part of cut_input that fetches.
+#include "connect/worker/cut_input.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/crc32c.hpp"
+#include "base/log.hpp"
+#include "base/time/clock.hpp"
+#include "connect/worker/group_offsets.hpp"
+#include "connect/worker/queued_message.hpp"
+#include "connect/worker/topic_patterns.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+constexpr std::size_t queued_bytes_max = std::size_t{8} << 20;
+constexpr std::size_t poll_count_max = 512;
+// The end of a partition does not interrupt a poll.
+constexpr milliseconds busy_poll{5};
+// Records of tables usually arrive just before their cut, so they are asked about less often.
+constexpr std::int64_t unnamed_interval_ms = 250;
+constexpr std::int64_t recent_ms_max = 5000;
+
+}  // namespace
+
+cut_input::cut_input(const task_setup& setup, resume_function resume)
+    : setup_(setup), resume_(std::move(resume)), queues_(queued_bytes_max) {}
+
+cut_input::~cut_input() {
+    if (!setup_.control->is_given_up()) return;
+    if (cluster_) cluster_->abandon();
+    if (consumer_) consumer_->abandon();
+}
+
+read_result cut_input::open() {
+    if (is_input(std::string(core::cuts_topic)))
+        return std::unexpected(
+            cannot_heal("this sink cannot read weir-cuts; remove it from `from`"));
+    auto cluster = make_offsets_client(setup_);
+    if (!cluster) return std::unexpected(cannot_heal(cluster.error().text));
+    cluster_ = std::move(*cluster);
+    // A partition that is resumed waits for the fetch that is under way.
+    auto options = reader_options_of(setup_, {{"fetch.wait.max.ms", "25"},
+                                              {"queued.max.messages.kbytes", "8192"},
+                                              {"fetch.message.max.bytes", "2097152"}});
+    const auto on_reset = [this](const kafka::assignment& at) {
+        failed_ = may_heal(fmt::format("{}-{}: the next offset to read is no longer in the topic",
+                                       at.topic, at.partition));
+    };
+    auto made = kafka::group_consumer::create(
+        std::move(options),
+        {.on_reset = on_reset, .on_problem = [this](const auto& what) { on_problem(what); }},
+        {.client = setup_.options->consumer, .continues_after_reset = false});
+    if (!made) return std::unexpected(cannot_heal(made.error().text));
+    consumer_ = std::move(*made);
+    return {};
+}
+
+bool cut_input::is_input(const std::string& topic) const {
+    return is_subscribed(topic, setup_.component->from, setup_.component->errors.dead_letter_topic);
+}
+
+bool cut_input::is_own(const core::partition_name& partition) const {
+    const auto place =
+        std::int64_t{base::crc32c(base::as_bytes(partition.first))} + partition.second;
+    return place % setup_.component->tasks == setup_.task && is_input(partition.first);
+}
+
+void cut_input::on_problem(const kafka::consumer::problem& what) {
+    using kind = kafka::client_errc;
+    const auto& error = what.error;
+    if (error.kind == kind::end_of_partition)
+        return core::raise_offset(ends_, {what.topic, what.partition}, what.offset);
+    if (error.kind == kind::fatal || error.code == inconsistent_topic_id) {
+        failed_ = may_heal(fmt::format("cannot read {}: {}", what.topic, error.text));
+    } else if (error.kind == kind::unreachable || error.kind == kind::timed_out) {
+        note_failure(error);
+    } else if (!what.topic.empty() && error.code != unknown_topic_or_partition) {
+        problem_ = fmt::format("cannot read {}: {}", what.topic, error.text);
+        problem_at_ms_ = base::steady_ms();
+    }
+}
+
+std::string cut_input::problem() const {
+    return base::steady_ms() - problem_at_ms_ < recent_ms_max ? problem_ : std::string();
+}
+
+read_result cut_input::read() {
+    if (base::steady_ms() >= refresh_at_ms_) {
+        if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
+    }
+    if (auto resumed = assign(queues_.resume()); !resumed) return resumed;
+    const bool is_busy = cuts_.is_asking() || !queues_.is_step_done() || queues_.bytes() > 0;
+    if (auto fetched = fetch(is_busy ? busy_poll : idle_poll); !fetched) return fetched;
+    report_cuts_end();
+    report_unnamed();
+    return answer_queries();
+}
+
+// Takes what has arrived, so that a backlog gives large steps.
+read_result cut_input::fetch(milliseconds wait) {
+    constexpr int polls_max = 64;
+    for (int polls = 0; polls < polls_max; ++polls) {
+        const auto count = consumer_->poll({.wait = wait}, poll_count_max, messages_);
+        if (failed_) return std::unexpected(*failed_);
+        const bool has_news = count > 0 || !ends_.empty();
+        if (auto taken = take_messages(); !taken) return taken;
+        if (!has_news || queues_.bytes() >= queued_bytes_max / 2) break;
+        wait = milliseconds(0);
+    }
+    return {};
+}
+
+read_result cut_input::take_messages() {
+    read_result out;
+    partitions suspended;
+    for_runs(messages_, [&](const auto& name, std::size_t begin, std::size_t end, std::int64_t) {
+        for (auto index = begin; name.first == core::cuts_topic && index < end && out; ++index)
+            out = take_cut(messages_.at(index));
+        auto* queue = queues_.find(name);
+        if (queue == nullptr || queue->is_suspended) return;
+        for (auto index = begin; index < end && !queue->is_suspended; ++index)
+            queues_.push(*queue, copy_message(messages_.at(index), queue->topic));
+        if (queue->is_suspended) suspended.push_back({name.first, name.second});
+    });
+    messages_.clear();
+    for (const auto& [name, end] : ends_) {
+        queues_.reach(name, end);
+        if (name.first != core::cuts_topic || end < cuts_position_) continue;
+        cuts_position_ = end;
+        is_at_cuts_end_ = true;
+    }
+    ends_.clear();
+    if (const auto stopped = consumer_->unassign(suspended); !stopped)
+        return std::unexpected(may_heal(stopped.error().text));
+    return out;
+}
+
+read_result cut_input::take_cut(const kafka::message& message) {
+    cuts_position_ = message.offset + 1;
+    is_at_cuts_end_ = false;
+    core::cut_reader::cut_record record{
+        .offset = message.offset,
+        .writer = std::string(base::as_text(message.key.value_or(base::bytes_view()))),
+        .is_recent = message.timestamp_ms > base::wall_ms() - recent_ms_max};
+    auto cut = core::read_cut(base::as_text(message.value.value_or(base::bytes_view())));
+    if (cut) {
+        std::erase_if(cut->ends, [this](const auto& each) { return !is_own(each.first); });
+        std::erase_if(cut->loading, [this](const auto& each) { return !is_input(each); });
+        record.content = std::move(*cut);
+    } else if (cut.error() == core::cut_error::later_version) {
+        return std::unexpected(cannot_heal(fmt::format(
+            "a later release wrote offset {} of weir-cuts; upgrade this node", message.offset)));
+    } else if (message.value && !std::exchange(has_warned_, true)) {
+        base::log_warn("{}: skipping offset {} of weir-cuts, which is not a cut", task_name(setup_),
+                       message.offset);
+    }
+    cuts_.on_cut(std::move(record));
+    return {};
+}
+
+void cut_input::report_cuts_end() {
+    if (!is_at_cuts_end_) {
+        // librdkafka reports no end while every fetch has records. Only a marker may be left.
+        const auto mark = consumer_->end_offset(std::string(core::cuts_topic), 0);
+        if (!mark || *mark > cuts_position_ + 1) return;
+    }
+    cuts_.on_cuts_end(cuts_position_);
+}
+
+void cut_input::report_unnamed() {
+    if (cuts_.is_asking()) return;
+    const auto now_ms = base::steady_ms();
+    const bool includes_tables = now_ms >= unnamed_at_ms_;
+    core::cut_reader::unnamed_records found;
+    for (const auto& [name, queue] : queues_.all()) {
+        if (queue.records.empty()) continue;
+        const auto& last = queue.records.back();
+        if (last.offset < cuts_.covered(name)) continue;
+        // A full queue shows that the source has stopped writing cuts, or that they lag far behind.
+        if (!includes_tables && !queue.is_suspended && cuts_.is_named(name)) continue;
+        core::raise_offset(last.order.n == 0 ? found.plain : found.ordered, name, last.offset + 1);
+    }
+    if (includes_tables) unnamed_at_ms_ = now_ms + unnamed_interval_ms;
+    if (!found.plain.empty() || !found.ordered.empty()) cuts_.on_unnamed(std::move(found));
+}
+
+std::expected<std::int64_t, run_end> cut_input::extend(const core::partition_offsets& ends) {
+    std::int64_t count = 0;
+    const auto until_ms = base::steady_ms() + recent_ms_max;
+    for (const auto& [name, end] : ends) {
+        while (queues_.find(name) == nullptr) {
+            if (setup_.control->is_ending()) return std::unexpected(asked());
+            if (base::steady_ms() > until_ms) {
+                return std::unexpected(may_heal(fmt::format(
+                    "a transaction wrote to {}-{}, but the cluster does not list that partition",
+                    name.first, name.second)));
+            }
+            if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
+            if (queues_.find(name) == nullptr) setup_.control->wait(idle_poll);
+        }
+        auto& queue = *queues_.find(name);
+        queue.loaded_from = cuts_.loaded_from(name);
+        count += queues_.extend(queue, end);
+    }
+    return count;
+}
+
+std::vector<weir_partition> cut_input::positions() const {
+    std::vector<weir_partition> out;
+    for (const auto& [name, queue] : queues_.all()) {
+        const auto id = static_cast<std::uint32_t>(core::offset_in(topic_ids_, name));
+        out.push_back({data::text_of(name.first), name.second, id, queue.position()});
+    }
+    return out;
+}
+
+bool cut_input::is_past_backlog() const {
+    return std::ranges::all_of(queues_.all(), [this](const auto& each) {
+        return each.second.position() >= core::offset_in(backlog_ends_, each.first);
+    });
+}
+
+std::string cut_input::awaited() const {
+    for (const auto& [name, queue] : queues_.all()) {
+        if (queue.records.empty() && queue.fetched < queue.limit)
+            return fmt::format("offset {} of {}-{}", queue.fetched, name.first, name.second);
+    }
+    if (!cuts_.is_asking()) return {};
+    using enum core::cut_reader::query;
+    const bool is_of_input = cuts_.wanted() == input_marks || cuts_.wanted() == stable_offsets;
+    return is_of_input ? "the end of the input topics" : "the end of weir-cuts";
+}
+
+}  // namespace weir::connect::worker

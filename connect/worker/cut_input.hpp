@@ -1,0 +1,97 @@
+// cut_input: drives core::cut_reader and core::step_queues. It fetches weir-cuts and a task's share
+// of the input without joining a group; its owner stores the offsets. Belongs to the thread of its
+// run.
+//
+// Invariant: it never skips to another offset. If it cannot continue, the run ends.
+#pragma once
+
+#include "connect/worker/core/cut_reader.hpp"
+#include "connect/worker/core/step_queues.hpp"
+#include "connect/worker/group_reader.hpp"
+
+namespace weir::connect::worker {
+
+class cut_input {
+  public:
+    // Gets new partitions with their first offsets, and sets the stored offsets or -1.
+    using resume_function = std::function<read_result(std::span<weir_partition>)>;
+
+    cut_input(const task_setup& setup, resume_function resume);
+    ~cut_input();
+    cut_input(const cut_input&) = delete;
+    cut_input& operator=(const cut_input&) = delete;
+
+    read_result open();
+    // Fetches, waiting briefly if nothing has arrived, and asks the cluster what the cuts need.
+    read_result read();
+    // Adds a step to the current one, and returns the number of offsets that this adds.
+    std::expected<std::int64_t, run_end> extend(const core::partition_offsets& ends);
+
+    core::cut_reader& cuts() { return cuts_; }
+    core::step_queues& queues() { return queues_; }
+    // The open partitions with their positions. The names are valid as long as this object.
+    std::vector<weir_partition> positions() const;
+    // Whether the positions have passed all that the partitions had when they were opened.
+    bool is_past_backlog() const;
+    // What keeps the next step from ending; empty if nothing does.
+    std::string awaited() const;
+    // An error that the client has recently reported, and retries.
+    std::string problem() const;
+    // Shows the owner's stored offsets in the lag metrics, and commits them to the group.
+    void publish(std::span<const weir_partition> stored);
+
+  private:
+    using partitions = std::vector<kafka::assignment>;
+
+    // cut_input.cpp
+    bool is_input(const std::string& topic) const;
+    bool is_own(const core::partition_name& partition) const;
+    void on_problem(const kafka::consumer::problem& what);
+    read_result fetch(milliseconds wait);
+    read_result take_messages();
+    read_result take_cut(const kafka::message& message);
+    void report_cuts_end();
+    void report_unnamed();
+
+    // cut_input_queries.cpp. If the cluster does not answer, these return false or nothing.
+    using answer = std::expected<bool, run_end>;
+    answer refresh();
+    answer open_partitions(const partitions& added);
+    answer open_cuts();
+    read_result check_topic_ids();
+    read_result answer_queries();
+    answer answer_query();
+    enum class bound : std::uint8_t { first, stable, high };
+    std::optional<core::partition_offsets> query(partitions of, bound which);
+    bool note_failure(const kafka::client_error& error);
+    read_result assign(const core::partition_offsets& offsets);
+
+    const task_setup& setup_;
+    resume_function resume_;
+    core::cut_reader cuts_;
+    core::step_queues queues_;
+    partitions opened_;
+    core::partition_offsets topic_ids_;
+    core::partition_offsets backlog_ends_;
+    core::partition_offsets ends_;  // reported during the current fetch
+    std::optional<run_end> failed_;
+    std::string problem_;
+    std::int64_t problem_at_ms_ = 0;
+
+    bool has_cuts_topic_ = false;
+    bool is_at_cuts_end_ = true;
+    bool has_warned_ = false;
+    std::int64_t cuts_position_ = 0;
+    std::int64_t refresh_at_ms_ = 0;
+    std::int64_t check_ids_at_ms_ = 0;
+    std::int64_t query_at_ms_ = 0;
+    std::int64_t unnamed_at_ms_ = 0;
+    std::int64_t publish_at_ms_ = 0;
+    core::partition_offsets published_;
+
+    std::unique_ptr<kafka::consumer> cluster_;  // read_uncommitted, for high watermarks
+    std::unique_ptr<kafka::group_consumer> consumer_;
+    kafka::message_batch messages_;
+};
+
+}  // namespace weir::connect::worker

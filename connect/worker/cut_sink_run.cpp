@@ -1,0 +1,307 @@
+#include "connect/worker/cut_sink_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/time/clock.hpp"
+#include "connect/worker/cut_input.hpp"
+#include "connect/worker/queued_message.hpp"
+#include "connect/worker/record_failure.hpp"
+#include "connect/worker/sink_reader.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+// A longer wait for input that is known to exist is reported as a problem.
+constexpr std::int64_t stall_ms_max = 10'000;
+
+// The life of one task of the connector. What it has not committed when it ends is rolled back.
+class sink_session {
+  public:
+    sink_session(const task_setup& setup, sink_plugin& plugin, record_decoder& decoder,
+                 const weir_sink_wish& wish)
+        : setup_(setup),
+          control_(*setup.control),
+          metrics_(*setup.metrics),
+          plugin_(plugin),
+          decoder_(decoder),
+          letters_(setup),
+          input_(setup, [this](auto partitions) { return resume(partitions); }) {
+        batch_.count_max = wish.records_max;
+        if (wish.bytes_max > 0) batch_.bytes_max = wish.bytes_max;
+    }
+
+    // Runs until the task fails, is paused or has to end; with `only`, until that is committed.
+    run_end run(const std::optional<core::input_step>& only) {
+        is_limited_ = only.has_value();
+        auto went = input_.open();
+        if (went && only) went = begin_step(*only);
+        while (went && !control_.is_ending() && !control_.is_paused())
+            went = turn();
+        if (control_.is_given_up()) return asked();
+        (void)plugin_.close(stored_);
+        plugin_.destroy();
+        decoder_.clear();
+        if (!stored_.empty()) input_.publish(stored_);
+        metrics_.partitions = 0;
+        control_.set_write_trouble({});
+        return went ? asked() : went.error();
+    }
+
+    bool has_bad_record() const { return bad_record_.has_value(); }
+
+    // The uncommitted steps before the bad record that ended the run, as one step.
+    std::optional<core::input_step> before_bad_record() const {
+        if (!bad_record_) return std::nullopt;
+        const auto& [partition, offset] = *bad_record_;
+        core::input_step out;
+        for (const auto& step : steps_) {
+            const bool has_it = core::offset_in(step.ends, partition) > offset;
+            if (has_it && !step.is_divisible) break;
+            core::raise_offsets(out.ends, step.ends);
+            out.loading = step.loading;
+            if (!has_it) continue;
+            out.ends[partition] = offset;
+            out.is_divisible = steps_.size() == 1;
+            break;
+        }
+        return out.ends.empty() ? std::nullopt : std::optional(std::move(out));
+    }
+
+  private:
+    read_result resume(std::span<weir_partition> partitions) {
+        std::vector<weir_partition> opened(partitions.begin(), partitions.end());
+        for (auto& each : opened)
+            each.offset = -1;
+        if (auto done = open_sink_partitions(setup_, plugin_, opened); !done) return done;
+        for (std::size_t index = 0; index < opened.size(); ++index)
+            partitions[index].topic_id = opened[index].topic_id;
+        return result_of(plugin_.resume(partitions));
+    }
+
+    read_result result_of(const call_end& call) const {
+        if (control_.is_given_up()) return std::unexpected(asked());
+        if (!call.is_ok()) return std::unexpected(end_of(call));
+        return {};
+    }
+
+    read_result turn() {
+        const auto now_ms = base::steady_ms();
+        const auto interval_ms = setup_.options->sink_commit_interval.count();
+        if (now_ms - reported_at_ms_ >= interval_ms) report(now_ms);
+        const auto count_before = batch_.records.size();
+        input_.queues().take(batch_);
+        if (batch_.records.size() > count_before) advanced_at_ms_ = now_ms;
+        if (batch_.is_full() || now_ms - put_at_ms_ >= idle_put_ms) {
+            const bool may_commit = is_divisible() && !input_.queues().is_step_done();
+            return may_commit ? commit() : put();
+        }
+        if (!input_.queues().is_step_done()) {
+            const bool gives_up = is_limited_ && now_ms - advanced_at_ms_ > stall_ms_max;
+            return gives_up ? std::unexpected(asked()) : input_.read();
+        }
+        const auto* next = is_limited_ ? nullptr : input_.cuts().next_step();
+        if (!steps_.empty()) {
+            const bool is_late = now_ms - began_at_ms_ >= interval_ms;
+            if (next == nullptr || is_late || is_divisible()) return commit();
+        }
+        if (is_limited_) return std::unexpected(asked());
+        if (next != nullptr) return begin_steps();
+        if (now_ms - committed_at_ms_ >= interval_ms && has_idle_progress()) return commit();
+        return input_.read();
+    }
+
+    bool is_divisible() const { return !steps_.empty() && steps_.back().is_divisible; }
+
+    // Begins about a batch of steps together, so that its records are grouped by topic.
+    read_result begin_steps() {
+        auto& cuts = input_.cuts();
+        begun_count_ = 0;
+        for (;;) {
+            if (auto begun = begin_step(cuts.take_step()); !begun) return begun;
+            const auto* next = cuts.next_step();
+            if (next == nullptr || next->is_divisible || is_divisible()) return {};
+            if (begun_count_ >= batch_.count_max) return {};
+        }
+    }
+
+    read_result begin_step(core::input_step step) {
+        const auto count = input_.extend(step.ends);
+        if (!count) return std::unexpected(count.error());
+        begun_count_ += static_cast<std::size_t>(*count);
+        advanced_at_ms_ = base::steady_ms();
+        if (steps_.empty()) began_at_ms_ = advanced_at_ms_;
+        if (stored_.empty()) stored_ = input_.positions();
+        loading_ = step.loading;
+        steps_.push_back(std::move(step));
+        return {};
+    }
+
+    // Positions also pass transaction markers, and new partitions appear without records.
+    bool has_idle_progress() const {
+        const auto offset = &weir_partition::offset;
+        return loading_ && !std::ranges::equal(input_.positions(), stored_, {}, offset, offset);
+    }
+
+    read_result put() {
+        add(metrics_.records_in, batch_.records.size());
+        std::vector<weir_record> records;
+        std::vector<std::uint8_t> is_loading;
+        std::vector<const kafka::message*> origins;
+        records.reserve(batch_.records.size());
+        for (const auto& each : batch_.records) {
+            const auto& message = message_of(each);
+            auto record = decoder_.decode(message);
+            if (!record) {
+                if (auto done = settle(message, std::move(record.error())); !done) return done;
+            } else if (*record) {
+                records.push_back(**record);
+                is_loading.push_back(each.is_loading ? 1 : 0);
+                origins.push_back(&message);
+            }
+        }
+        std::vector<weir_result> results(records.size());
+        if (auto done = result_of(plugin_.put(records, results, is_loading)); !done) return done;
+        put_at_ms_ = base::steady_ms();
+        if (!records.empty()) advanced_at_ms_ = put_at_ms_;
+        for (std::size_t index = 0; index < results.size(); ++index) {
+            const auto& result = results[index];
+            if (result.status == WEIR_OK) {
+                ++written_;
+                continue;
+            }
+            auto why = put_failure(setup_, result);
+            // Later records have been written, so this one cannot be repeated alone.
+            if (result.status == WEIR_RETRY) return std::unexpected(may_heal(why.reason));
+            if (auto done = settle(*origins[index], std::move(why)); !done) return done;
+        }
+        decoder_.clear();
+        batch_.records.clear();
+        batch_.bytes = 0;
+        return {};
+    }
+
+    read_result settle(const kafka::message& message, errors::failure why) {
+        auto settled = letters_.settle(message, std::move(why));
+        if (!settled && settled.error().how == core::end_kind::cannot_heal)
+            bad_record_ = {{std::string(message.topic), message.partition}, message.offset};
+        return settled;
+    }
+
+    // Whether `loading_` can be trusted, which it cannot before a source has written its first cut.
+    bool has_input_begun(std::span<const weir_partition> positions) {
+        auto& cuts = input_.cuts();
+        if (!loading_->empty() || setup_.component->tasks > 1) return true;
+        if (std::ranges::any_of(positions, [](const auto& each) { return each.offset > 0; }))
+            return true;
+        if (positions.empty() || cuts.is_catching_up() || cuts.next_step() != nullptr) return false;
+        return std::ranges::all_of(setup_.component->captured_by, [&](const auto& source) {
+            return cuts.knows(source_transactional_id(source));
+        });
+    }
+
+    read_result commit() {
+        if (!batch_.records.empty()) {
+            if (auto done = put(); !done) return done;
+        }
+        if (auto durable = letters_.flush(); !durable)
+            return std::unexpected(may_heal("cannot write dead letters: " + durable.error().text));
+        auto positions = input_.positions();
+        has_begun_ = has_begun_ || has_input_begun(positions);
+        std::vector<weir_text> loading;
+        for (const auto& each : has_begun_ ? *loading_ : setup_.component->from)
+            loading.push_back(data::text_of(each));
+        const auto began = std::chrono::steady_clock::now();
+        auto done = result_of(plugin_.commit({.size = sizeof(weir_cut),
+                                              .partitions = positions.data(),
+                                              .partition_count = positions.size(),
+                                              .loading = loading.data(),
+                                              .loading_count = loading.size()}));
+        add(done ? metrics_.commits : metrics_.commit_failures);
+        if (!done) return done;
+        add(metrics_.commit_us, microseconds_since(began));
+        // An empty commit does not show that the records that failed can be written now.
+        if (written_ > 0 || input_.is_past_backlog()) {
+            setup_.history->trouble.clear();
+            control_.set_trouble({});
+        }
+        add(metrics_.records_out, std::exchange(written_, 0));
+        stored_ = std::move(positions);
+        committed_at_ms_ = base::steady_ms();
+        steps_.erase(steps_.begin(), steps_.end() - (input_.queues().is_step_done() ? 0 : 1));
+        if (is_divisible()) put_at_ms_ = committed_at_ms_;
+        return {};
+    }
+
+    void report(std::int64_t now_ms) {
+        input_.publish(stored_);
+        reported_at_ms_ = base::steady_ms();
+        const auto awaited = input_.awaited();
+        if (awaited.empty()) advanced_at_ms_ = now_ms;
+        auto problem = input_.problem();
+        if (problem.empty() && now_ms - advanced_at_ms_ > stall_ms_max) {
+            problem = fmt::format(
+                "waiting for {}: a transaction is open there, or its broker does not answer",
+                awaited);
+        }
+        control_.set_write_trouble(std::move(problem));
+    }
+
+    const task_setup& setup_;
+    run_control& control_;
+    task_metrics& metrics_;
+    sink_plugin& plugin_;
+    record_decoder& decoder_;
+    dead_letter_writer letters_;
+    cut_input input_;
+    core::record_batch batch_;
+    std::vector<core::input_step> steps_;              // begun since the last commit
+    std::shared_ptr<const core::topic_list> loading_;  // null before the first step
+    std::vector<weir_partition> stored_;
+    std::optional<core::next_offset> bad_record_;
+    std::size_t begun_count_ = 0;
+    std::uint64_t written_ = 0;  // since the last commit
+    bool is_limited_ = false;
+    bool has_begun_ = false;
+    std::int64_t put_at_ms_ = base::steady_ms();
+    std::int64_t advanced_at_ms_ = put_at_ms_;
+    std::int64_t began_at_ms_ = 0;  // of the first of `steps_`
+    std::int64_t committed_at_ms_ = 0;
+    std::int64_t reported_at_ms_ = 0;
+};
+
+void wait_while_paused(const task_setup& setup) {
+    const auto began = std::chrono::steady_clock::now();
+    while (setup.control->is_paused() && !setup.control->is_ending())
+        setup.control->wait(idle_poll);
+    add(setup.metrics->paused_us, microseconds_since(began));
+}
+
+}  // namespace
+
+// A pause ends the session, so that no transaction stays open in the target. After a bad record,
+// another session commits the steps before it.
+run_end run_cut_sink(const task_setup& setup, sink_plugin& plugin, record_decoder& decoder,
+                     weir_sink_wish wish) {
+    auto& control = *setup.control;
+    control.set_trouble(setup.history->trouble);
+    control.on_began();
+    std::optional<core::input_step> only;
+    run_end ended;
+    for (;;) {
+        {
+            sink_session session(setup, plugin, decoder, wish);
+            auto how = session.run(only);
+            if (!only || session.has_bad_record()) ended = std::move(how);
+            only = session.before_bad_record();
+        }
+        if (!only && ended.how != core::end_kind::asked) return ended;
+        if (!only) wait_while_paused(setup);
+        if (control.is_ending()) return ended;
+        if (const auto made = plugin.create(wish); !made.is_ok())
+            return only ? ended : end_of(made);
+    }
+}
+
+}  // namespace weir::connect::worker

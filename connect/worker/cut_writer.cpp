@@ -1,0 +1,111 @@
+#include "connect/worker/cut_writer.hpp"
+
+#include "base/log.hpp"
+#include "base/time/clock.hpp"
+#include "connect/kafka/client_choice.hpp"
+#include "connect/worker/group_offsets.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+constexpr milliseconds delete_timeout{2000};
+
+// In a transaction of the same id, which also aborts one that a killed run left open.
+kafka::client_result<void> write_tombstone(const task_setup& setup, const std::string& id) {
+    const auto client = make_offsets_client(setup);
+    if (!client) return std::unexpected(client.error());
+    const auto topic = (*client)->topic(std::string(core::cuts_topic), delete_timeout);
+    if (!topic) return std::unexpected(topic.error());
+    if (topic->error_code != 0) return {};
+    auto options = client_options_of(setup, "producer");
+    options.settings.emplace_back("transactional.id", id);
+    const auto made = kafka::choose_producer(
+        setup.options->producer, std::move(options), [](const auto&) {}, kafka::reports::all);
+    if (!made) return std::unexpected(made.error());
+    auto& producer = **made;
+    if (auto fenced = producer.init_transactions(delete_timeout); !fenced) return fenced;
+    if (auto begun = producer.begin_transaction(); !begun) return begun;
+    const kafka::record tombstone{
+        .topic = core::cuts_topic, .partition = 0, .key = base::as_bytes(id)};
+    if (auto sent = producer.send(tombstone, 0); !sent) return sent;
+    return producer.commit_transaction(delete_timeout);
+}
+
+}  // namespace
+
+void cut_writer::warn_without_cuts(const std::string& reason) const {
+    base::log_warn(
+        "{}: may not write the topic weir-cuts ({}); continuing without cuts, so a sink may show "
+        "a part of a transaction. Allow Create and Write on that topic and restart the source",
+        task_name(setup_), reason);
+}
+
+write_result cut_writer::open() {
+    order_.n = static_cast<std::uint64_t>(base::wall_us());
+    if (out_.transactional_id().empty()) return {};
+    if (const auto refusal = std::exchange(setup_.history->cut_refusal, {}); !refusal.empty()) {
+        warn_without_cuts(refusal);
+        return {};
+    }
+    auto made =
+        out_.create({.name = std::string(core::cuts_topic),
+                     .configs = {{"cleanup.policy", "compact"}, {"segment.bytes", "16777216"}}});
+    writes_cuts_ = made.has_value();
+    if (made || !made.error().is_denied) return made;
+    warn_without_cuts(made.error().reason);
+    return {};
+}
+
+void cut_writer::set_loading(core::topic_list topics) {
+    if (!std::exchange(has_loading_, true) || topics != cut_.loading) has_changed_ = true;
+    cut_.loading = std::move(topics);
+}
+
+void cut_writer::on_delivered(const kafka::delivery& what) {
+    if (!writes_cuts_ || is_collected_) return;
+    if (what.offset < 0) lacks_offsets_ = true;
+    delivered_.first = what.topic;
+    delivered_.second = what.partition;
+    core::raise_offset(cut_.ends, delivered_, what.offset + 1);
+}
+
+write_result cut_writer::collect_ends() {
+    if (!writes_cuts_) return {};
+    auto delivered = out_.await_deliveries();
+    is_collected_ = true;
+    return delivered;
+}
+
+write_result cut_writer::commit() {
+    const bool has_cut = is_due() || !cut_.ends.empty();
+    write_result done;
+    if (has_cut) {
+        // The gap makes readers ask the cluster for the offsets.
+        if (std::exchange(lacks_offsets_, false)) ++order_.n;
+        cut_.n = static_cast<std::int64_t>(order_.n);
+        const auto text = core::write_cut(cut_);
+        const kafka::record record{.topic = core::cuts_topic,
+                                   .partition = 0,
+                                   .key = base::as_bytes(out_.transactional_id()),
+                                   .value = base::as_bytes(text)};
+        done = out_.send({&record, 1}, 0);
+        order_ = {.n = order_.n + 1};
+        cut_.ends.clear();
+        has_changed_ = false;
+    }
+    if (done) done = out_.commit();
+    is_collected_ = false;
+    // The transaction is lost, so the next run repeats it without a cut.
+    if (has_cut && !done && done.error().is_denied)
+        setup_.history->cut_refusal = done.error().reason;
+    return done;
+}
+
+void delete_cut(const task_setup& setup, const std::string& transactional_id) {
+    if (const auto written = write_tombstone(setup, transactional_id); !written) {
+        base::log_warn("{}: cannot delete its record in weir-cuts: {}", task_name(setup),
+                       written.error().text);
+    }
+}
+
+}  // namespace weir::connect::worker
