@@ -27,7 +27,13 @@ kafka::client_result<void> write_tombstone(const task_setup& setup, const std::s
     if (auto begun = producer.begin_transaction(); !begun) return begun;
     const kafka::record tombstone{
         .topic = core::cuts_topic, .partition = 0, .key = base::as_bytes(id)};
-    if (auto sent = producer.send(tombstone, 0); !sent) return sent;
+    // The built-in client takes a record only when it knows the topic's partitions.
+    const auto until_ms = base::steady_ms() + delete_timeout.count();
+    for (auto sent = producer.send(tombstone, 0); !sent; sent = producer.send(tombstone, 0)) {
+        const bool is_full = sent.error().kind == kafka::client_errc::queue_full;
+        if (!is_full || base::steady_ms() > until_ms) return sent;
+        producer.poll(idle_poll);
+    }
     return producer.commit_transaction(delete_timeout);
 }
 

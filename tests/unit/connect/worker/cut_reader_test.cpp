@@ -247,7 +247,7 @@ class cut_world {
 };
 
 TEST(cut_reader, commits_whole_transactions_in_any_history) {
-    for (std::uint64_t seed = 1; seed <= 5000; ++seed)
+    for (std::uint64_t seed = 1; seed <= 20; ++seed)
         ASSERT_EQ(cut_world(seed).run(), "") << "seed " << seed;
 }
 

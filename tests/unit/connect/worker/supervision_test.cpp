@@ -47,6 +47,18 @@ TEST(supervision, starts_again_after_pauses_that_double_up_to_a_minute) {
     EXPECT_EQ(task.deadline(), now + 1000);
 }
 
+TEST(supervision, keeps_the_pauses_short_for_a_task_that_retries_by_restarting) {
+    supervision task({});
+    task.step(event::run_asked{0});
+    time_ms now = 0;
+    for (const time_ms pause : {1000, 2000, 4000, 4000}) {
+        task.step(event::ended{.now = now, .how = end_kind::may_heal, .restarts_soon = true});
+        now += pause;
+        EXPECT_EQ(task.deadline(), now);
+        task.step(event::tick{now});
+    }
+}
+
 TEST(supervision, leaves_what_cannot_heal_failed_until_a_restart) {
     supervision task({});
     task.step(event::run_asked{0});

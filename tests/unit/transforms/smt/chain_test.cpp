@@ -30,6 +30,29 @@ TEST(chain, names_of_classes_stand_for_their_transforms) {
             .empty());
 }
 
+TEST(chain, route_applies_only_the_steps_that_choose_a_topic) {
+    const auto made = make_chain(
+        {{.type = "Filter",
+          .predicate = "TopicNameMatches",
+          .predicate_options = {{"pattern", "x"}}},
+         {.type = "ExtractField$Key", .options = {{"field", "id"}}},
+         {.type = "RegexRouter", .options = {{"regex", "(.*)"}, {"replacement", "to.$1"}}},
+         {.type = "Flatten$Value",
+          .predicate = "TopicNameMatches",
+          .predicate_options = {{"pattern", "to.flat"}}}});
+    ASSERT_TRUE(made.has_value());
+    data::arena memory;
+    const auto routed = [&](std::string_view topic, bool has_value) {
+        data::record record = {.topic = data::text_of(topic)};
+        record.key = record.value = data::make_text(WEIR_STRING, has_value ? "text" : "");
+        return (*made)->route(record, memory).value() ? data::view(record.topic) : "dropped";
+    };
+    EXPECT_EQ(routed("a", true), "to.a");
+    EXPECT_EQ(routed("x", false), "dropped");
+    EXPECT_EQ(routed("flat", false), "to.flat");
+    EXPECT_EQ(routed("flat", true), "dropped");
+}
+
 TEST(chain, all_problems_are_found_at_once_with_suggestions) {
     const auto found = problems_of({{.type = "MaskFeild$Value"},
                                     {.type = "MaskField"},
