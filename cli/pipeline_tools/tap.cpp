@@ -129,6 +129,8 @@ class tap {
 };
 
 bool tap::is_wanted(const message& record) const {
+    if (record.key && base::as_text(*record.key).starts_with(connect::data::definition_key_prefix))
+        return false;
     if (!filter_) return true;
     const bool in_key = record.key && filter_->matches_part(base::as_text(*record.key));
     return in_key || (record.value && filter_->matches_part(base::as_text(*record.value)));

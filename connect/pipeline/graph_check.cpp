@@ -65,6 +65,26 @@ std::string written_by(const component& source) {
     return source.topic.empty() || !source.smt.empty() ? "*" : pattern_of_template(source.topic);
 }
 
+// A plugin does not know its converters, so this rule of the Postgres source is checked here.
+void check_exact_sources(reading& of) {
+    for (const auto& each : of.result.components) {
+        const bool is_exact = std::ranges::any_of(each.settings.all(), [](const auto& setting) {
+            return setting.name == "format" && setting.text == "exact";
+        });
+        if (each.type != "postgres" || !is_exact) continue;
+        const auto require = [&](bool holds, const char* option, const char* value) {
+            if (holds) return;
+            of.errors.push_back(
+                {.place = each.place,
+                 .key = key_of(each) + "." + option,
+                 .reason = fmt::format(R"(format = "exact" needs {} = {})", option, value)});
+        };
+        require(each.value_converter.name == "auto", "converter", R"("auto")");
+        require(each.key_converter.name == "auto", "key_converter", R"("auto")");
+        require(each.types_header.value_or(true), "types_header", "true");
+    }
+}
+
 // All that something of this pipeline may write.
 std::vector<std::string> written_topics(const pipeline& of) {
     std::vector<std::string> out;
@@ -169,6 +189,7 @@ plugin::surroundings surroundings_of(const component& of, const pipeline& in) {
 void check_graph(reading& of) {
     check_names(of);
     check_dead_letters(of);
+    check_exact_sources(of);
     check_transforms(of);
     check_inputs(of);
     find_capturing_sources(of.result);

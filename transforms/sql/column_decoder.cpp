@@ -12,6 +12,7 @@
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/decoded_record.hpp"
 #include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/array_text.hpp"
 #include "transforms/sql/moment.hpp"
 
 namespace weir::transforms::sql {
@@ -93,6 +94,11 @@ bool decode_variable_decimal(call_context& in, const json& from, datum& into) {
 }
 
 bool decode_decimal_text(call_context& in, std::string_view text, datum& into) {
+    if (text.starts_with('$') || text.starts_with("-$")) {  // money in the format "exact"
+        std::string digits(text);
+        std::erase_if(digits, [](char each) { return each == '$' || each == ','; });
+        text = in.memory.copy(digits);
+    }
     if (text == "POSITIVE_INFINITY") text = "Infinity";
     if (text == "NEGATIVE_INFINITY") text = "-Infinity";
     return read_decimal(text, in.memory, into) || in.fail("invalid encoding of a decimal");
@@ -118,6 +124,17 @@ bool decode_bytes(call_context& in, std::string_view text, encoding of, datum& i
         base::read_base64(text, room.data(), of == encoding::base64_url ? url : standard);
     into = text_datum({room.data(), size.value_or(0)});
     return size || in.fail("invalid base64");
+}
+
+// The format "exact" writes an array as Postgres does. Null if the text is no such array.
+json items_of_literal(call_context& in, std::string_view text) {
+    std::vector<datum> parts;
+    if (!read_array(in, text, text_type, parts)) return data::make_null();
+    const auto items = in.memory.take_array<json>(parts.size());
+    std::ranges::transform(parts, items.begin(), [](const datum& each) {
+        return each.is_null ? data::make_null() : data::make_string(each.text());
+    });
+    return data::make_array(items);
 }
 
 // Debezium writes years as ISO 8601 does: +10000, and 0000 for 1 BC.
@@ -212,10 +229,11 @@ bool column_decoder::decode(call_context& in, const json& from, datum& into) con
     in.types = {&text_type, 1};
     in.result = result_.element();
     if (!result_.is_array) return decode_item(in, from, into);
-    if (from.kind != WEIR_ARRAY) return in.fail("the value is not an array");
-    const auto items = in.memory.take_array<datum>(from.count);
+    const auto list = from.kind == WEIR_STRING ? items_of_literal(in, data::text(from)) : from;
+    if (list.kind != WEIR_ARRAY) return in.fail("the value is not an array");
+    const auto items = in.memory.take_array<datum>(list.count);
     for (std::size_t index = 0; index < items.size(); ++index) {
-        const auto& item = from.of.items[index];
+        const auto& item = list.of.items[index];
         items[index] = null_datum();
         if (item.kind != WEIR_NULL && !decode_item(in, item, items[index])) return false;
     }

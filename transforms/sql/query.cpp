@@ -94,6 +94,7 @@ std::expected<bool, std::string> query::take(const topic_record& of, connect::da
     auto& in = *state_;
     if (in.rows->is_full()) return false;
     const auto& record = in.decoder.decode(of, memory);
+    if (record.change == "s") return true;  // a table's definition
     // A tombstone or a truncate is no row, unless the query asks about such records.
     if (record.row == nullptr && !in.source->row().uses(record.is_tombstone() ? "_value" : "_op"))
         return true;

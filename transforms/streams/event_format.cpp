@@ -122,7 +122,9 @@ result<event_format> event_format::bind(std::vector<output_column>& columns,
         const auto computed = declared_type(each.is_string ? sql::text_type : each.value.is, row);
         types.push_back({each.name, each.is_copied ? found->type : computed});
     }
-    out.types_ = data::write_types_headers(output_types(std::move(types), row));
+    auto declared = output_types(std::move(types), row);
+    declared.is_exact = row.schema()->is_exact;
+    out.types_ = data::write_types_headers(declared);
     if (schema.empty()) return out;
     out.schema_ = event_schema(columns, row);
     // Version 1 says nothing that the schema does not.

@@ -94,6 +94,7 @@ class sql_transform final : public data::stream_transform {
     applied apply(const topic_record& record, std::int64_t now_us, data::arena& memory,
                   std::vector<topic_record>& out) override {
         const auto& decoded = decoder_.decode(record, memory);
+        if (decoded.change == "s") return {};  // a table's definition
         if (decoded.is_tombstone() && follows_delete(record)) return {};
         const auto first = out.size();
         const plan_input input{decoded, decoder_, {.memory = memory, .now_us = now_us}, out};

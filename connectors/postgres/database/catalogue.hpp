@@ -156,6 +156,7 @@ struct table_facts {
         // TYPE writes both, but VACUUM FULL writes only the column, to clear fills_old_rows.
         std::uint32_t written_by = 0;
         bool fills_old_rows = false;  // it was added with a default, without a rewrite
+        std::string missing = {};     // that default, as text
     };
     // A partitioned table above it, or a table that it inherits from.
     struct ancestor {

@@ -103,6 +103,7 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
         "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, a.attnum, "
         "coalesce(d.xmin, a.xmin) AS xmin, a.atthasmissing, c.relfilenode, c.reltoastrelid, " +
             string(collation_column) +
+            "array_to_string(a.attmissingval, '') AS missing, "
             "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
             "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute "
             "a "
@@ -126,7 +127,8 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
         table.versions.push_back({.name = each.name,
                                   .number = each.number,
                                   .written_by = row.number<std::uint32_t>("xmin"),
-                                  .fills_old_rows = row.is_true("atthasmissing")});
+                                  .fills_old_rows = row.is_true("atthasmissing"),
+                                  .missing = row.string("missing")});
         table.versions_file = row.number<std::uint32_t>("relfilenode");
         table.toast = row.number<oid>("reltoastrelid");
         const auto generated = row.text("attgenerated");

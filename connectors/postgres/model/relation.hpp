@@ -12,6 +12,7 @@
 namespace weir::connectors::postgres {
 
 using oid = std::uint32_t;
+inline constexpr oid first_type_of_users = 16384;
 
 struct column_name {
     std::string schema;

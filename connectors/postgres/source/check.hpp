@@ -6,6 +6,7 @@
 
 #include "connect/sdk/settings.hpp"
 #include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/source/options.hpp"
 #include "connectors/postgres/source/publication/findings.hpp"
 
@@ -13,8 +14,5 @@ namespace weir::connectors::postgres {
 
 // The whole of it, as weir_source.check; opens a session of its own if `reach`.
 void check_source(const sdk::settings& given, bool reach, sdk::problems& into);
-
-// Why a session could not be opened, with what to do.
-std::string explain(const database_error& error);
 
 }  // namespace weir::connectors::postgres

@@ -33,9 +33,10 @@ constexpr option rows[] = {
      .text = "Topic for a table's events. May contain {prefix}, {database}, {schema} and {table}."},
     {.name = "format",
      .initial = "debezium",
-     .valid = "debezium|flat",
+     .valid = "debezium|flat|exact",
      .text = "Event format. debezium: an envelope with before and after; flat: the row plus __op, "
-             "__table, __lsn, __source_ts_ms and __deleted."},
+             "__table, __lsn, __source_ts_ms and __deleted; exact: the envelope with Postgres's "
+             "own text for values, and with table definitions."},
     {.name = "records.version",
      .type = integer,
      .valid = "1..2",
@@ -211,7 +212,7 @@ constexpr option rows[] = {
     {.name = "skipped.operations",
      .initial = "t",
      .text = "Operations to skip: a list of c (insert), u (update), d (delete), t (truncate) and m "
-             "(message), or none."},
+             "(message), or none. The format exact never skips truncates."},
     {.name = "tombstones.on.delete",
      .type = boolean,
      .initial = "true",

@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
+#include "connectors/postgres/database/dsn.hpp"
 #include "connectors/postgres/source/option_table.hpp"
 
 namespace weir::connectors::postgres {
@@ -18,15 +19,6 @@ std::optional<std::uint32_t> number_of(std::string_view text) {
 }
 
 // A value of libpq's connection string.
-std::string in_quotes(std::string_view text) {
-    std::string out = "'";
-    for (const char each : text) {
-        if (each == '\'' || each == '\\') out += '\\';
-        out += each;
-    }
-    return out + "'";
-}
-
 template <class Value, std::size_t size>
 Value word_of(const std::string& word,
               const std::array<std::pair<std::string_view, Value>, size>& all, Value initial) {
@@ -63,6 +55,7 @@ class settings_reader {
         heartbeat();
         events();
         values();
+        if (from_.text("format") == "exact") exact();
         columns();
         keys();
         out_.transaction_memory_bytes = from_.integer("transaction.memory");
@@ -117,10 +110,10 @@ class settings_reader {
             if (both("dsn", name, false)) continue;
             const auto value =
                 name == "database.port" ? std::to_string(from_.integer(name)) : from_.text(name);
-            made += std::string(key) + '=' + in_quotes(value) + ' ';
+            made += std::string(key) + '=' + dsn_value(value) + ' ';
         }
         if (from_.has("database.sslpassword"))
-            made += "sslpassword=" + in_quotes(from_.text("database.sslpassword")) + ' ';
+            made += "sslpassword=" + dsn_value(from_.text("database.sslpassword")) + ' ';
         if (from_.has("database.tcpKeepAlive"))
             made += from_.boolean("database.tcpKeepAlive") ? "keepalives=1 " : "keepalives=0 ";
         if (out_.dsn.empty()) {
@@ -409,6 +402,24 @@ class settings_reader {
         to.money_fraction_digits = static_cast<int>(from_.integer("money.fraction.digits"));
         to.unknown_types = from_.boolean("include.unknown.datatypes");
         to.placeholder = from_.text("unavailable.value.placeholder");
+    }
+
+    void exact() {
+        auto& to = out_.events;
+        const value_options usual;
+        const std::pair<std::string_view, bool> changed[] = {
+            {"decimal.handling.mode", to.values.decimal != usual.decimal},
+            {"time.precision.mode", to.values.time != usual.time},
+            {"interval.handling.mode", to.values.interval != usual.interval},
+            {"hstore.handling.mode", to.values.hstore != usual.hstore},
+            {"binary.handling.mode", to.values.binary != usual.binary},
+            {"include.unknown.datatypes", !to.values.unknown_types}};
+        for (const auto& [option, is_changed] : changed) {
+            if (is_changed) wrong(option, "has no effect with format = \"exact\"; remove it");
+        }
+        to.format = event_format::exact;
+        to.toast = toast_policy::omit;
+        std::erase(to.skipped, 't');
     }
 
     // ---- columns -------------------------------------------------------------------------------

@@ -13,16 +13,12 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// A snapshot that takes no longer is seen whole or not at all; nor is a range.
-constexpr milliseconds snapshot_unit_max{10'000};
 // How often a position without records is worth a commit.
 constexpr milliseconds idle_position{5'000};
 // How often a source that streams a former publication checks whether it can switch.
 constexpr milliseconds former_again{10'000};
 // The host commits between two polls, so a poll that waits for a commit returns soon.
 constexpr milliseconds claim_wait{5};
-constexpr std::size_t snapshot_records = 8192;
-constexpr std::size_t snapshot_bytes = 1 << 20;
 
 }  // namespace
 
@@ -117,6 +113,7 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
     if (stop_.stop_requested()) {
         ++batches_;
         into.open = unit_is_open_;
+        if (loading_) into.set_loading(*loading_);
         return sdk::ok();
     }
     if (auto beyond = end_beyond_lag()) return *beyond;
@@ -151,7 +148,12 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
             break;
     }
     tell_notices();
+    if (exact_ && exact_->failure()) {
+        const auto why = fail(failure_from(*exact_->failure(), "cannot read a table's definition"));
+        return why.status == WEIR_RETRY ? sdk::restart(why.reason) : why;
+    }
     if (!out.is_ok()) return out;
+    give_loading(into);
     if (writer_) into.records = writer_->records();
     ++batches_;
     unit_is_open_ = into.open;
@@ -189,6 +191,7 @@ void postgres_source::tell_notices() {
 // ---- opening -----------------------------------------------------------------------------------
 
 sdk::outcome postgres_source::open() {
+    loading_is_stale_ = true;
     const bool complete = given_ && given_->snapshot == snapshot_state::complete;
     if (settings_.snapshot.mode == snapshot_mode::initial_only && complete) {
         host_.info("the snapshot is complete: snapshot.mode is initial_only");
@@ -240,6 +243,7 @@ sdk::outcome postgres_source::make_slot() {
 
 sdk::outcome postgres_source::begin_reading() {
     if (!opened_.continues) forget_confirmed();
+    if (!opened_.continues && events_) events_->drop_backfill();
     confirmed_ = std::max(confirmed_, opened_.flushed);
     if (stored_.tables && given_) pass_gap(*given_, opened_, *stored_.tables);
     watch_.know(opened_.captured.state);
@@ -256,9 +260,7 @@ sdk::outcome postgres_source::begin_reading() {
     opened_.at.records = static_cast<std::uint32_t>(settings_.events.form);
     opened_.at.distinct_keys = distinct_keys_;
     if (!events_) {
-        events_ = std::make_unique<stream_events>(
-            stream_events::tools{host_, &settings_, writer_.get(), &types_, &metrics_, &columns_});
-        events_->start(opened_.at);
+        create_events();
     } else if (!events_->is_open() &&
                (opened_.at.at != events_->resume_at() || events_->is_at_stop())) {
         // Not where it was: after a gap that was accepted, or with another snapshot.
@@ -312,39 +314,6 @@ sdk::outcome postgres_source::end_former() {
     return open();
 }
 
-// The stream is where the other slot's snapshot was taken.
-sdk::outcome postgres_source::begin_rest() {
-    interrupts_.reset();
-    events_->detach();
-    replication_.reset();
-    opened_.at.publication_id = opened_.captured.publication.id;
-    opened_.at.publication = opened_.captured.publication.name;
-    opened_.at.at = opened_.exported_at;
-    opened_.at.transaction = 0;
-    opened_.at.committed_us = 0;
-    return begin_snapshot();
-}
-
-sdk::outcome postgres_source::begin_snapshot() {
-    if (settings_.snapshot.delay > milliseconds(0)) wait(settings_.snapshot.delay);
-    snapshot_ = std::make_unique<snapshot>(
-        host_,
-        snapshot_options{
-            .server = server_of(settings_, stop_.get_token(), opened_.catalogue->place()),
-            .exported = opened_.exported,
-            .threads = static_cast<std::size_t>(std::max(settings_.snapshot.threads, 1)),
-            .leaves_out = settings_.snapshot.mode == snapshot_mode::initial_only ||
-                          (opened_.server.version >= 140000 && !opened_.server.in_recovery)},
-        plan_rows(settings_, opened_, stored_.tables, left_));
-    interrupts_ =
-        std::make_unique<on_stop>(stop_.get_token(), [this] { snapshot_->request_stop(); });
-    snapshot_began_ = clock::now();
-    unit_began_ = snapshot_began_;
-    has_row_ = false;
-    phase_ = phase::snapshot;
-    return sdk::ok();
-}
-
 sdk::outcome postgres_source::begin_stream() {
     if (auto began = start_stream(settings_, *opened_.replication, opened_.at); !began)
         return fail(began.error());
@@ -374,119 +343,6 @@ sdk::outcome postgres_source::begin_stream() {
     return sdk::ok();
 }
 
-// ---- the snapshot ------------------------------------------------------------------------------
-
-std::size_t postgres_source::records_max() const {
-    return settings_.batch_records_max > 0 ? static_cast<std::size_t>(settings_.batch_records_max)
-                                           : snapshot_records;
-}
-
-sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_batch& into) {
-    const auto until = clock::now() + timeout;
-    const change_place at = {.at = opened_.at.at, .now_us = base::wall_us()};
-    const transaction_context in = {.id = opened_.snapshot_transaction, .committed_us = at.now_us};
-    auto& counts = metrics_.counts();
-    bool ends = false;
-    while (writer_->records().size() < records_max() && writer_->bytes() < snapshot_bytes) {
-        const bool has_some = !writer_->records().empty();
-        const auto left = std::chrono::ceil<milliseconds>(until - clock::now());
-        const auto step = next_row(has_some ? milliseconds(0) : std::max(left, milliseconds(0)));
-        if (step == snapshot_step::ended) return end_snapshot(into);
-        if (step == snapshot_step::failed) {
-            const auto why = fail(failure_from(snapshot_->error(), "the snapshot failed"));
-            return why.status == WEIR_RETRY ? sdk::restart(why.reason) : why;
-        }
-        if (step == snapshot_step::nothing_yet) break;
-        if (row_.begins != nullptr) {
-            const auto& table = *row_.change.of;
-            opened_.at.snapshot_at = {table.schema, table.table, row_.begins->given};
-            ends = has_row_ = unit_ends(true);
-            if (ends) break;
-        }
-        auto place = at;
-        place.snapshot = row_.marker;
-        if (!writer_->row(row_.change, &in, place).empty()) ++counts.erroneous;
-        ++counts.events;
-    }
-    metrics_.publish_snapshot(snapshot_->progress());
-    into.open = !ends && !unit_ends(false);
-    if (into.open) return sdk::ok();
-    unit_began_ = clock::now();
-    forget_left_out(false);
-    give(opened_.at);
-    return sdk::ok();
-}
-
-// As if they had come into the file since: the back-fill reads them. After an interruption a
-// partitioned table is read as a whole; at the end of the snapshot just the partition is left.
-bool postgres_source::forget_left_out(bool at_end) {
-    const auto& left_out = snapshot_->left_out();
-    for (const auto& left : left_out) {
-        const auto is_it = [&](const known_table& each) {
-            return left.concerns(each.name, at_end ? each.id : left.part);
-        };
-        if (stored_.tables && std::erase_if(stored_.tables->tables, is_it) > 0)
-            tables_are_due_ = true;
-    }
-    return !left_out.empty();
-}
-
-// Into row_.
-snapshot_step postgres_source::next_row(milliseconds timeout) {
-    if (!std::exchange(has_row_, false)) return snapshot_->next(timeout, row_);
-    row_.begins = nullptr;
-    return snapshot_step::row;
-}
-
-// A unit ends where a range does, so that no row of it is given again after an interruption; or
-// within one that takes very long.
-bool postgres_source::unit_ends(bool range_ends) {
-    const auto now = clock::now();
-    if (range_ends) return now - snapshot_began_ >= snapshot_unit_max;
-    return now - unit_began_ >= 2 * snapshot_unit_max;
-}
-
-sdk::outcome postgres_source::end_snapshot(sdk::source_batch& into) {
-    metrics_.publish_snapshot(snapshot_->progress());
-    stored_.tables = tables_of_snapshot(opened_);
-    tables_are_due_ = true;
-    const bool has_left_out = forget_left_out(true);
-    const bool is_done = settings_.snapshot.mode == snapshot_mode::initial_only;
-    if (is_done && has_left_out) {
-        // No stream comes in which they could be read: another snapshot, of them alone.
-        left_.clear();
-        for (const auto& each : snapshot_->left_out())
-            left_.push_back(each.of.id);
-        into.open = true;
-        close();
-        return sdk::ok();
-    }
-    interrupts_.reset();
-    snapshot_.reset();
-    opened_.at.snapshot = snapshot_state::complete;
-    opened_.at.snapshot_at = {};
-    opened_.exported.clear();
-    into.open = false;
-    into.drained = true;
-    events_->start(opened_.at);
-    if (is_done || opened_.exporter || has_left_out) {
-        give(opened_.at);
-        close();
-        // Else the next poll opens the stream of the slot that was there before, with the tables
-        // as they are by then.
-        if (is_done) phase_ = phase::ended;
-        return sdk::ok();
-    }
-    const auto at = opened_.at;
-    if (auto began = begin_stream(); !began.is_ok()) {
-        // What was read is good all the same; the next poll opens a stream.
-        phase_ = phase::closed;
-        if (began.status == WEIR_FATAL) deferred_ = std::move(began);
-    }
-    give(at);
-    return sdk::ok();
-}
-
 // ---- the stream --------------------------------------------------------------------------------
 
 sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batch& into) {
@@ -511,20 +367,25 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
     into.open = events_->is_open();
     into.drained = !into.open && !events_->has_more();
     note_key_collisions();
+    if (needs_survey_ && !into.open && !failed) take_other_tables();
     if (events_->reached().at >= opened_.captured.server.now) columns_.forget_dropped();
     const bool has_records = !writer_->records().empty();
     const bool is_behind = given_ && given_->at != events_->reached().at;
     const bool is_due =
         has_records || tables_are_due_ || columns_.has_changed() ||
+        (exact_ && exact_->has_changed()) ||
         (is_behind && (watch_.server_ends() || clock::now() - position_given_at_ >= idle_position));
-    if (!into.open && is_due) give(events_->reached());
-    if (failed && !has_records) return fail(*failed);
+    if (!into.open && (events_->take_watermark() || has_request_ || is_due))
+        give(events_->reached());
+    if (failed && !has_records && positions_.empty()) return fail(*failed);
+    update_loading();  // a failure closes the source, which keeps the list as it is
     if (failed) deferred_ = fail(*failed);
     return sdk::ok();
 }
 
 void postgres_source::give(const position& at) {
     given_ = at;
+    note_backfill_queue();
     position_given_at_ = clock::now();
     log_offset_ = offset_of(at);
     positions_.push_back({sdk::text(log_partition), sdk::text(log_offset_)});
@@ -532,6 +393,7 @@ void postgres_source::give(const position& at) {
     if (std::exchange(stored_.claim, std::nullopt))
         positions_.push_back({sdk::text(claim_partition), sdk::text("")});
     give_columns();
+    if (exact_) exact_->give_positions(positions_);
     if (!tables_are_due_ || !stored_.tables) return;
     tables_are_due_ = false;
     tables_offset_ = offset_of(*stored_.tables);

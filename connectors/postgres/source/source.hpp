@@ -52,6 +52,7 @@ class postgres_source : public sdk::source {
     sdk::outcome poll(std::chrono::milliseconds timeout, sdk::source_batch& into) override;
     sdk::outcome committed(std::uint64_t batches) override;
     void request_stop() override;
+    sdk::outcome serve_snapshot(std::string_view request, std::string_view& progress);
 
   private:
     enum class phase : std::uint8_t { closed, claiming, snapshot, streaming, ended };
@@ -79,6 +80,14 @@ class postgres_source : public sdk::source {
     std::string current_problem() const;
     sdk::outcome choose_key_hash();
     void give_columns();
+    // In source_loading.cpp.
+    void create_events();
+    void suspect(const relation& table);
+    bool update_loading();
+    void give_loading(sdk::source_batch& into);
+    // In source_requests.cpp.
+    sdk::outcome queue_request(std::string_view json, std::vector<backfill_entry>& queued);
+    void note_backfill_queue();
 
     void close();
     void choose_record_form();
@@ -115,13 +124,16 @@ class postgres_source : public sdk::source {
     opened_stream opened_;
     std::unique_ptr<snapshot> snapshot_;
     snapshot_row row_;
-    bool has_row_ = false;   // it is of the next batch
-    std::vector<oid> left_;  // by the snapshot before, of initial_only; empty: all are read
+    snapshot_place resumed_at_;
+    std::vector<oid> undefined_;  // tables of the snapshot whose definitions are due
+    bool has_row_ = false;        // it is of the next batch
+    std::vector<oid> left_;       // by the snapshot before, of initial_only; empty: all are read
     clock::time_point snapshot_began_;
     clock::time_point unit_began_;  // of the snapshot
     slot_mark mark_;
     std::optional<std::uint64_t> marked_at_;  // the batch before which the slot was made
     std::uint64_t claimed_in_ = 0;  // the batch that had stored_.claim; 0: an earlier task's
+    std::unique_ptr<exact_events> exact_;
     std::unique_ptr<stream_events> events_;
     std::unique_ptr<replication> replication_;
     std::unique_ptr<heartbeat> heartbeat_;
@@ -137,6 +149,20 @@ class postgres_source : public sdk::source {
     };
     std::deque<unconfirmed> unconfirmed_;
     lsn confirmed_;  // durable, in the log that the slot is of
+
+    bool has_request_ = false;           // of `weir snapshot`, which no position includes yet
+    std::uint64_t queue_stored_in_ = 0;  // the batch with the last change of the back-fill's queue
+    std::vector<backfill_entry> ended_backfills_;
+    std::string progress_json_;
+
+    std::optional<std::vector<std::string>> loading_;  // topics; none: not known yet
+    bool loading_is_stale_ = false;
+    std::string loading_queue_;       // the back-fill's state that loading_ reflects
+    std::set<std::string> suspects_;  // topics whose tables await a survey
+    std::set<std::string> waiting_;   // tables whose back-fill is owed, but not queued
+    std::set<std::string> known_topics_;
+    std::vector<std::string> due_topics_;  // for the host to create
+    std::vector<std::string> given_topics_;
 
     // Of the batch that was given last.
     std::string log_offset_;

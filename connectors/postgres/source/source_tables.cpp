@@ -77,6 +77,8 @@ void postgres_source::note_key_collisions() {
     if (names.empty() || !stored_.tables) return;
     for (auto& each : stored_.tables->tables)
         each.shape.had_key_collision |= names.contains(each.name);
+    waiting_.insert(names.begin(), names.end());
+    loading_is_stale_ = true;
     tables_are_due_ = true;
     needs_survey_ = true;
 }
@@ -87,13 +89,21 @@ void postgres_source::begin_backfill() {
     // One that is under way goes on by itself; tables that came meanwhile are for the next one.
     const auto* reads = events_->backfilling();
     needs_survey_ = reads != nullptr && !reads->ended();
+    const auto left = backfill_state::from_text(events_->reached().backfill);
+    auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()),
+                               exact_ ? exact_->owed() : std::set<std::string>());
+    if (exact_) exact_->surveyed();
+    suspects_.clear();
+    waiting_ = {owed.forbidden.begin(), owed.forbidden.end()};
+    waiting_.insert(owed.unread.begin(), owed.unread.end());
+    loading_is_stale_ = true;
     if (needs_survey_) {
+        waiting_.merge(owed.whole);
         const auto& added = opened_.captured.listed.added;
         if (stored_.tables) tables_are_due_ |= std::exchange(stored_.tables->added, added) != added;
         return;
     }
-    const auto left = backfill_state::from_text(events_->reached().backfill);
-    auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()));
+    if (exact_) exact_->queued(owed);
     tables_are_due_ |= stored_.tables != owed.known;
     stored_.tables = std::move(owed.known);
     forbidden_ = std::move(owed.forbidden);
@@ -121,11 +131,11 @@ std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
 
 // Others than the stream began with: as if it began now.
 void postgres_source::take_other_tables() {
-    if (opened_.is_former || clock::now() < tables_due_) return;
+    if (opened_.is_former || opened_.exporter || clock::now() < tables_due_) return;
     // A table that has come to break updates cannot wait for the end of a back-fill.
     const auto* reads = events_->backfilling();
     const bool is_reading = reads != nullptr && !reads->ended();
-    if (is_reading && !watch_.has_other_tables()) return;
+    if (is_reading && !watch_.has_other_tables() && suspects_.empty()) return;
     // With a session of its own: that of the stream is for others to interrupt.
     auto now = survey_beside();
     if (!now) {

@@ -25,7 +25,6 @@ constexpr std::uint32_t messages_a_look = 256;
 constexpr std::int64_t behind_us = 1'000'000;
 constexpr milliseconds wait_behind{5};
 constexpr milliseconds wait_within{2};
-constexpr oid first_type_of_users = 16384;
 
 open_failure wrong(std::string text) {
     return {.text = "invalid replication stream: " + std::move(text)};
@@ -114,6 +113,8 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
         if (waits) now_us_ = base::wall_us();
         if (auto failed = take(*message)) return failed;
     }
+    if (with_.exact != nullptr && !is_open())
+        with_.exact->reach({.at = reached_.at, .now_us = now_us_});
     counts.caught_up = !has_more();
     counts.queue_bytes = stream_->queued_bytes();
     counts.queue_bytes_max = stream_->queued_bytes_max();
@@ -186,6 +187,8 @@ std::optional<open_failure> stream_events::handle(const stream_item& item) {
         case stream_item::kind::nothing:
             break;
         case stream_item::kind::begin:
+            if (with_.exact != nullptr)
+                with_.exact->reach({.at = item.in->commit, .now_us = now_us_});
             with_.writer->begin(*item.in);
             break;
         case stream_item::kind::content:
@@ -269,7 +272,9 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
         return;
     }
     if (table.defers_key) collisions_.see(row);
-    const auto problem = with_.writer->row(row, item.in, {.at = item.at, .now_us = now_us_});
+    const change_place place = {.at = item.at, .now_us = now_us_};
+    const bool is_due = with_.exact == nullptr || with_.exact->admit(row, *item.in, place);
+    const auto problem = is_due ? with_.writer->row(row, item.in, place) : std::string_view();
     ++*table.count;
     ++counts.events;
     counts.last_event_us = now_us_;
@@ -280,11 +285,15 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
 }
 
 void stream_events::message(const pgoutput::message& of, const stream_item& item) {
+    saw_watermark_ |= of.of.prefix == backfill::message_prefix;
     if (backfill_ && backfill_->message(of.of)) {
-        for (const auto& row : backfill_->rows()) {
-            (void)with_.writer->row(
-                row, nullptr,
-                {.at = item.at, .snapshot = snapshot_marker::incremental, .now_us = now_us_});
+        const change_place place = {
+            .at = item.at, .snapshot = snapshot_marker::incremental, .now_us = now_us_};
+        if (with_.exact != nullptr) {
+            with_.exact->watermark(*backfill_, place);
+        } else {
+            for (const auto& row : backfill_->rows())
+                (void)with_.writer->row(row, nullptr, place);
         }
         with_.counted->counts().events += backfill_->rows().size();
     } else if (of.of.prefix != heartbeat_prefix && of.of.prefix != backfill::message_prefix) {
@@ -316,11 +325,13 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
     pgoutput::catalogue_view view;
     if (*live) {
         with_.columns->follow(**live);
+        with_.on_described(**live);
         add_generated(**live);
         view = {.table = &(*live)->of,
                 .primary_key = (*live)->primary_key,
                 .identity_key = (*live)->identity_key,
-                .unique_key = (*live)->unique_key};
+                .unique_key = (*live)->unique_key,
+                .keeps_dropped_key = with_.exact == nullptr};
     }
     view.add_aliases = [&](relation& streamed) {
         with_.columns->follow_streamed(streamed, view.table);
@@ -335,6 +346,7 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
     if (*live && (*live)->defers_key())
         state_of(described).defers_key =
             record_key(described, with_.settings->events) == described.key;
+    if (with_.exact != nullptr) with_.exact->described(described, std::move(*live));
     return std::nullopt;
 }
 

@@ -11,11 +11,13 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "connect/sdk/host.hpp"
 #include "connectors/postgres/database/replication.hpp"
 #include "connectors/postgres/source/events/event_writer.hpp"
+#include "connectors/postgres/source/exact/exact_events.hpp"
 #include "connectors/postgres/source/metrics.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
 #include "connectors/postgres/source/pgoutput/relation_cache.hpp"
@@ -36,6 +38,9 @@ class stream_events {
         type_map* types = nullptr;
         metrics* counted = nullptr;
         column_memory* columns = nullptr;
+        exact_events* exact = nullptr;  // null in other formats
+        // Called with the catalog's view of each table that the stream describes.
+        std::function<void(const table_facts&)> on_described = {};
     };
     explicit stream_events(const tools& with);
 
@@ -55,6 +60,14 @@ class stream_events {
         backfill_ = std::move(by);
         reached_.backfill = backfill_->state().to_text();
     }
+    void add_to_backfill(const backfill_state& added) {
+        backfill_->add(added);
+        reached_.backfill = backfill_->state().to_text();
+    }
+    // Whether a watermark has passed since the last call. Its writer may wait for the position.
+    bool take_watermark() { return std::exchange(saw_watermark_, false); }
+    // Another slot lacks the watermarks that it waits for.
+    void drop_backfill() { backfill_.reset(); }
     backfill* backfilling() { return backfill_.get(); }
     key_collisions& collisions() { return collisions_; }
 
@@ -102,6 +115,7 @@ class stream_events {
     assembler assembler_;
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
+    bool saw_watermark_ = false;
     key_collisions collisions_;
     replication* stream_ = nullptr;
     sql_session* catalogue_ = nullptr;

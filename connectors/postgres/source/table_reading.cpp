@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "connectors/postgres/source/events/record_key.hpp"
+#include "connectors/postgres/source/publication/table_drift.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -14,6 +15,12 @@ std::function<bool(const relation&, const column&)> kept_columns(const source_se
     return [&settings](const relation& of, const column& each) {
         return has_column(of, each, settings.events);
     };
+}
+
+// With format = "exact", such a table is only ever read whole, after a truncate event.
+bool is_replaced_whole(const source_settings& settings, const relation& table) {
+    return settings.events.format == event_format::exact &&
+           record_key(table, settings.events).empty();
 }
 
 // Row security would fail the whole snapshot. Such a table is back-filled once it can be read.
@@ -39,6 +46,11 @@ snapshot_plan plan_rows(const source_settings& settings, const opened_stream& op
                             .behind = opened.at.snapshot_at,
                             .sight = opened.sight};
     if (wanted.chunk_rows > 0) options.chunk_rows = static_cast<std::uint64_t>(wanted.chunk_rows);
+    for (const auto& each : tables) {
+        const bool was_interrupted =
+            each.of.schema == options.behind.schema && each.of.table == options.behind.table;
+        if (was_interrupted && is_replaced_whole(settings, each.of)) options.behind.pages = {};
+    }
     options.only = [&](std::string_view schema, std::string_view table) {
         const auto name = std::string(schema) + "." + std::string(table);
         const bool was_given =
@@ -62,8 +74,51 @@ known_tables tables_of_snapshot(const opened_stream& opened) {
     return out;
 }
 
+void keep_earlier_shapes(const opened_stream& opened, const snapshot_place& place,
+                         const known_tables& earlier, known_tables& now) {
+    std::set<std::string> names;
+    for (const auto& each : opened.captured.tables) {
+        if (place.is_behind(each.of.schema, each.of.table) && earlier.has(each.name()))
+            names.insert(each.name());
+    }
+    const auto was_read = [&](const known_table& each) { return names.contains(each.name); };
+    std::erase_if(now.tables, was_read);
+    std::ranges::copy_if(earlier.tables, std::back_inserter(now.tables), was_read);
+    std::ranges::sort(now.tables);
+}
+
+bool repairs_table(const source_settings& settings, const opened_stream& opened,
+                   const relation& table) {
+    const auto& wanted = settings.snapshot;
+    if (opened.server.version < version_with_ranges || opened.server.in_recovery) return false;
+    if (wanted.mode == snapshot_mode::never || opened.at.snapshot == snapshot_state::none)
+        return false;
+    return wanted.repairs &&
+           (wanted.only.captures_all() || wanted.only.captures(table.schema, table.table));
+}
+
+const relation* table_to_survey(const source_settings& settings, const opened_stream& opened,
+                                const known_tables& known, const table_facts& live) {
+    // pgoutput describes the partition as well as its root.
+    if (live.kind != 'r') return nullptr;
+    const auto before = std::ranges::find(known.tables, live.of.id, &known_table::id);
+    const bool is_under_root = live.is_leaf && opened.captured.via_root;
+    if (before == known.tables.end() || (!is_under_root && before->name != live.name())) {
+        const bool is_captured = settings.tables.captures(live.of.schema, live.of.table);
+        return is_captured && !is_under_root ? &live.of : nullptr;
+    }
+    // Only a survey reads how the table is published.
+    auto published = live;
+    published.published_since = before->since;
+    published.is_member = true;
+    if (before->since != 0 && !find_drift(published, *before, {})) return nullptr;
+    const auto named = std::ranges::find(opened.captured.tables, before->name, &table_facts::name);
+    return named == opened.captured.tables.end() ? &live.of : &named->of;
+}
+
 owed_tables find_owed_rows(const source_settings& settings, const opened_stream& opened,
-                           const std::optional<known_tables>& known, const backfill_state& left) {
+                           const std::optional<known_tables>& known, const backfill_state& left,
+                           const std::set<std::string>& owed) {
     const auto& wanted = settings.snapshot;
     const auto& now = opened.captured;
     capture_history history = {.known = known,
@@ -87,6 +142,13 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
     history.uses_table_key = [&](const relation& of) {
         return std::ranges::is_permutation(record_key(of, settings.events), of.key);
     };
+    history.truncates = settings.events.format == event_format::exact;
+    history.owed = owed;
+    if (history.truncates) {
+        history.defines_default = [&](const relation& of, const column& each) {
+            return settings.events.columns.change_of(of, each) == nullptr;
+        };
+    }
     return find_owed(now.tables, now.via_root, now.listed, std::move(history));
 }
 
@@ -104,6 +166,9 @@ backfill_options options_of_backfill(const source_settings& settings, const open
     out.add_aliases = [own = columns](table_facts& table) mutable { own.follow(table); };
     out.hides = [&rules = settings.events.columns](const relation& of, const column& each) {
         return rules.excludes(of, each) || rules.change_of(of, each) != nullptr;
+    };
+    out.needs_one_snapshot = [&settings](const relation& of) {
+        return is_replaced_whole(settings, of);
     };
     // A chunk is held in memory.
     if (wanted.chunk_rows > 0)

@@ -19,10 +19,21 @@ snapshot_plan plan_rows(const source_settings& settings, const opened_stream& op
                         const std::optional<known_tables>& known, const std::vector<oid>& only);
 // As a snapshot of all of them leaves the tables.
 known_tables tables_of_snapshot(const opened_stream& opened);
+// After a resumed snapshot: the tables before `place` were read earlier, so they keep the shapes of
+// that time, and a later rewrite is noticed.
+void keep_earlier_shapes(const opened_stream& opened, const snapshot_place& place,
+                         const known_tables& earlier, known_tables& now);
 
 // Tables whose rows are to be read beside the stream. `left`: those that a run before was reading.
 owed_tables find_owed_rows(const source_settings& settings, const opened_stream& opened,
-                           const std::optional<known_tables>& known, const backfill_state& left);
+                           const std::optional<known_tables>& known, const backfill_state& left,
+                           const std::set<std::string>& owed = {});
+// Whether the source can and may read the table's rows again.
+bool repairs_table(const source_settings& settings, const opened_stream& opened,
+                   const relation& table);
+// If `live` is new or may have changed without events: the table that names its records; else null.
+const relation* table_to_survey(const source_settings& settings, const opened_stream& opened,
+                                const known_tables& known, const table_facts& live);
 backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened,
                                      const column_memory& columns);
 

@@ -69,6 +69,8 @@ enum class form : std::uint8_t {
     spatial,  // PostGIS: EWKB in hexadecimal
     vector,   // pgvector: [1,2,3]
     array,
+    verbatim,       // Postgres's text of a value that is no text, so no rule truncates it
+    verbatim_list,  // likewise, of an array with one dimension that begins at 1
 };
 
 struct codec {
@@ -91,6 +93,8 @@ struct column_type {
 // Nothing: the column is left out (of an unknown type, and the options say so).
 std::optional<codec> make_codec(const column_type& of, const type_map& types,
                                 const value_options& options, schema_book& book);
+// For format = "exact". SQL reads an array as text unless `of.dimensions` is 1.
+codec make_exact_codec(const column_type& of, const type_map& types, schema_book& book);
 // The parameters of a row's schema that tell SQL about unchanged TOAST values. `omitted` are the
 // names of the fields that the row lacks.
 std::vector<std::pair<std::string, std::string>> row_hints(const std::vector<std::string>& omitted,

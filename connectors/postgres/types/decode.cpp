@@ -38,6 +38,12 @@ class decoding {
 
     failure run(std::string_view text) {
         switch (with_.is) {
+            case form::verbatim_list:
+                state_.dimensions = 2;
+                if (!state_.any_dimensions && (text.starts_with("{{") || text.starts_with('[')))
+                    return other_dimensions;
+                [[fallthrough]];
+            case form::verbatim:
             case form::text:
                 return give_text(memory_.copy(text));
             case form::integer:

@@ -11,7 +11,7 @@
 
 namespace weir::connectors::postgres {
 
-enum class event_format : std::uint8_t { debezium, flat };
+enum class event_format : std::uint8_t { debezium, flat, exact };
 
 // The keys and the topics' names of records: those of Weir's first release, which a source that
 // began with it keeps, or Debezium's. The numbers are stored (slot/FORMAT.md).

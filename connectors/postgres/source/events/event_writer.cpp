@@ -144,6 +144,26 @@ class event_writer::state {
             sdk::struct_value(fields, fixed_.heartbeat_value));
     }
 
+    const table_schema& schema_of(const relation& table) {
+        auto& out = table_of(table);
+        out.use_usual();
+        return out;
+    }
+
+    void definition(const relation& table, const definition_text& text, const change_place& place) {
+        const auto& schema = schema_of(table);
+        const auto key = memory_.take_array<weir_value>(1);
+        key[0] = fixed_.text_value(memory_.copy(text.id));
+        const auto fields = memory_.take_array<weir_value>(6);
+        fields[0] = fields[1] = sdk::null_value(fixed_.text_optional);
+        fields[2] = source_.make(&schema, nullptr, place);
+        fields[3] = fixed_.text_value("s");
+        fields[4] = fixed_.number_value(to_ms(place.now_us));
+        fields[5] = sdk::text_value(WEIR_JSON, memory_.copy(text.json));
+        add(schema.topic(), sdk::struct_value(key, fixed_.definition_key),
+            sdk::struct_value(fields, fixed_.definition_value));
+    }
+
     std::vector<std::string> take_notices() { return notices_.take(); }
     std::span<const weir_record> records() const { return records_; }
     std::size_t bytes() const {
@@ -535,6 +555,13 @@ void event_writer::message(const logical_message& given, const transaction_conte
 }
 void event_writer::heartbeat(std::int64_t now_us) {
     state_->heartbeat(now_us);
+}
+void event_writer::definition(const relation& table, const definition_text& text,
+                              const change_place& place) {
+    state_->definition(table, text, place);
+}
+const table_schema& event_writer::schema_of(const relation& table) {
+    return state_->schema_of(table);
 }
 std::vector<std::string> event_writer::take_notices() {
     return state_->take_notices();

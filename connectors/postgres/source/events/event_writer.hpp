@@ -22,6 +22,8 @@
 
 namespace weir::connectors::postgres {
 
+class table_schema;
+
 class event_writer {
   public:
     // `types` outlives the writer. Types that are not in it are texts.
@@ -50,6 +52,14 @@ class event_writer {
     void message(const logical_message& given, const transaction_context* in,
                  const change_place& place);
     void heartbeat(std::int64_t now_us);
+    // The event with op "s" of format = "exact".
+    struct definition_text {
+        std::string_view id;  // for its key
+        std::string_view json;
+    };
+    void definition(const relation& table, const definition_text& text, const change_place& place);
+    // The columns and the key that the table's events have.
+    const table_schema& schema_of(const relation& table);
 
     // What an operator should know of the tables since the last call: sentences for the log.
     std::vector<std::string> take_notices();

@@ -93,6 +93,17 @@ fixed_schemas::fixed_schemas(schema_book& book, const value_options& values)
                                 .name = "io.debezium.connector.common.Heartbeat",
                                 .version = 1,
                                 .fields = {{"ts_ms", int64}}});
+    definition_key = book.add({.type = WEIR_STRUCT,
+                               .name = "weir.DefinitionKey",
+                               .fields = {{"__weir.definition", text}}});
+    definition_value = book.add({.type = WEIR_STRUCT,
+                                 .name = "weir.Definition",
+                                 .fields = {{"before", text_optional},
+                                            {"after", text_optional},
+                                            {"source", source},
+                                            {"op", text},
+                                            {"ts_ms", int64_optional},
+                                            {"definition", text}}});
 }
 
 }  // namespace weir::connectors::postgres

@@ -48,6 +48,8 @@ struct fixed_schemas {
     codec message_content;  // as a bytea
     const weir_schema* heartbeat_key;
     const weir_schema* heartbeat_value;
+    const weir_schema* definition_key;
+    const weir_schema* definition_value;
 
     weir_value text_value(std::string_view of) const { return sdk::string_value(of, text); }
     weir_value number_value(std::int64_t of) const {

@@ -49,7 +49,13 @@ std::vector<std::uint16_t> record_key(const relation& of, const event_options& b
                 out);
         }
     }
-    return out.empty() ? of.key : out;
+    if (!out.empty()) return out;
+    // A unique index allows many rows with null, which a copy could not tell apart.
+    const auto may_be_null = [&](auto place) {
+        return !of.columns[place].in_key && !of.columns[place].not_null;
+    };
+    const bool is_exact = by.format == event_format::exact;
+    return is_exact && std::ranges::any_of(of.key, may_be_null) ? out : of.key;
 }
 
 bool has_column(const relation& of, const column& is, const event_options& by) {

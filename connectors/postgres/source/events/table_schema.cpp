@@ -1,5 +1,6 @@
 #include "connectors/postgres/source/events/table_schema.hpp"
 
+#include "connect/data/column_types.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 
@@ -78,12 +79,14 @@ std::optional<column_plan> table_schema::plan_of(std::size_t index, int dimensio
     // What is masked or hashed is a text, whatever it was.
     const bool hidden = change != nullptr && (change->is == column_change::kind::mask ||
                                               change->is == column_change::kind::hash);
-    auto made = hidden ? text_codec(with_.book)
-                       : make_codec({.type = column.type,
-                                     .modifier = column.modifier,
-                                     .dimensions = dimensions,
-                                     .collation = column.collation},
-                                    with_.types, with_.options.values, with_.book);
+    const column_type type = {.type = column.type,
+                              .modifier = column.modifier,
+                              .dimensions = dimensions,
+                              .collation = column.collation};
+    const bool is_exact = with_.options.format == event_format::exact;
+    auto made = hidden     ? text_codec(with_.book)
+                : is_exact ? make_exact_codec(type, with_.types, with_.book)
+                           : make_codec(type, with_.types, with_.options.values, with_.book);
     if (!made) return std::nullopt;
     return column_plan{.index = index,
                        .with = std::move(*made),
@@ -185,10 +188,13 @@ const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) c
     for (const auto& each : rows.columns)
         fields.emplace_back(with_.book.keep(field_name(of_.columns[each.index].name)),
                             field_schema(each, known || each.in_identity));
+    auto hints = row_hints(omitted_fields(), with_.options.values);
+    if (with_.options.format == event_format::exact)
+        hints.emplace_back(connect::data::exact_hint, "");
     return with_.book.add({.type = WEIR_STRUCT,
                            .optional = true,
                            .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
-                           .parameters = row_hints(omitted_fields(), with_.options.values),
+                           .parameters = std::move(hints),
                            .fields = std::move(fields)});
 }
 

@@ -111,7 +111,8 @@ places in_order(places marked, const places& index, const places& before) {
 void choose_key(relation& into, const relation_message& said, const known_columns& columns,
                 const catalogue_view& live, const relation* before) {
     const auto primary = columns.find(live.primary_key);
-    const auto earlier = before == nullptr ? places() : key_of(*before, into);
+    const bool keeps_key = live.keeps_dropped_key || !live.primary_key.empty();
+    const auto earlier = before != nullptr && keeps_key ? key_of(*before, into) : places();
     const bool was_told =
         before != nullptr && std::ranges::any_of(before->columns, &column::in_key);
     if (into.identity == replica_identity::by_default) {

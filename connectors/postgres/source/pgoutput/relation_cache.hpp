@@ -25,6 +25,8 @@ struct catalogue_view {
     std::span<const std::string> unique_key;
     // Completes the aliases of the relation's columns; may be empty.
     std::function<void(relation&)> add_aliases = {};
+    // A key that the catalogue no longer has stays the key.
+    bool keeps_dropped_key = true;
 };
 
 class relation_cache {

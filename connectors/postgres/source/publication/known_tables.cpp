@@ -45,12 +45,13 @@ bool is_before(std::uint32_t one, std::uint32_t other) {
     return static_cast<std::int32_t>(one - other) < 0;
 }
 
-enum class repair : std::uint8_t { none, back_fill, needs_upgrade };
+enum class repair : std::uint8_t { none, back_fill, replace, needs_upgrade };
 
 std::string drift_warning(const holder& each, const table_drift& drift, repair how) {
     auto out = "table " + each.table->name();
     if (each.table != each.named) out += ", a partition of " + each.named->name() + ",";
     out += " " + drift.cause;
+    if (how == repair::replace) return out + ": Weir reads its rows again";
     if (how == repair::back_fill) {
         out += ": Weir reads its rows again";
     } else if (how == repair::needs_upgrade) {
@@ -58,9 +59,7 @@ std::string drift_warning(const holder& each, const table_drift& drift, repair h
             ": its topic may differ from the table. To read its rows again, upgrade to Postgres 14 "
             "or take a snapshot with a separate source";
     } else if (drift.needs_read) {
-        out +=
-            ": its topic may differ from the table. To read its rows again, enable snapshots for "
-            "it, remove it from `tables`, reload, and add it back";
+        out += ": its topic may differ from the table. To read its rows again, run `weir snapshot`";
     }
     if (drift.misses_deletes)
         out += ". Rows that were deleted without an event remain in the topic; delete them there";
@@ -77,7 +76,7 @@ class comparison {
         out_.to_read = std::move(history_.left);
         for (std::size_t index = 0; index < out_.to_read.tables.size(); ++index) {
             const auto& each = out_.to_read.tables[index];
-            reading_.emplace(each.schema + "." + each.name, index);
+            if (each.condition.empty()) reading_.emplace(each.schema + "." + each.name, index);
         }
     }
 
@@ -89,15 +88,21 @@ class comparison {
             history_.wants_rows &&
             (!history_.only || history_.only(each.named->of.schema, each.named->of.table));
         present_.emplace(now.name, now.id);
+        if (is_wanted && each.named != each.table) roots_.emplace(now.name, each);
         const auto drift = drift_of(each, before);
-        const bool is_due =
-            drift ? drift->needs_read && history_.repairs : is_owed(*each.table, before);
+        const bool is_listed = history_.owed.contains(now.name);
+        const bool is_due = is_listed || (drift ? drift->needs_read && history_.repairs
+                                                : is_owed(*each.table, before));
         if (drift) warn_of(each, *drift, is_wanted && is_due);
         if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
             return out_.forbidden.push_back(now.name);
         if (history_.can_read) {
-            read(each);
+            const bool is_new = history_.known && !history_.known->has(now.name);
+            const bool is_stale =
+                history_.truncates && (drift ? leaves_rows(*each.table, *drift) : is_new);
+            if (is_stale) out_.stale.insert(now.name);
+            read(each, is_stale || is_listed);
             return keep(now);
         }
         if (!drift) out_.unread.push_back(now.name);
@@ -123,8 +128,34 @@ class comparison {
         if (is_due && !history_.can_read)
             return out_.lasting_warnings.push_back(
                 drift_warning(each, drift, repair::needs_upgrade));
-        out_.warnings.push_back(
-            drift_warning(each, drift, is_due ? repair::back_fill : repair::none));
+        const auto how = history_.truncates ? repair::replace : repair::back_fill;
+        out_.warnings.push_back(drift_warning(each, drift, is_due ? how : repair::none));
+    }
+
+    // Whether the topic may have rows that no row of a back-fill replaces.
+    bool leaves_rows(const table_facts& table, const table_drift& drift) const {
+        if (drift.misses_deletes || !drift.changes_values) return drift.misses_deletes;
+        if (history_.uses_table_key && !history_.uses_table_key(table.of)) return true;
+        return std::ranges::any_of(table.of.key, [&](auto place) {
+            const auto& field = table.of.columns[place];
+            const auto version = std::ranges::find(table.versions, field.number,
+                                                   &table_facts::column_version::number);
+            const bool may_be_enum =
+                field.type >= first_type_of_users && !table.label_writers.empty();
+            return may_be_enum || version == table.versions.end() ||
+                   !is_before(version->written_by, history_.known->listed_at);
+        });
+    }
+
+    // Removes the rows of a partition that is gone. False if that is not possible.
+    bool replace_root(const std::string& name) {
+        const auto root = roots_.find(name);
+        if (!history_.truncates || !history_.repairs || !history_.can_read) return false;
+        if (root == roots_.end() || !root->second.named->can_select) return false;
+        out_.stale.insert(name);
+        read(root->second, true);
+        out_.warnings.push_back("table " + name + " lost a partition: Weir reads its rows again");
+        return true;
     }
 
     std::optional<table_drift> drift_of(const holder& each, const known_table* before) const {
@@ -135,7 +166,8 @@ class comparison {
              .missed_operations =
                  missed_operations({history_.known->publication, out_.known.publication}),
              .uses_table_key = !history_.uses_table_key || history_.uses_table_key(each.named->of),
-             .keep = history_.keep});
+             .keep = history_.keep,
+             .defines_default = history_.defines_default});
     }
 
     // Postgres publishes nothing when rows leave together with their table.
@@ -148,6 +180,9 @@ class comparison {
         for (const auto& name : names) {
             const auto next = present_.lower_bound({name, 0});
             const bool exists = next != present_.end() && next->first == name;
+            // A replaced table gets a truncate event with its definition.
+            if (replace_root(name) || (exists && history_.truncates && !roots_.contains(name)))
+                continue;
             out_.warnings.push_back(
                 "table " + name +
                 (exists ? " was replaced, or a partition of it was detached or dropped"
@@ -187,15 +222,17 @@ class comparison {
         if (reading != reading_.end()) out_.to_read.tables[reading->second].after.clear();
     }
 
-    void read(const holder& each) {
+    void read(const holder& each, bool needs_whole) {
         const auto& named = each.named->of;
         const bool is_part = each.named != each.table;
         const bool by_statement =
             history_.by_statement && history_.by_statement(named.schema, named.table);
-        const bool is_whole = !history_.known->has(each.named->name());
+        const bool is_whole = needs_whole || (history_.truncates && named.key.empty()) ||
+                              !history_.known->has(each.named->name());
         // A partition alone, unless its root is new as a whole, or cannot be read in parts.
         const bool as_root = is_part && (is_whole || by_statement || !each.table->can_select);
         const auto& of = as_root ? named : each.table->of;
+        out_.whole.insert(of.schema + "." + of.table);
         const auto index = out_.to_read.tables.size();
         const auto [place, is_added] = reading_.emplace(of.schema + "." + of.table, index);
         if (is_added)
@@ -207,6 +244,7 @@ class comparison {
     owed_tables out_;
     std::unordered_map<std::string, std::size_t> reading_;  // place in out_.to_read
     std::set<std::pair<std::string, oid>> present_;
+    std::unordered_map<std::string, holder> roots_;  // one partition of each
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,10 @@ struct capture_history {
     bool repairs = true;                // rows that changed without events are read again
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
     std::function<bool(const relation&)> uses_table_key = {};       // empty: all tables do
+    // The rest is set with format = "exact", where a truncate event removes stale rows.
+    bool truncates = false;
+    std::set<std::string> owed = {};  // tables that must be read in any case
+    std::function<bool(const relation&, const column&)> defines_default = {};
 };
 
 struct owed_tables {
@@ -41,6 +46,10 @@ struct owed_tables {
     std::vector<std::string> warnings;
     // These are returned again at each call, until the server can read the table.
     std::vector<std::string> lasting_warnings;
+    // The tables that this call has queued from their first row, and those among them whose topics
+    // may have rows that the table lacks.
+    std::set<std::string> whole;
+    std::set<std::string> stale;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

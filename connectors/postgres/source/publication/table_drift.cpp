@@ -45,6 +45,10 @@ const column* added_with_default(const table_facts& table, const table_shape& be
         if (!each.fills_old_rows || std::cmp_less_equal(each.number, before.last_column)) continue;
         const auto found = std::ranges::find(table.of.columns, each.number, &column::number);
         if (found == table.of.columns.end()) continue;
+        // A partitioned table has no attmissingval of its own.
+        if (!context.is_under_root && context.defines_default &&
+            context.defines_default(table.of, *found))
+            continue;
         if (!context.keep || context.keep(table.of, *found)) return &*found;
     }
     return nullptr;
@@ -58,6 +62,8 @@ std::optional<table_drift> drift_of_new_file(const table_facts& table, const tab
     if (shape_of(table).toast != before.toast)
         return table_drift{.cause = "was rewritten and may have been UNLOGGED for a while",
                            .misses_deletes = true};
+    if (context.is_under_root && context.defines_default)
+        return table_drift{.cause = "was truncated or rewritten", .misses_deletes = true};
     if (context.is_under_root)
         return table_drift{.cause =
                                "was truncated or rewritten. Postgres does not publish the TRUNCATE "
@@ -86,12 +92,15 @@ std::optional<table_drift> drift_of_rows(const table_facts& table, const known_t
         return table_drift{.cause = "had two rows with the same deferrable key in a transaction"};
     if (was.file == 0) return std::nullopt;
     if (const auto* added = added_with_default(table, was, context))
-        return table_drift{.cause = "has a new column " + added->name + " with a default"};
+        return table_drift{.cause = "has a new column " + added->name + " with a default",
+                           .changes_values = shape_of(table).file != was.file};
     const auto now = shape_of(table);
-    if (was_rewritten(was, now)) return table_drift{.cause = "was rewritten by ALTER TABLE"};
+    if (was_rewritten(was, now))
+        return table_drift{.cause = "was rewritten by ALTER TABLE", .changes_values = true};
     if (now.label_count >= was.label_count &&
         label_checksum(std::span(table.label_writers).first(was.label_count)) != was.labels)
-        return table_drift{.cause = "has an enum column with a renamed label"};
+        return table_drift{.cause = "has an enum column with a renamed label",
+                           .changes_values = true};
     return now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
 }
 

@@ -19,6 +19,7 @@ struct table_drift {
     bool needs_read = true;       // a back-fill corrects the existing rows
     bool misses_deletes = false;  // which no back-fill corrects
     bool changes_keys = false;    // earlier records have other keys
+    bool changes_values = false;  // also of key columns, if they were altered
 };
 
 struct drift_context {
@@ -26,6 +27,8 @@ struct drift_context {
     bool missed_operations = false;
     bool uses_table_key = true;  // false: options choose the record key
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
+    // With format = "exact": whether the definition event carries this new column's default.
+    std::function<bool(const relation&, const column&)> defines_default = {};
 };
 // `before` is the same relation as `table`.
 std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,

@@ -133,8 +133,7 @@ class surveyor {
         out_.publication = std::move(*now_.publication);
         out_.via_root = out_.publication.via_root;
         out_.listed.listed_at = now_.listed.listed_at;
-        const column_change digest = {.algorithm = "SHA-256"};
-        out_.listed.filter = hash_text(digest, settings_.tables.text()).value_or("").substr(0, 16);
+        out_.listed.filter = short_digest(settings_.tables.text());
         out_.listed.publication = shape_of(out_.publication);
         out_.state = state_of(settings_, now_.listed);
         out_.server = std::move(now_.server);
@@ -173,6 +172,9 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
                          keep(read_publication(on, name), out.publication) &&
                          keep(read_captured(settings, on), out.tables);
     if (!is_read) return std::unexpected(error);
+    // Definition events need a WAL position that is not older than the tables.
+    if (settings.events.format == event_format::exact && !keep(read_server_facts(on), out.server))
+        return std::unexpected(error);
     mark_published(out.listed, out.tables);
     settle_tables(settings, out.publication, columns, out.tables);
     return out;

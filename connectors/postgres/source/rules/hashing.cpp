@@ -59,4 +59,9 @@ std::optional<std::string> random_salt() {
     return base::to_hex({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
+std::string short_digest(std::string_view text) {
+    const column_change digest = {.algorithm = "SHA-256"};
+    return hash_text(digest, text).value_or("").substr(0, 16);
+}
+
 }  // namespace weir::connectors::postgres

@@ -17,4 +17,7 @@ std::optional<std::string> hash_text(const column_change& of, std::string_view t
 // 128 random bits as hexadecimal digits; nothing if the system has no entropy source.
 std::optional<std::string> random_salt();
 
+// Sixteen hexadecimal digits of SHA-256, by which a position recognizes a text.
+std::string short_digest(std::string_view text);
+
 }  // namespace weir::connectors::postgres

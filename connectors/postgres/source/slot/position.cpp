@@ -238,7 +238,48 @@ std::expected<slot_claim, std::string> claim_from(const json::value& from) {
     return slot_claim{.slot = std::move(*slot), .system_id = *system, .stored = *stored};
 }
 
+std::optional<table_layout> layout_from(const json::value& from) {
+    const auto numbers = numbers_from(from["state"].string(), 4);
+    auto key = texts_in(from["key"]);
+    if (!numbers || !key || !from["columns"].is_object()) return std::nullopt;
+    const auto& parts = *numbers;
+    if (parts[1] > INT16_MAX || parts[3] > std::to_underlying(owed_repair::truncate_and_back_fill))
+        return std::nullopt;
+    table_layout out = {.id = parts[0],
+                        .key = std::move(*key),
+                        .last_number = static_cast<std::int16_t>(parts[1]),
+                        .types = std::string(from["types"].string()),
+                        .checksum = std::string(from["checksum"].string()),
+                        .count = parts[2],
+                        .owed = static_cast<owed_repair>(parts[3])};
+    for (const auto& [name, content] : from["columns"].members()) {
+        const auto number = number_in(content).value_or(-1);
+        if (number < 0 || number > out.last_number) return std::nullopt;
+        out.columns.push_back({name, static_cast<std::int16_t>(number)});
+    }
+    return out;
+}
+
 }  // namespace
+
+std::string layout_partition(const std::string& table) {
+    return stored_text(json::value::object({{"source", "postgres-definition"}, {"table", table}}));
+}
+
+std::string offset_of(const table_layout& layout) {
+    auto columns = json::value::object();
+    for (const auto& each : layout.columns)
+        columns.set(each.name, each.number);
+    auto out = json::value::object();
+    out.set("version", offset_version);
+    out.set("state", numbers_text({layout.id, static_cast<std::uint32_t>(layout.last_number),
+                                   layout.count, std::to_underlying(layout.owed)}));
+    out.set("columns", std::move(columns));
+    out.set("key", json::value::array_of(layout.key));
+    out.set("types", layout.types);
+    out.set("checksum", layout.checksum);
+    return stored_text(out);
+}
 
 std::string offset_of(const position& from) {
     auto out = json::value::object();
@@ -327,10 +368,18 @@ std::expected<bool, std::string> take_position(std::string_view partition, std::
     if (!which) return false;
     const bool is_claim = (*which)["source"].string() == "postgres-slot";
     const bool is_columns = (*which)["source"].string() == "postgres-columns";
-    if (!is_claim && !is_columns && (*which)["source"].string() != "postgres") return false;
+    const bool is_layout = (*which)["source"].string() == "postgres-definition";
+    if (!is_claim && !is_columns && !is_layout && (*which)["source"].string() != "postgres")
+        return false;
     const auto given = parse_object(offset);
     if (given) {
         if (auto known = check_version(*given); !known) return std::unexpected(known.error());
+    }
+    if (is_layout) {
+        auto layout = given ? layout_from(*given) : std::nullopt;
+        if (!layout) return wrong("postgres-definition");
+        into.layouts[std::string((*which)["table"].string())] = std::move(*layout);
+        return true;
     }
     if (is_columns) {
         auto columns = given ? columns_from(*given) : wrong("columns");

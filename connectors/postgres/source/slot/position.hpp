@@ -11,6 +11,7 @@
 
 #include "connectors/postgres/model/known_table.hpp"
 #include "connectors/postgres/model/lsn.hpp"
+#include "connectors/postgres/model/table_layout.hpp"
 #include "connectors/postgres/source/snapshot/mode.hpp"
 #include "connectors/postgres/source/snapshot/place.hpp"
 
@@ -60,11 +61,14 @@ inline constexpr std::string_view tables_partition = R"({"source":"postgres","pa
 inline constexpr std::string_view claim_partition = R"({"source":"postgres-slot"})";
 // Earlier releases ignore it. It sorts before claim_partition.
 inline constexpr std::string_view columns_partition = R"({"source":"postgres-columns"})";
+// One per table, with format = "exact". Earlier releases ignore them.
+std::string layout_partition(const std::string& table);
 
 std::string offset_of(const position& from);
 std::string offset_of(const known_tables& tables);
 std::string offset_of(const slot_claim& claim);
 std::string offset_of(const ruled_columns& columns);
+std::string offset_of(const table_layout& layout);
 
 // What the host gave back.
 struct stored_position {
@@ -72,6 +76,7 @@ struct stored_position {
     std::optional<known_tables> tables;
     std::optional<slot_claim> claim;
     ruled_columns columns = {};
+    table_layouts layouts = {};
 
     bool operator==(const stored_position&) const = default;
 };

@@ -54,15 +54,20 @@ struct backfill::inner {
     std::vector<std::size_t> key_places;
 
     std::optional<table_chunk> placed;
+    bool has_placed = false;  // by the last message
+    bool has_begun = false;   // likewise
     std::vector<cell> cells;
-    std::deque<partial_row> merged;  // viewed by `cells`
-    std::set<std::string> repeated;  // tables that were queued for a second pass
+    std::deque<partial_row> merged;    // viewed by `cells`
+    bool has_next_pass = false;        // the table is queued again, right behind itself
+    bool is_repeated = false;          // an earlier pass has delivered all rows except `incomplete`
+    std::set<std::string> incomplete;  // keys of rows whose large values may not have been read
     std::vector<row_change> rows;
     std::uint64_t rows_of_table = 0;
     std::uint64_t rows_given = 0;
     std::uint64_t chunks = 0;
     std::optional<double> chunk_from;
     std::optional<double> chunk_to;
+    std::vector<backfill_entry> ended;
 
     inner(const sdk::host& to, const backfill_options& options, backfill_state from)
         : host(to), state(std::move(from)), roots(options.roots), hides(options.hides) {}
@@ -75,7 +80,10 @@ struct backfill::inner {
 
     void begin_table() {
         window.clear();
-        has_key = false;
+        // Moves are followed without a break from one pass to the next.
+        is_repeated = std::exchange(has_next_pass, false);
+        has_key = has_key && is_repeated;
+        if (!is_repeated) incomplete.clear();
         rows_of_table = 0;
         if (state.empty()) return;
         const auto& next = state.tables.front();
@@ -97,7 +105,7 @@ struct backfill::inner {
     void place(table_chunk chunk);
     void parse(const table_chunk& chunk);
     bool bring_up_to_date(std::span<cell> row, const std::vector<std::size_t>& places);
-    void read_table_again();
+    void read_row_again(const std::string& row_key);
 };
 
 void backfill::inner::keep(const row_change& of, std::uint32_t transaction_id) {
@@ -118,31 +126,33 @@ void backfill::inner::keep(const row_change& of, std::uint32_t transaction_id) {
             return;
         }
         // The row may have moved behind the cursor before its large values were read.
-        read_table_again();
+        const bool was_incomplete = incomplete.erase(*before) > 0;
+        if (was_incomplete || !is_repeated) read_row_again(*after);
     }
     if (before) window.change(std::move(*before), transaction_id);
     if (after) window.change(std::move(*after), transaction_id);
 }
 
-// Only once, so that a busy table is not read for ever.
-void backfill::inner::read_table_again() {
+// After the first pass the incomplete rows only get fewer, so a busy table is not read for ever.
+void backfill::inner::read_row_again(const std::string& row_key) {
+    incomplete.insert(row_key);
+    if (std::exchange(has_next_pass, true)) return;
     auto again = state.tables.front();
-    if (!repeated.insert(again.schema + "." + again.name).second) return;
     again.after.clear();
-    state.tables.push_back(std::move(again));
+    state.tables.insert(state.tables.begin() + 1, std::move(again));
 }
 
 // False: the row is skipped.
 bool backfill::inner::bring_up_to_date(std::span<cell> row,
                                        const std::vector<std::size_t>& places) {
-    if (window.empty()) return true;
+    if (window.empty() || placed->is_of_one_snapshot) return true;
     const auto bytes = key_bytes(row, places);
     if (!bytes) return true;
     if (window.is_newer(*bytes, placed->seen)) return false;
     const auto* updates = window.updates_of(*bytes, placed->seen);
     if (updates == nullptr) return true;
     if (merged.emplace_back(*updates).apply_to(placed->of->of, row)) return true;
-    read_table_again();
+    read_row_again(*bytes);
     return false;
 }
 
@@ -164,18 +174,23 @@ void backfill::inner::parse(const table_chunk& chunk) {
                                    .has_before = before_image::none,
                                    .before = {},
                                    .after = values};
-        if (bring_up_to_date(values, places)) rows.push_back(change);
+        if (!bring_up_to_date(values, places)) continue;
+        rows.push_back(change);
+        if (!incomplete.empty()) incomplete.erase(key_bytes(values, places).value_or(""));
     }
 }
 
 void backfill::inner::place(table_chunk chunk) {
     placed = std::move(chunk);
+    has_placed = true;
+    if (placed->is_of_one_snapshot) has_key = false;
     if (placed->of) parse(*placed);
     rows_of_table += rows.size();
     rows_given += rows.size();
     ++chunks;
     auto& table = state.tables.front();
     if (placed->postpones_table) {
+        has_next_pass = false;
         std::ranges::rotate(state.tables, state.tables.begin() + 1);
         return begin_table();
     }
@@ -187,8 +202,13 @@ void backfill::inner::place(table_chunk chunk) {
         table.after = placed->last_key;
         return;
     }
-    host.info("back-filled " + table.schema + "." + table.name + ": " +
-              std::to_string(rows_of_table) + " rows since the task started");
+    const bool is_done = placed->failure.empty();
+    ended.push_back({table.schema, table.name, table.condition, is_done ? "done" : "failed",
+                     rows_of_table, placed->failure});
+    if (is_done) {
+        host.info("back-filled " + table.schema + "." + table.name + ": " +
+                  std::to_string(rows_of_table) + " rows since the task started");
+    }
     state.tables.erase(state.tables.begin());
     begin_table();
 }
@@ -214,6 +234,7 @@ void backfill::change(const row_change& of, std::uint32_t transaction_id) {
 bool backfill::message(const logical_message& of) {
     auto& now = *inner_;
     now.rows.clear();
+    now.has_placed = now.has_begun = false;
     if (of.prefix != message_prefix) return false;
     if (now.state.empty()) return true;
     now.take_key();
@@ -226,6 +247,7 @@ bool backfill::message(const logical_message& of) {
     const auto number = base::take_number<std::uint64_t>(content).value_or(0);
     if (is_low) {
         now.reader->saw_low(number);
+        now.has_begun = true;
     } else if (auto chunk = now.reader->take(number)) {
         now.place(std::move(*chunk));
     }
@@ -236,8 +258,46 @@ std::span<const row_change> backfill::rows() const {
     return inner_->rows;
 }
 
+const table_chunk* backfill::chunk() const {
+    return inner_->has_placed ? &*inner_->placed : nullptr;
+}
+
+const record_name* backfill::begun() const {
+    return inner_->has_begun ? &inner_->reading : nullptr;
+}
+
 const backfill_state& backfill::state() const {
     return inner_->state;
+}
+
+void backfill::add(const backfill_state& added) {
+    auto& queue = inner_->state.tables;
+    for (const auto& table : added.tables) {
+        // The first table does not count: some of its rows may have been read.
+        const bool waits = std::any_of(queue.begin() + 1, queue.end(), [&](const auto& each) {
+            return each.name == table.name && each.schema == table.schema &&
+                   each.condition == table.condition && each.after.empty();
+        });
+        if (!waits) queue.push_back(table);
+    }
+}
+
+void backfill::list_tables(std::vector<backfill_entry>& into) const {
+    for (const auto& each : inner_->ended)
+        into.push_back(each);
+    const auto first = into.size();
+    for (const auto& each : inner_->state.tables)
+        into.push_back({each.schema, each.name, each.condition});
+    if (ended()) return;
+    into[first].state = "reading";
+    into[first].rows = inner_->rows_of_table;
+    into[first].error = trouble();
+}
+
+bool backfill::take_ended(std::vector<backfill_entry>& into) {
+    for (const auto& each : inner_->ended)
+        into.push_back(each);
+    return !std::exchange(inner_->ended, {}).empty();
 }
 
 bool backfill::ended() const {

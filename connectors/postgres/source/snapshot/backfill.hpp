@@ -29,7 +29,8 @@ struct backfill_state {
         std::string schema;
         std::string name;
         std::vector<std::string> after;  // by key column; empty: from the beginning
-        bool hides_key = false;  // `after` is not stored, so a restart reads the whole table
+        bool hides_key = false;      // `after` is not stored, so a restart reads the whole table
+        std::string condition = {};  // of `weir snapshot --where`, as written; empty: all rows
     };
     std::vector<table> tables;
 
@@ -62,6 +63,9 @@ struct backfill_options {
     std::function<void(table_facts&)> add_aliases = {};
     // Whether the column's values must stay out of positions and metrics; empty: none must.
     std::function<bool(const relation&, const column&)> hides = {};
+    // Whether all chunks of the table are read under one snapshot, and no row is skipped. The
+    // caller then orders the concurrent changes. Called on the reader's thread; empty: never.
+    std::function<bool(const relation&)> needs_one_snapshot = {};
 };
 
 struct backfill_progress {
@@ -73,6 +77,17 @@ struct backfill_progress {
     std::optional<double> chunk_from;
     std::optional<double> chunk_to;
 };
+
+struct backfill_entry {
+    std::string schema;
+    std::string name;
+    std::string condition;
+    std::string_view state = "waiting";  // or reading, done, failed
+    std::uint64_t rows = 0;              // since the task started
+    std::string error = {};
+};
+
+struct table_chunk;
 
 class backfill {
   public:
@@ -94,8 +109,19 @@ class backfill {
     // The rows of the chunk that the last message() placed here, each with op = read, marker
     // incremental. Views live until the next message().
     std::span<const row_change> rows() const;
+    // That chunk; null if the message placed none.
+    const table_chunk* chunk() const;
+    // The table whose low watermark the last message() was; else null.
+    const record_name* begun() const;
     // For the position of the transaction that the last message() came with, and all after.
     const backfill_state& state() const;
+
+    // Queues the tables that are not waiting already. The back-fill must not have ended.
+    void add(const backfill_state& added);
+    // Appends the tables that take_ended() has not returned, in the order of their reading.
+    void list_tables(std::vector<backfill_entry>& into) const;
+    // Appends the tables that have ended since the last call; false if there are none.
+    bool take_ended(std::vector<backfill_entry>& into);
 
     bool ended() const;
     backfill_progress progress() const;

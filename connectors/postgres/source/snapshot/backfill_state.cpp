@@ -47,6 +47,11 @@ std::optional<backfill_state::table> take_table(std::string_view& from) {
         if (!value) return std::nullopt;
         out.after.push_back(std::move(*value));
     }
+    if (from.starts_with('?')) {
+        from.remove_prefix(1);
+        out.condition = take_text(from).value_or("");
+        if (out.condition.empty()) return std::nullopt;
+    }
     return out;
 }
 
@@ -61,6 +66,7 @@ std::string backfill_state::to_text() const {
         out += std::to_string(stored.size()) + ';';
         for (const auto& value : stored)
             add_text(out, value);
+        if (!each.condition.empty()) add_text(out += '?', each.condition);
     }
     return out;
 }

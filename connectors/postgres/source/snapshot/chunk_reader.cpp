@@ -7,6 +7,7 @@
 #include "base/time/backoff.hpp"
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
+#include "connectors/postgres/source/snapshot/condition.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
 #include "connectors/postgres/source/snapshot/plan.hpp"
 #include "connectors/postgres/source/snapshot/reader.hpp"
@@ -99,6 +100,7 @@ void chunk_reader::request_stop() {
     stopped_ = true;
     stop_.request_stop();
     if (session_) session_->interrupt();
+    if (exporter_) exporter_->interrupt();
     changed_.notify_all();
 }
 
@@ -150,6 +152,7 @@ void chunk_reader::work() {
             continue;
         }
         note(done.error());
+        release_snapshot();
         {
             std::unique_ptr<sql_session> gone;
             const std::scoped_lock lock(mutex_);
@@ -175,7 +178,9 @@ database_result<void> chunk_reader::step() {
     if (is_postponed_) return postpone_table();
     if (!is_prepared_) return prepare();
     if (!wait_for_room()) return std::unexpected(stopped_error());
-    return read_chunk();
+    auto read = read_chunk();
+    if (read || !table_ || table_->condition.empty()) return read;
+    return is_error_of_condition(read.error().sqlstate) ? abandon_table(read.error()) : read;
 }
 
 database_result<void> chunk_reader::open() {
@@ -266,6 +271,7 @@ std::shared_ptr<const table_facts> chunk_reader::as_recorded(const table_facts& 
 }
 
 database_result<void> chunk_reader::prepare() {
+    release_snapshot();
     {
         // Chunks that were read by another key go first.
         std::unique_lock lock(mutex_);
@@ -278,12 +284,24 @@ database_result<void> chunk_reader::prepare() {
         host_.warn("back-fill: " + table_->schema + "." + table_->name + " no longer exists");
         table_chunk nothing;
         nothing.ends_table = true;
+        nothing.failure = "the table no longer exists";
         return write_high(std::move(nothing));
+    }
+    const bool is_whole =
+        options_.needs_one_snapshot && options_.needs_one_snapshot(as_recorded(**found)->of);
+    if (is_whole) {
+        // Its rows replace all earlier ones, so no part of it can be read alone.
+        const auto* root = root_of_table();
+        table_ = {.schema = root != nullptr ? root->schema : table_->schema,
+                  .name = root != nullptr ? root->table : table_->name,
+                  .after = {}};
+        if (root != nullptr) return {};
     }
     auto order = read_key_order(*session_, **found);
     if (!order) return std::unexpected(order.error());
     const auto rows = rows_of(*as_recorded(**found), options_);
-    const bool is_users = !rows.filter.empty() || !rows.select.empty();
+    const bool is_users =
+        !rows.filter.empty() || !rows.select.empty() || !table_->condition.empty();
     if (auto set = set_path(*session_, *order, is_users); !set) return set;
     order_ = std::move(*order);
     key_types_ = types_of(key_of(**found), (*found)->of);
@@ -296,8 +314,41 @@ database_result<void> chunk_reader::prepare() {
     }
     const auto seen = write_low();
     if (!seen) return std::unexpected(seen.error());
+    if (is_whole) {
+        if (auto exported = export_snapshot(); !exported) return exported;
+    }
     is_prepared_ = true;
     return {};
+}
+
+database_result<void> chunk_reader::export_snapshot() {
+    auto session = sql_session::open(options_.server);
+    if (!session) return std::unexpected(session.error());
+    {
+        const std::scoped_lock lock(mutex_);
+        if (stopped_) return std::unexpected(stopped_error());
+        exporter_ = std::move(*session);
+    }
+    if (auto began = exporter_->begin(transaction_mode::read_only_snapshot); !began) return began;
+    const auto got = exporter_->query_row("SELECT pg_export_snapshot() AS name");
+    if (!got) return std::unexpected(got.error());
+    exported_ = got->text("name");
+    return {};
+}
+
+// An unfinished table starts over.
+void chunk_reader::release_snapshot() {
+    if (!exporter_) return;
+    is_prepared_ = false;
+    std::unique_ptr<sql_session> gone;
+    const std::scoped_lock lock(mutex_);
+    gone = std::move(exporter_);
+}
+
+database_result<void> chunk_reader::begin_chunk() {
+    auto began = session_->begin(transaction_mode::read_only_snapshot);
+    if (!began || !exporter_) return began;
+    return session_->execute("SET TRANSACTION SNAPSHOT " + connection::literal(exported_));
 }
 
 database_result<bool> chunk_reader::write_low() {
@@ -328,8 +379,7 @@ database_result<bool> chunk_reader::wait_for_older(const std::string& transactio
 }
 
 database_result<void> chunk_reader::read_chunk() {
-    const auto began = session_->begin(transaction_mode::read_only_snapshot);
-    if (!began) return std::unexpected(began.error());
+    if (auto began = begin_chunk(); !began) return began;
     auto found = find_table();
     if (!found) return std::unexpected(found.error());
     const bool is_other_key = !*found || key_of(**found) != key_columns_;
@@ -342,10 +392,14 @@ database_result<void> chunk_reader::read_chunk() {
     const auto& facts = *found;
     const auto recorded = as_recorded(*facts);
     auto place = rows_of(*recorded, options_);
+    if (auto added = add_condition(recorded->of, place); !added) return added;
     const auto locked = lock_table(*facts, place.select);
     if (!locked) return std::unexpected(locked.error());
     // It was altered after the transaction's snapshot was taken: with another one.
-    if (!*locked) return session_->rollback();
+    if (!*locked) {
+        release_snapshot();
+        return session_->rollback();
+    }
     const auto now = session_->query_row(
         "SELECT pg_current_snapshot() AS snapshot, pg_relation_filenode($1::oid) AS file",
         {std::to_string(facts->of.id)});
@@ -364,6 +418,8 @@ database_result<void> chunk_reader::read_chunk() {
     table_chunk chunk;
     chunk.of = recorded;
     chunk.seen = *seen;
+    chunk.is_of_one_snapshot = exporter_ != nullptr;
+    chunk.begins_table = table_->after.empty();
     std::size_t rows_dropped = 0;
     if (auto read = read_rows(query, chunk, rows_dropped); !read) return read;
     if (auto ended = session_->commit(); !ended) return ended;
@@ -435,9 +491,34 @@ database_result<void> chunk_reader::write_high(table_chunk chunk) {
         const std::scoped_lock lock(mutex_);
         ready_.push_back(std::move(chunk));
     }
-    if (ends_table) table_.reset();
+    if (ends_table) {
+        table_.reset();
+        release_snapshot();
+    }
     const auto written = emit(std::to_string(number));
     return written ? database_result<void>() : std::unexpected(written.error());
+}
+
+// It is checked again for each chunk, because columns and their rules change.
+database_result<void> chunk_reader::add_condition(const relation& table, chunk_place& place) const {
+    if (table_->condition.empty()) return {};
+    const auto sql = sql_of_condition(table_->condition, table, options_.hides);
+    if (!sql) return std::unexpected(database_error{"42703", sql.error(), false});
+    // With AND, an error could reveal something about a row that the filter excludes.
+    place.filter =
+        place.filter.empty() ? *sql : "CASE WHEN " + place.filter + " THEN " + *sql + " END";
+    return {};
+}
+
+database_result<void> chunk_reader::abandon_table(const database_error& error) {
+    if (auto ended = session_->rollback(); !ended) return ended;
+    host_.warn("the back-fill of " + table_->schema + "." + table_->name +
+               " was abandoned because its condition failed: " + error.text);
+    table_chunk nothing;
+    nothing.ends_table = true;
+    // The server's message may quote a value, which the REST route must not show.
+    nothing.failure = "the condition failed with SQLSTATE " + error.sqlstate + "; see Weir's log";
+    return write_high(std::move(nothing));
 }
 
 // One table that cannot be read does not keep the others waiting.

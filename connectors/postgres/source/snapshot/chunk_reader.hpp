@@ -29,8 +29,11 @@ struct table_chunk {
     row_block rows;
     visible_transactions seen;
     std::vector<std::string> last_key;  // the cursor behind it
+    bool is_of_one_snapshot = false;    // see backfill_options::needs_one_snapshot
+    bool begins_table = false;
     bool ends_table = false;
     bool postpones_table = false;  // it cannot be read now: the others first
+    std::string failure;           // why the table ends before all its rows were read
 };
 
 class chunk_reader {
@@ -61,11 +64,16 @@ class chunk_reader {
     database_result<void> prepare();
     database_result<bool> write_low();
     database_result<bool> wait_for_older(const std::string& transaction);
+    database_result<void> export_snapshot();
+    database_result<void> begin_chunk();
+    void release_snapshot();
     database_result<void> read_chunk();
     database_result<bool> lock_table(const table_facts& table, const std::string& select);
     database_result<void> read_rows(const chunk_query& query, table_chunk& into,
                                     std::size_t& rows_dropped);
     database_result<void> write_high(table_chunk chunk);
+    database_result<void> add_condition(const relation& table, chunk_place& place) const;
+    database_result<void> abandon_table(const database_error& error);
     database_result<void> postpone_table();
     database_result<std::string> emit(const std::string& content);
     bool wait_for_room();
@@ -78,7 +86,8 @@ class chunk_reader {
 
     mutable std::mutex mutex_;
     std::condition_variable changed_;
-    std::unique_ptr<sql_session> session_;  // itself under the mutex; used by the thread alone
+    std::unique_ptr<sql_session> session_;   // itself under the mutex; used by the thread alone
+    std::unique_ptr<sql_session> exporter_;  // likewise; holds the one snapshot of a table
     std::optional<backfill_state::table> requested_;
     std::deque<table_chunk> ready_;
     std::optional<std::vector<std::string>> key_;
@@ -94,6 +103,7 @@ class chunk_reader {
     bool is_prepared_ = false;
     bool is_postponed_ = false;  // to be told
     bool has_trouble_ = false;   // for good, and no chunk was read since
+    std::string exported_;       // the name of that snapshot
     key_order order_;
     std::vector<oid> key_types_;  // of which it is
     std::uint64_t number_ = 0;

@@ -20,10 +20,18 @@ weir_test(postgres_metrics_test source/metrics_test.cpp private_server.cpp
   LINK weir_connector_postgres)
 weir_test(postgres_events_test source/events/event_rig.cpp source/events/golden_test.cpp
   source/events/event_writer_test.cpp types/types_test.cpp source/events/options_test.cpp
-  source/events/record_form_test.cpp LINK weir_connector_postgres weir_converters weir_plugin)
+  source/events/record_form_test.cpp source/events/exact_test.cpp
+  LINK weir_connector_postgres weir_converters weir_plugin)
 weir_test(postgres_source_options_test source/source_options_test.cpp source/source_rig.cpp
   private_server.cpp LINK weir_connector_postgres weir_plugin)
 weir_test(postgres_source_test source/source_test.cpp database/sessions_test.cpp
   source/source_rig.cpp private_server.cpp LINK weir_connector_postgres weir_plugin)
 weir_test(postgres_source_publication_test source/source_publication_test.cpp source/source_rig.cpp
   private_server.cpp LINK weir_connector_postgres weir_plugin)
+weir_test(postgres_verbs_test source/snapshot/request_test.cpp verify/verify_test.cpp
+  LINK weir_connector_postgres)
+weir_test(postgres_sink_test sink/reduction_test.cpp sink/value_text_test.cpp sink/sink_test.cpp
+  private_server.cpp LINK weir_connector_postgres weir_converters weir_connector_suite)
+target_compile_definitions(postgres_sink_test PRIVATE
+  WEIR_POSTGRES_PLUGIN="$<TARGET_FILE:weir_plugin_postgres>")
+add_dependencies(postgres_sink_test weir_plugin_postgres)

@@ -63,6 +63,16 @@ TEST_F(owed_rows, are_read_behind_those_that_a_run_before_was_reading) {
     EXPECT_EQ(got.known.listed_at, 900U);
 }
 
+TEST_F(owed_rows, replace_the_topic_only_if_it_may_have_other_rows) {
+    all_.resize(1);
+    history_.truncates = true;
+    history_.owed = {"public.a"};
+    EXPECT_THAT(find().whole, ElementsAre("public.a"));
+    EXPECT_THAT(find().stale, IsEmpty());
+    a().published_since = 850;
+    EXPECT_THAT(find().stale, ElementsAre("public.a"));
+}
+
 TEST_F(owed_rows, are_none_where_nobody_wants_them) {
     history_.only = [](auto, auto table) { return table == "c"; };
     EXPECT_THAT(names(find().to_read), ElementsAre("c"));

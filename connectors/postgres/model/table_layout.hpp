@@ -1,0 +1,39 @@
+// table_layout: what a source with format = "exact" remembers of the last definition that it wrote
+// for a table. Pure data.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "connectors/postgres/model/relation.hpp"
+
+namespace weir::connectors::postgres {
+
+struct numbered_column {
+    std::string name;
+    std::int16_t number = 0;  // attnum; 0: not known
+
+    bool operator==(const numbered_column&) const = default;
+};
+using numbered_columns = std::vector<numbered_column>;
+
+// The numbers are stored (source/slot/FORMAT.md).
+enum class owed_repair : std::uint8_t { none = 0, back_fill = 1, truncate_and_back_fill = 2 };
+
+struct table_layout {
+    oid id = 0;  // 0: no definition was written
+    numbered_columns columns = {};
+    std::vector<std::string> key = {};
+    std::int16_t last_number = 0;  // a column with a higher attnum was added later
+    std::string types = {};        // checksum of the columns' types
+    std::string checksum = {};     // of the topic and the whole definition
+    std::uint32_t count = 0;       // of the definitions written
+    owed_repair owed = owed_repair::none;
+
+    bool operator==(const table_layout&) const = default;
+};
+using table_layouts = std::map<std::string, table_layout>;  // by "schema.table"
+
+}  // namespace weir::connectors::postgres

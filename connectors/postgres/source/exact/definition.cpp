@@ -1,0 +1,205 @@
+#include "connectors/postgres/source/exact/definition.hpp"
+
+#include <algorithm>
+
+#include "base/json/value.hpp"
+#include "base/text/utf8.hpp"
+#include "connectors/postgres/source/events/record_key.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
+#include "connectors/postgres/source/exact/column_numbers.hpp"
+#include "connectors/postgres/source/rules/hashing.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+const column* column_named(const relation& table, const std::string& name) {
+    const auto found = std::ranges::find(table.columns, name, &column::name);
+    return found == table.columns.end() ? nullptr : &*found;
+}
+
+// The key's plan comes first, because it hides at least as much. Null: events lack the column.
+const column_plan* plan_at(const table_schema& table, std::size_t index) {
+    for (const auto* plans : {&table.key(), &table.rows().columns}) {
+        const auto found = std::ranges::find(*plans, index, &column_plan::index);
+        if (found != plans->end()) return &*found;
+    }
+    return nullptr;
+}
+
+void describe_type(const column& field, const definition_input& input, defined_column& out) {
+    out.type = input.format_type(field.type, field.modifier);
+    auto modifier = field.modifier;
+    bool has_domain = false;
+    auto found = input.types.find(field.type);
+    while (found != input.types.end() && (found->second.base != 0 || found->second.element != 0)) {
+        const auto& outer = found->second;
+        const bool is_domain = outer.base != 0;
+        has_domain |= is_domain;
+        out.array_levels += is_domain ? 0 : 1;
+        if (outer.modifier != -1) modifier = outer.modifier;
+        found = input.types.find(is_domain ? outer.base : outer.element);
+    }
+    if (found == input.types.end()) return;
+    const auto& inner = found->second;
+    // Postgres has no array of arrays without a domain between them.
+    if (has_domain)
+        out.base = out.array_levels > 1 ? "text" : input.format_type(inner.id, modifier);
+    if (has_domain && out.array_levels > 0) out.base += "[]";
+    if (inner.kind != 'e') return;
+    out.enum_id = inner.id;
+    out.enum_name = input.format_type(inner.id, -1);
+    out.labels = inner.labels;
+}
+
+void describe_default(const definition_input& input, bool is_hidden, defined_column& out) {
+    if (input.catalogue == nullptr) return;
+    const auto& table = input.catalogue->of;
+    const auto field = std::ranges::find(table.columns, out.number, &column::number);
+    if (field == table.columns.end()) return;
+    out.has_default = field->initial.has_value();
+    // A rule may match only the name that the column has by now.
+    if (is_hidden || input.options.columns.change_of(table, *field) != nullptr) return;
+    for (const auto& each : input.catalogue->versions) {
+        if (each.number == out.number && each.fills_old_rows) out.missing = each.missing;
+    }
+}
+
+catalogue_columns columns_in_catalogue(const definition_input& input) {
+    catalogue_columns out;
+    if (input.catalogue == nullptr) return out;
+    const auto& table = input.catalogue->of;
+    for (const auto& each : table.columns) {
+        const bool is_sent =
+            !each.generated || column_named(input.table.of(), each.name) != nullptr;
+        if (is_sent && has_column(table, each, input.options))
+            out.captured.push_back({each.name, each.number});
+    }
+    for (const auto& each : input.catalogue->versions) {
+        if (!has_number(out.captured, each.number)) out.others.push_back(each.number);
+    }
+    return out;
+}
+
+numbered_columns numbered_of(const definition_input& input, table_definition& into) {
+    const auto& fields = input.table.of().columns;
+    const auto now = columns_in_catalogue(input);
+    numbered_columns out;
+    if (input.before != nullptr) {
+        for (std::size_t index = 0; index < fields.size(); ++index) {
+            if (plan_at(input.table, index) != nullptr) out.push_back({fields[index].name});
+        }
+        into.is_certain = number_columns(out, *input.before, now);
+        return out;
+    }
+    // In the catalog's order, from which a partition's may differ.
+    for (const auto& each : input.catalogue->versions) {
+        const auto* field = column_named(input.table.of(), each.name);
+        into.last_number = each.number;
+        if (field == nullptr) continue;
+        if (plan_at(input.table, static_cast<std::size_t>(field - fields.data())) != nullptr)
+            out.push_back({each.name, each.number});
+    }
+    return out;
+}
+
+}  // namespace
+
+table_definition make_definition(const definition_input& input) {
+    const auto& table = input.table.of();
+    table_definition out;
+    for (const auto& each : input.table.key()) {
+        const auto& field = table.columns[each.index];
+        out.key.push_back(field.name);
+        out.has_nullable_key |= !field.in_key && !field.not_null;
+    }
+    for (const auto& [name, number] : numbered_of(input, out)) {
+        const auto* field = column_named(table, name);
+        const auto* plan =
+            plan_at(input.table, static_cast<std::size_t>(field - table.columns.data()));
+        const bool is_hidden = plan->change != nullptr && can_truncate(plan->with);
+        auto& made = out.columns.emplace_back(name, number);
+        if (!is_hidden) describe_type(*field, input, made);
+        describe_default(input, is_hidden, made);
+        out.last_number = std::max(out.last_number, number);
+    }
+    return out;
+}
+
+std::string definition_json(const table_definition& definition, name_adjustment names) {
+    using base::json::value;
+    auto key = value::array();
+    for (const auto& each : definition.key)
+        key.push_back(adjusted_name(each, names));
+    auto columns = value::array();
+    for (const auto& each : definition.columns) {
+        auto made = value::object();
+        made.set("name", adjusted_name(each.name, names));
+        made.set("attnum", each.number);
+        made.set("type", each.type);
+        if (!each.base.empty()) made.set("base", each.base);
+        if (each.enum_id != 0) {
+            made.set("enum", each.enum_name);
+            made.set("labels", value::array_of(each.labels));
+        }
+        if (each.missing) made.set("missing", *each.missing);
+        columns.push_back(std::move(made));
+    }
+    auto out = value::object();
+    out.set("version", 1);
+    out.set("oid", definition.id);
+    out.set("key", std::move(key));
+    if (definition.has_nullable_key) out.set("nullable_key", true);
+    out.set("columns", std::move(columns));
+    return base::to_valid_utf8(out.dump());
+}
+
+void adopt_layout(table_layout& layout, const table_definition& now) {
+    if (layout.id != now.id) layout.last_number = 0;
+    layout.last_number = std::max(layout.last_number, now.last_number);
+    layout.id = now.id;
+    layout.key = now.key;
+    layout.columns.clear();
+    std::string types;
+    for (const auto& each : now.columns) {
+        layout.columns.push_back({each.name, each.number});
+        types.append(each.type).push_back('\0');
+    }
+    layout.types = short_digest(types);
+}
+
+bool changes_layout(const table_layout& before, const table_definition& now) {
+    auto after = before;
+    adopt_layout(after, now);
+    after.last_number = before.last_number;
+    return after != before;
+}
+
+std::string_view reason_to_read(const table_layout& before, const table_definition& now) {
+    if (!now.is_certain) return "was altered again before its earlier changes were read";
+    if (before.id == 0) return {};
+    if (before.id != now.id) return "was replaced";
+    if (before.key != now.key) return "has different key columns";
+    for (const auto& each : now.columns) {
+        if (has_number(before.columns, each.number)) continue;
+        if (each.number <= before.last_number) return "has a column that earlier events lack";
+        if (each.has_default && !each.missing) return "has a new column with a default";
+    }
+    return {};
+}
+
+bool is_still_current(const table_facts& earlier, const table_facts& now) {
+    if (earlier.name() != now.name() || earlier.versions.size() != now.versions.size())
+        return false;
+    const bool is_partition = earlier.kind != now.kind;
+    const bool has_same_keys = earlier.primary_key == now.primary_key &&
+                               earlier.identity_key == now.identity_key &&
+                               earlier.unique_key == now.unique_key;
+    if (!is_partition && !has_same_keys) return false;
+    return std::ranges::all_of(earlier.of.columns, [&](const column& each) {
+        const auto* same = column_named(now.of, each.name);
+        return same != nullptr && same->type == each.type && same->modifier == each.modifier &&
+               (is_partition || same->number == each.number);
+    });
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,58 @@
+// definition: the content of a definition event (docs/POSTGRES.md), and what a change from one
+// definition to the next requires. Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/model/table_layout.hpp"
+#include "connectors/postgres/source/events/table_schema.hpp"
+
+namespace weir::connectors::postgres {
+
+struct defined_column {
+    std::string name;  // in the database; events may adjust it
+    std::int16_t number = 0;
+    std::string type = "text";
+    std::string base = {};  // of a domain
+    oid enum_id = 0;
+    std::string enum_name = {};
+    std::vector<std::string> labels = {};
+    int array_levels = 0;  // more than 1 for an array of a domain over an array
+    std::optional<std::string> missing = {};
+    bool has_default = false;
+};
+
+struct table_definition {
+    oid id = 0;
+    std::vector<std::string> key;
+    std::vector<defined_column> columns;
+    std::int16_t last_number = 0;
+    bool has_nullable_key = false;
+    bool is_certain = true;  // of the columns' numbers
+};
+
+struct definition_input {
+    const table_schema& table;
+    const event_options& options;
+    const type_map& types;
+    std::function<std::string(oid, std::int32_t)> format_type;
+    const table_facts* catalogue = nullptr;  // null: the table is gone
+    // Set if the rows may be older than `catalogue`.
+    const table_layout* before = nullptr;
+};
+table_definition make_definition(const definition_input& input);
+std::string definition_json(const table_definition& definition, name_adjustment names);
+
+// Whether the relation, the key, or the name, number or type of a column differs.
+bool changes_layout(const table_layout& before, const table_definition& now);
+void adopt_layout(table_layout& layout, const table_definition& now);
+// Why a reader cannot derive the table's rows from the earlier events and this definition; empty
+// if it can. The text continues "table NAME ".
+std::string_view reason_to_read(const table_layout& before, const table_definition& now);
+
+// Whether `earlier` still describes the table. It may be a partition under the name of `now`.
+bool is_still_current(const table_facts& earlier, const table_facts& now);
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,122 @@
+// exact_events: writes the definitions and truncate events that format = "exact" adds to the rows,
+// and asks for back-fills (README.md). All calls come from the poll thread, and may query the
+// catalog. After a failure() the batch is incomplete, and the task must restart.
+#pragma once
+
+#include <map>
+#include <set>
+#include <unordered_map>
+
+#include "connectors/postgres/source/events/event_writer.hpp"
+#include "connectors/postgres/source/exact/definition.hpp"
+#include "connectors/postgres/source/exact/keyless_pass.hpp"
+#include "connectors/postgres/source/open_stream.hpp"
+
+namespace weir::connectors::postgres {
+
+class exact_events {
+  public:
+    // All outlive it.
+    struct tools {
+        sdk::host host;
+        const source_settings& settings;
+        const opened_stream& opened;
+        event_writer& writer;
+        type_map& types;
+        column_memory& columns;
+        std::function<void(const relation&)> on_owed;  // the table needs a back-fill
+    };
+    exact_events(tools with, const table_layouts& stored);
+    ~exact_events();
+
+    // Defines the snapshot's tables. `follows_events`: the source had a position before.
+    void begin_snapshot(const std::vector<oid>& tables, bool follows_events);
+    // Before each row of a snapshot.
+    void before_read(const row_change& row, const change_place& place);
+
+    // After a Relation message. `live` is the table in the catalog.
+    void described(const relation& table, std::optional<table_facts> live);
+    // Before each streamed change. False: the change is held back, and must not be written.
+    bool admit(const row_change& row, const transaction_context& in, const change_place& place);
+    // After a watermark. Writes the rows of its chunk.
+    void watermark(const backfill& reading, const change_place& place);
+    // Between transactions: all that was committed before `place` is written.
+    void reach(const change_place& place) {
+        if (surveyed_at_ || !to_truncate_.empty()) catch_up(place);
+    }
+
+    // The tables were surveyed. Their definitions are written when the stream gets there.
+    void surveyed();
+    // Tables that need a back-fill from their first row.
+    std::set<std::string> owed() const;
+    // A back-fill begins that was planned with owed().
+    void queued(const owed_tables& plan);
+
+    bool has_changed() const { return !changed_.empty(); }
+    // Adds the layouts that have changed. The texts live until the next call.
+    void give_positions(std::vector<weir_position>& into);
+    const std::optional<database_error>& failure() const { return failure_; }
+
+  private:
+    struct table_state {
+        table_layout layout;
+        table_definition definition;
+        std::uint64_t epoch = 0;      // grows when the layout changes
+        std::int64_t written_us = 0;  // 0: the next row repeats the definition
+    };
+    struct enum_column {
+        std::size_t in_relation = 0;
+        std::size_t in_definition = 0;
+    };
+    // A relation whose rows fit the definition of `epoch`.
+    struct binding {
+        table_state* table = nullptr;
+        std::uint64_t epoch = 0;
+        std::vector<enum_column> enums;
+    };
+
+    // In exact_events.cpp, for each row.
+    void prepare_row(const binding& bound, const row_change& row, const change_place& place);
+    void check_labels(defined_column& column, std::string_view text, int array_levels);
+
+    // In exact_tables.cpp.
+    table_state& state_of(const relation& table);
+    std::optional<table_facts> read_live(oid id);
+    void refresh_types();
+    std::string format_type(oid type, std::int32_t modifier);
+    table_definition describe(const relation& table, const table_facts* catalogue,
+                              const table_layout* before);
+    void define_streamed(const relation& table, const change_place& place);
+    bool define_if_current(const table_facts& table, const change_place& place);
+    void repair(const relation& table, const table_definition& next, const change_place& place);
+    void adopt(const relation& table, table_definition next, const change_place& place);
+    void write_definition(const relation& table, const change_place& place, bool repeats);
+    void write_truncate(const relation& table, const change_place& place);
+    void add_label(defined_column& column, std::string_view label);
+    bool can_back_fill(const relation& table) const;
+    void owe(const relation& table, std::string_view reason);
+    void set_owed(const std::string& name, owed_repair owed);
+    void catch_up(const change_place& place);
+    void write_chunk(const backfill& reading, const change_place& place);
+
+    tools with_;
+    std::map<std::string, table_state> tables_;            // by "schema.table"
+    std::unordered_map<std::uint64_t, binding> bindings_;  // by relation::version
+    std::map<std::string, std::string> type_names_;        // by OID and modifier
+    std::optional<table_facts> live_;                      // of the last Relation message
+    bool has_added_label_ = false;
+    arena scratch_;
+
+    std::optional<lsn> surveyed_at_;
+    std::vector<relation> to_truncate_;
+    lsn truncate_at_;
+    std::set<std::string> awaited_;  // queued for a whole back-fill that has not begun
+    const table_state* passing_ = nullptr;
+    keyless_pass pass_;  // of passing_
+
+    std::set<std::string> changed_;
+    std::vector<std::string> position_texts_;
+    std::optional<database_error> failure_;
+};
+
+}  // namespace weir::connectors::postgres

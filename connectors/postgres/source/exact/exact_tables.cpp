@@ -1,0 +1,340 @@
+// The part of exact_events that runs when a table is described, surveyed or back-filled.
+#include <algorithm>
+#include <utility>
+
+#include "base/time/clock.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
+#include "connectors/postgres/source/exact/exact_events.hpp"
+#include "connectors/postgres/source/rules/hashing.hpp"
+#include "connectors/postgres/source/snapshot/chunk_reader.hpp"
+#include "connectors/postgres/source/table_reading.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// A back-fill repeats an older definition, because retention may have removed it from the topic.
+constexpr std::int64_t definition_fresh_us = 60'000'000;
+
+std::string layout_name(const relation& table) {
+    return table.schema + "." + table.table;
+}
+
+}  // namespace
+
+exact_events::exact_events(tools with, const table_layouts& stored) : with_(std::move(with)) {
+    for (const auto& [name, layout] : stored)
+        tables_[name].layout = layout;
+}
+
+exact_events::~exact_events() = default;
+
+exact_events::table_state& exact_events::state_of(const relation& table) {
+    return tables_[layout_name(table)];
+}
+
+void exact_events::give_positions(std::vector<weir_position>& into) {
+    position_texts_.clear();
+    for (const auto& name : changed_) {
+        position_texts_.push_back(layout_partition(name));
+        position_texts_.push_back(offset_of(tables_[name].layout));
+    }
+    changed_.clear();
+    for (std::size_t index = 0; index < position_texts_.size(); index += 2)
+        into.push_back({sdk::text(position_texts_[index]), sdk::text(position_texts_[index + 1])});
+}
+
+// ---- the catalog -------------------------------------------------------------------------------
+
+std::optional<table_facts> exact_events::read_live(oid id) {
+    if (failure_) return std::nullopt;
+    auto live = read_table(*with_.opened.catalogue, id);
+    if (!live) failure_ = live.error();
+    if (!live || !*live) return std::nullopt;
+    with_.columns.follow(**live);
+    add_generated(**live);
+    return std::move(*live);
+}
+
+void exact_events::refresh_types() {
+    auto types = read_types(*with_.opened.catalogue);
+    if (!types) {
+        failure_ = types.error();
+        return;
+    }
+    with_.types = std::move(*types);
+    with_.writer.types_changed();
+    type_names_.clear();
+}
+
+std::string exact_events::format_type(oid type, std::int32_t modifier) {
+    const sql_session::parameter_list values = {std::to_string(type), std::to_string(modifier)};
+    auto& name = type_names_[values[0] + " " + values[1]];
+    if (!name.empty()) return name;
+    // The session's search_path is empty, so the name is qualified.
+    const auto found = with_.opened.catalogue->query(
+        "SELECT format_type(oid, $2::int4) AS name FROM pg_type WHERE oid = $1::oid", values);
+    if (!found) failure_ = found.error();
+    name = found && !found->empty() ? found->front().text("name") : "text";
+    return name;
+}
+
+// ---- definitions -------------------------------------------------------------------------------
+
+table_definition exact_events::describe(const relation& table, const table_facts* catalogue,
+                                        const table_layout* before) {
+    auto out = make_definition(
+        {.table = with_.writer.schema_of(table),
+         .options = with_.settings.events,
+         .types = with_.types,
+         .format_type = [this](oid id, std::int32_t modifier) { return format_type(id, modifier); },
+         .catalogue = catalogue,
+         .before = before});
+    out.id = table.id;
+    return out;
+}
+
+void exact_events::begin_snapshot(const std::vector<oid>& tables, bool follows_events) {
+    const change_place place = {.at = with_.opened.at.at, .now_us = base::wall_us()};
+    const bool resumes = with_.opened.exporter != nullptr;
+    surveyed_at_.reset();
+    to_truncate_.clear();
+    awaited_.clear();
+    passing_ = nullptr;
+    refresh_types();
+    for (const auto& each : with_.opened.captured.tables) {
+        if (std::ranges::find(tables, each.of.id) == tables.end()) continue;
+        auto next = describe(each.of, &each, nullptr);
+        auto& state = state_of(each.of);
+        if (resumes && !next.key.empty()) {
+            repair(each.of, next, place);
+        } else if (follows_events || state.layout.id != 0) {
+            write_truncate(each.of, place);
+            set_owed(each.name(), owed_repair::none);
+            state.layout.checksum.clear();
+        }
+        adopt(each.of, std::move(next), place);
+    }
+}
+
+void exact_events::described(const relation& table, std::optional<table_facts> live) {
+    bindings_.erase(table.version);
+    live_ = std::move(live);
+}
+
+void exact_events::define_streamed(const relation& table, const change_place& place) {
+    if (!live_ || live_->of.id != table.id) live_ = read_live(table.id);
+    const auto& stored = state_of(table).layout;
+    const auto before = stored.id == table.id ? stored : table_layout();
+    const auto* live = live_ ? &*live_ : nullptr;
+    auto next = describe(table, live, &before);
+    // The default of a new column may be a new label.
+    if (live != nullptr && !live->label_writers.empty() && changes_layout(before, next)) {
+        refresh_types();
+        next = describe(table, live, &before);
+    }
+    if (live != nullptr && live->name() == layout_name(table)) {
+        repair(table, next, place);
+    } else if (stored.id != before.id) {
+        write_truncate(table, place);
+    }
+    live_.reset();
+    adopt(table, std::move(next), place);
+}
+
+// `table` was read before the stream's position. If it still holds now, it holds at that position.
+bool exact_events::define_if_current(const table_facts& table, const change_place& place) {
+    const auto& before = state_of(table.of).layout;
+    auto next = describe(table.of, &table, nullptr);
+    const bool may_be_under_root = table.is_leaf && with_.opened.captured.via_root;
+    if (may_be_under_root || (before.id != 0 && changes_layout(before, next))) {
+        const auto live = read_live(table.of.id);
+        if (!live || !is_still_current(table, *live)) return false;
+        next = describe(table.of, &*live, nullptr);
+    }
+    repair(table.of, next, place);
+    adopt(table.of, std::move(next), place);
+    return true;
+}
+
+void exact_events::repair(const relation& table, const table_definition& next,
+                          const change_place& place) {
+    const auto& before = state_of(table).layout;
+    const auto reason = reason_to_read(before, next);
+    if (reason.empty()) return;
+    const bool has_other_key = before.key != next.key && can_back_fill(table);
+    if (before.id != 0 && (before.id != next.id || has_other_key)) write_truncate(table, place);
+    owe(table, reason);
+}
+
+void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
+    auto& state = state_of(table);
+    if (changes_layout(state.layout, next)) {
+        ++state.epoch;
+        if (&state == passing_) pass_.abandon();
+    }
+    adopt_layout(state.layout, next);
+    auto& bound = bindings_[table.version] = {.table = &state, .epoch = state.epoch, .enums = {}};
+    for (std::size_t index = 0; index < next.columns.size(); ++index) {
+        if (next.columns[index].enum_id == 0) continue;
+        const auto at = std::ranges::find(table.columns, next.columns[index].name, &column::name);
+        bound.enums.push_back({static_cast<std::size_t>(at - table.columns.begin()), index});
+    }
+    state.definition = std::move(next);
+    write_definition(table, place, false);
+}
+
+void exact_events::write_definition(const relation& table, const change_place& place,
+                                    bool repeats) {
+    auto& state = state_of(table);
+    const auto& options = with_.settings.events;
+    const auto json = definition_json(state.definition, options.field_names);
+    const auto checksum = short_digest(topic_of(table, options) + json);
+    if (std::exchange(state.layout.checksum, checksum) == checksum && !repeats) return;
+    const auto name = layout_name(table);
+    const auto id = name + "@" + to_text(place.at) + "#" + std::to_string(++state.layout.count);
+    with_.writer.definition(table, {.id = id, .json = json}, place);
+    state.written_us = place.now_us;
+    changed_.insert(name);
+}
+
+void exact_events::write_truncate(const relation& table, const change_place& place) {
+    row_change truncate;
+    truncate.op = operation::truncate;
+    truncate.of = &table;
+    (void)with_.writer.row(truncate, nullptr, place);
+}
+
+// A label that was renamed since the row was written stays listed, so that the row can be stored.
+void exact_events::add_label(defined_column& column, std::string_view label) {
+    refresh_types();
+    auto used = std::exchange(column.labels, {});
+    used.emplace_back(label);
+    if (const auto found = with_.types.find(column.enum_id); found != with_.types.end())
+        column.labels = found->second.labels;
+    for (const auto& each : used) {
+        if (std::ranges::count(column.labels, each) == 0) column.labels.push_back(each);
+    }
+    has_added_label_ = true;
+}
+
+void exact_events::surveyed() {
+    surveyed_at_ = with_.opened.captured.server.now;
+}
+
+void exact_events::catch_up(const change_place& place) {
+    if (place.at >= truncate_at_) {
+        for (const auto& each : to_truncate_) {
+            write_truncate(each, place);
+            set_owed(layout_name(each), owed_repair::none);
+        }
+        to_truncate_.clear();
+    }
+    if (!surveyed_at_ || place.at < *surveyed_at_) return;
+    surveyed_at_.reset();
+    refresh_types();
+    const auto& captured = with_.opened.captured;
+    // A table that was altered again is left to the next survey.
+    for (const auto* each : captured_tables(captured.tables, captured.via_root))
+        (void)define_if_current(*each, place);
+}
+
+// ---- back-fills --------------------------------------------------------------------------------
+
+bool exact_events::can_back_fill(const relation& table) const {
+    return repairs_table(with_.settings, with_.opened, table);
+}
+
+void exact_events::set_owed(const std::string& name, owed_repair owed) {
+    if (std::exchange(tables_[name].layout.owed, owed) != owed) changed_.insert(name);
+}
+
+void exact_events::owe(const relation& table, std::string_view reason) {
+    const auto name = layout_name(table);
+    if (failure_ || awaited_.contains(name) || tables_[name].layout.owed != owed_repair::none)
+        return;
+    const auto text = "table " + name + " " + std::string(reason);
+    if (!can_back_fill(table))
+        return with_.host.warn(text +
+                               ": a copy may differ from the table. Reading its rows again needs "
+                               "a primary of Postgres 14 or newer, snapshots and snapshot.repair");
+    with_.host.info(text + ": Weir reads its rows again");
+    set_owed(name, owed_repair::back_fill);
+    with_.on_owed(table);
+}
+
+std::set<std::string> exact_events::owed() const {
+    std::set<std::string> out;
+    for (const auto& [name, state] : tables_) {
+        if (state.layout.owed != owed_repair::none) out.insert(name);
+    }
+    return out;
+}
+
+// The truncate waits for the survey's position, since older changes may bring stale rows back.
+void exact_events::queued(const owed_tables& plan) {
+    const auto& captured = with_.opened.captured;
+    auto settled = owed();
+    awaited_ = plan.whole;
+    to_truncate_.clear();
+    truncate_at_ = captured.server.now;
+    for (const auto& each : captured.tables) {
+        const auto name = each.name();
+        if (!plan.whole.contains(name)) continue;
+        const auto& layout = tables_[name].layout;
+        // The definition of a recreated table has its own truncate event.
+        const bool is_stale = plan.stale.contains(name) && layout.id == each.of.id;
+        if (!is_stale && layout.owed != owed_repair::truncate_and_back_fill) continue;
+        set_owed(name, owed_repair::truncate_and_back_fill);
+        settled.erase(name);
+        to_truncate_.push_back(each.of);
+    }
+    for (const auto& name : settled)
+        set_owed(name, owed_repair::none);
+}
+
+void exact_events::watermark(const backfill& reading, const change_place& place) {
+    if (const auto* begun = reading.begun()) {
+        const auto name = begun->schema + "." + begun->table;
+        auto& state = tables_[name];
+        awaited_.erase(name);
+        if (place.now_us - state.written_us > definition_fresh_us) state.written_us = 0;
+        passing_ = state.layout.key.empty() ? &state : nullptr;
+        pass_ = keyless_pass();
+    }
+    const auto* chunk = reading.chunk();
+    if (chunk == nullptr) return;
+    if (chunk->of) write_chunk(reading, place);
+    if (chunk->is_of_one_snapshot && !chunk->ends_table) return;
+    passing_ = nullptr;
+    pass_.abandon();
+}
+
+void exact_events::write_chunk(const backfill& reading, const change_place& place) {
+    constexpr std::string_view altered = "was altered during its back-fill";
+    const auto& chunk = *reading.chunk();
+    const auto& table = chunk.of->of;
+    const auto& state = state_of(table);
+    const auto before = state.layout;
+    const auto is_unknown = [&](const column& each) { return !with_.types.contains(each.type); };
+    if (std::ranges::any_of(table.columns, is_unknown)) refresh_types();
+    if (!define_if_current(*chunk.of, place)) return owe(table, altered);
+    // The table may have been rewritten, and no survey may notice that before the last chunk.
+    if (before.id != 0 && changes_layout(before, state.definition)) with_.on_owed(table);
+    if (chunk.is_of_one_snapshot) {
+        if (passing_ != &state || pass_.is_abandoned())
+            return owe(table, "has no key and changed too much during its back-fill");
+        if (chunk.begins_table) {
+            write_truncate(table, place);
+            pass_.begin_rows(chunk.seen);
+        }
+    }
+    for (const auto& row : reading.rows()) {
+        before_read(row, place);
+        (void)with_.writer.row(row, nullptr, place);
+    }
+    if (!chunk.is_of_one_snapshot || !chunk.ends_table) return;
+    for (const auto& each : pass_.held())
+        (void)with_.writer.row(each.change, &each.in, place);
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,88 @@
+#include "connectors/postgres/source/snapshot/request.hpp"
+
+#include <algorithm>
+
+#include "base/json/value.hpp"
+#include "base/text/nearest_name.hpp"
+#include "connectors/postgres/source/rules/name_pattern.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+bool is_requested_by(const std::string& pattern, const table_facts& table) {
+    const auto matches = [&](const auto& each) {
+        const std::string_view parts[] = {each.schema, each.table};
+        return pattern == each.schema + "." + each.table || glob_matches(pattern, parts);
+    };
+    return matches(table.of) || (table.is_leaf && std::ranges::any_of(table.ancestors, matches));
+}
+
+std::string why_not_captured(const std::string& pattern,
+                             const std::vector<const table_facts*>& captured) {
+    std::vector<std::string_view> names(captured.size());
+    for (std::size_t index = 0; index < names.size(); ++index)
+        names[index] = captured[index]->of.table;
+    const auto nearest = base::nearest_of(names, pattern.substr(pattern.find('.') + 1));
+    auto out = "table " + pattern + " does not exist, or this source does not capture it";
+    for (const auto* each : captured) {
+        if (each->of.table == nearest) return out + "; did you mean " + each->name() + "?";
+    }
+    return out;
+}
+
+}  // namespace
+
+std::expected<snapshot_request, std::string> parse_snapshot_request(std::string_view json) {
+    constexpr std::size_t patterns_max = 1000;
+    const auto body = base::json::value::parse(json).value_or(base::json::value());
+    snapshot_request out = {.condition = std::string(body["where"].string())};
+    for (const auto& each : body.members()) {
+        if (each.name != "tables" && each.name != "where")
+            return std::unexpected("unknown member \"" + each.name + "\"; use tables and where");
+    }
+    for (const auto& each : body["tables"].items())
+        out.tables.emplace_back(each.string());
+    if (out.tables.empty() || out.tables.size() > patterns_max ||
+        std::ranges::count(out.tables, "") > 0)
+        return std::unexpected(R"(the request must name 1 to 1000 tables: {"tables": ["orders"]})");
+    if (!body["where"].is_null() && out.condition.empty())
+        return std::unexpected("the condition must be a string that is not empty");
+    return out;
+}
+
+std::expected<std::vector<const table_facts*>, std::string> requested_tables(
+    const snapshot_request& request, const std::vector<table_facts>& all, bool via_root) {
+    const auto captured = captured_tables(all, via_root);
+    std::vector<const table_facts*> out;
+    for (const auto& pattern : request.tables) {
+        bool has_match = false;
+        for (const auto* each : captured) {
+            if (!is_requested_by(pattern, *each)) continue;
+            has_match = true;
+            if (std::ranges::count(out, each) == 0) out.push_back(each);
+        }
+        if (!has_match) return std::unexpected(why_not_captured(pattern, captured));
+    }
+    return out;
+}
+
+std::string progress_json(const std::vector<backfill_entry>& tables,
+                          const std::vector<table_facts>& all) {
+    auto list = base::json::value::array();
+    for (const auto& each : tables) {
+        auto item = base::json::value::object({{"table", each.schema + "." + each.name}});
+        if (!each.condition.empty()) item.set("where", each.condition);
+        item.set("state", each.state);
+        item.set("rows", each.rows);
+        const auto facts = std::ranges::find_if(all, [&](const table_facts& table) {
+            return table.of.table == each.name && table.of.schema == each.schema;
+        });
+        if (facts != all.end() && facts->rows > 0 && each.condition.empty())
+            item.set("rows_estimate", static_cast<std::int64_t>(facts->rows));
+        if (!each.error.empty()) item.set("error", each.error);
+        list.push_back(std::move(item));
+    }
+    return base::json::value::object({{"tables", std::move(list)}}).dump();
+}
+
+}  // namespace weir::connectors::postgres

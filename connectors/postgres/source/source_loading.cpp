@@ -1,0 +1,75 @@
+// Reports which topics are loading, and which topics the source's tables have.
+#include <utility>
+
+#include "connectors/postgres/source/events/record_names.hpp"
+#include "connectors/postgres/source/source.hpp"
+#include "connectors/postgres/source/table_reading.hpp"
+
+namespace weir::connectors::postgres {
+
+void postgres_source::create_events() {
+    if (settings_.events.format == event_format::exact) {
+        exact_ = std::make_unique<exact_events>(
+            exact_events::tools{host_, settings_, opened_, *writer_, types_, columns_,
+                                [this](const relation& table) { suspect(table); }},
+            std::exchange(stored_.layouts, {}));
+    }
+    const auto on_described = [this](const table_facts& live) {
+        if (!stored_.tables) return;
+        if (const auto* table = table_to_survey(settings_, opened_, *stored_.tables, live))
+            suspect(*table);
+    };
+    events_ = std::make_unique<stream_events>(stream_events::tools{host_, &settings_, writer_.get(),
+                                                                   &types_, &metrics_, &columns_,
+                                                                   exact_.get(), on_described});
+    events_->start(opened_.at);
+}
+
+// The table counts as loading until a survey has decided whether it needs a back-fill.
+void postgres_source::suspect(const relation& table) {
+    suspects_.insert(topic_of(table, settings_.events));
+    needs_survey_ = true;
+    loading_is_stale_ = true;
+}
+
+// Returns whether the list has changed. While the source is closed, the last list holds.
+bool postgres_source::update_loading() {
+    if (phase_ == phase::closed) return false;
+    const auto queue = events_ ? std::string_view(events_->reached().backfill) : "";
+    if (!std::exchange(loading_is_stale_, false) && queue == loading_queue_) return false;
+    loading_queue_ = queue;
+    // The writer's options are complete only once the slot exists.
+    auto names = settings_.events;
+    names.database = opened_.server.database;
+    names.form = settings_.form.value_or(static_cast<record_form>(opened_.at.records));
+    const auto& captured = opened_.captured;
+    const bool loads_all = opened_.claim || !opened_.exported.empty();
+    auto loading = suspects_;
+    auto tables = waiting_;
+    const auto left = backfill_state::from_text(queue).value_or(backfill_state());
+    for (const auto& each : left.tables)
+        tables.insert(each.schema + "." + each.name);
+    if (captured.via_root) {
+        for (const auto& [partition, root] : roots_of(captured.tables)) {
+            if (tables.contains(partition)) tables.insert(root.schema + "." + root.table);
+        }
+    }
+    for (const auto* each : captured_tables(captured.tables, captured.via_root)) {
+        const auto topic = topic_of(each->of, names);
+        if (loads_all || tables.contains(each->name())) loading.insert(topic);
+        if (known_topics_.insert(topic).second) due_topics_.push_back(topic);
+    }
+    std::vector<std::string> list(loading.begin(), loading.end());
+    return std::exchange(loading_, list) != list;
+}
+
+void postgres_source::give_loading(sdk::source_batch& into) {
+    update_loading();
+    if (!loading_) return;
+    into.set_loading(*loading_);
+    if (into.open) return;
+    given_topics_ = std::exchange(due_topics_, {});
+    into.create_topics(given_topics_);
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,137 @@
+#!/usr/bin/python3
+"""Goal: the source writes the definitions, truncate events and loading topics that keep a copy
+equal, and SQL reads the exact format. Method: real servers; the topics, the cuts and the copy."""
+import contextlib
+import itertools
+import json
+import threading
+
+from pipeline_process import weir
+from sync_pair import EVOLVING, LARGE, full_scenario, main, scenario
+
+
+def events(sync, table, operations):
+    found = [json.loads(each.value())
+             for each in sync.records(f"shop.public.{table}", len(operations))]
+    assert "".join(each["op"] for each in found) == operations, [each["op"] for each in found]
+    return found
+
+
+def command(*words):
+    done = weir(*words)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+@contextlib.contextmanager
+def writing(sync, statements):
+    """Repeats the statements, with a growing number for {n}."""
+    stop = threading.Event()
+
+    def work():
+        with contextlib.closing(sync.source.connect()) as session:
+            for number in itertools.takewhile(lambda _: not stop.wait(0.002), itertools.count(1)):
+                session.cursor().execute(statements.format(n=number))
+    thread = threading.Thread(target=work)
+    thread.start()
+    try:
+        yield
+        assert thread.is_alive()
+    finally:
+        stop.set()
+        thread.join()
+
+
+@scenario
+def definitions_precede_rows(sync):
+    sync.source("""create type mood as enum ('a'); create domain moods as mood[];
+        create table empty (id int primary key);
+        create table t (id int primary key, m moods, n numeric, price money, days date[],
+                        grid int[], ratio float8, at timestamptz, span interval, raw bytea);
+        insert into t values (1, '{a}', 1.500, -1234.5, '{2024-02-28,null}', '{{1},{2}}', 0.5,
+                              '2024-01-31 12:00+00', '1 mon', 'abc')""")
+    status, text = sync.check(sync.components(source={"converter": "json_schema"}))
+    assert status != 0 and 'needs converter = "auto"' in text, text
+    sync.start(EVOLVING)
+    events(sync, "empty", "s")
+    assert events(sync, "t", "sr")[0]["definition"]["columns"][1] == {
+        "name": "m", "attnum": 2, "type": "public.moods", "base": "public.mood[]",
+        "enum": "public.mood", "labels": ["a"]}
+    selected = """select concat_ws('|', m[1], n * 2, price::numeric, days[1] + 1, grid, ratio * 3,
+                                   at + span, length(raw)) as v from """
+    shown = command("sql", selected + '"shop.public.t"', "--broker", sync.weir.address, "--json")
+    assert json.loads(shown) == {"v": sync.source.value(selected + "t")}, shown
+    sync.source("alter type mood add value 'b'")
+    sync.source("insert into t values (2, '{b}')")
+    assert events(sync, "t", "srsc")[2]["definition"]["columns"][1]["labels"] == ["a", "b"]
+    sync.source("alter table t add tags text[] default '{x}'; insert into t values (3)")
+    assert events(sync, "t", "srscsc")[4]["definition"]["columns"][-1]["missing"] == "{x}"
+    sync.source("alter table t alter n type int using id; insert into t values (4)")
+    events(sync, "t", "srscscscrrrr")
+    sync.equal("t")
+    sync.streaming()
+    cuts = [json.loads(each.value()) for each in sync.records("weir-cuts", 6)]
+    assert (cuts[0]["loading"], cuts[0]["ends"]) == (["shop.public.empty", "shop.public.t"], {})
+    retyped = sync.records("shop.public.t", 7)[6].offset()
+    cut = next(each for each in cuts if each["ends"].get("shop.public.t", {"0": 0})["0"] > retyped)
+    assert cut["loading"] == ["shop.public.t"], cuts
+
+
+@scenario
+def busy_tables_are_back_filled(sync):
+    sync.source(LARGE + """create table bag (n int); alter table bag replica identity full;
+        insert into bag select g % 500 from generate_series(1, 4000) g; analyze bag;
+        create table moving (id int primary key, n int, body text);
+        insert into moving select g, g, large(g) from generate_series(1, 200) g;
+        create table first (id int primary key)""")
+    sync.start(source={"tables": ["public.first"]}).streaming()
+    with writing(sync, """insert into bag values ({n} % 7); delete from bag where n = {n} * 3 % 500;
+            update bag set n = n + 1 where n = {n} * 11 % 500;
+            update moving set id = -id where n % 37 = {n} % 37"""):
+        sync.reload(sync.components(source={"snapshot.chunk_rows": 50}))
+        sync.expect("select count(*) from moving", 200)
+        sync.streaming()
+    sync.equal("bag", "moving")
+
+
+@full_scenario
+def changes_that_no_row_follows(sync):
+    sync.source("""create table t (id int primary key, a int); insert into t values (1, 1), (2, 2);
+        create table p (id int primary key) partition by list (id);
+        create table p1 partition of p for values in (1);
+        create table p2 partition of p for values in (2);
+        create table p3 partition of p default; insert into p values (1), (2), (3)""")
+    sync.start(EVOLVING, {"publish.via.partition.root": True}).streaming()
+    sync.apply("t p", "alter table t rename a to b; alter table t add c int default 5")
+    events(sync, "t", "srrs")
+    sync.apply("t p", "alter table t alter id type bigint using id + 10; drop table p1",
+               "alter table t rename id to k; truncate p2",
+               "alter table p add d int default 4; alter table t drop c, add c int default 6",
+               "alter table t replica identity full, drop constraint t_pkey; insert into t table t")
+    sync.streaming()
+    sync.identical("t", "p")
+
+
+@full_scenario
+def resumed_snapshot(sync):
+    """The filter makes the snapshot last long enough to commit a part of `bag`."""
+    sync.source("""create table a (id int primary key, n int); insert into a values (1, 1);
+        create table bag (n int); alter table bag replica identity full;
+        insert into bag select generate_series(1, 9000); analyze bag;
+        create table later (n int); alter table later replica identity full""")
+    options = {"snapshot.chunk_rows": 200, "snapshot.threads": 1}
+    slow = {"snapshot.filter": {"public.bag": "pg_sleep(0.002) is not null"}}
+    with writing(sync, """insert into later values ({n}); insert into bag values (-{n});
+                          delete from bag where n = {n} * 7"""):
+        sync.start(EVOLVING, options | slow)
+        sync.expect("select count(*) > 0 from bag", True)
+        sync.weir.kill()
+        sync.expect("select state from weir.sinks", "loading")
+        sync.source("alter table a alter n type bigint using n + 1")
+        sync.start(EVOLVING, options).streaming()
+        assert sync.target("select n from a") == [(2,)]
+    sync.equal("a", "bag", "later")
+
+
+if __name__ == "__main__":
+    main()
