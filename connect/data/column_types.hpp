@@ -24,6 +24,7 @@ inline constexpr std::string_view definition_key_prefix = R"({"__weir.definition
 inline constexpr std::string_view hint_prefix = "__weir.";
 inline constexpr std::string_view encoding_hint = "__weir.encoding";  // a letter; a scale
 inline constexpr std::string_view caveat_hint = "__weir.caveat";      // a letter
+inline constexpr std::string_view array_hint = "__weir.array";        // the string is an array
 inline constexpr std::string_view omitted_hint = "__weir.omitted";    // of a row; one per column
 inline constexpr std::string_view placeholder_hint = "__weir.placeholder";  // of a row
 inline constexpr std::string_view exact_hint = "__weir.exact";              // of a row
@@ -66,6 +67,10 @@ enum class encoding : char {
     decimal_number = 'M',
     json = 'J'
 };
+
+constexpr bool has_scale(encoding of) {
+    return of == encoding::decimal || of == encoding::decimal_double;
+}
 
 // How a column differs from the column in the database. The values are the letters of the header.
 enum class caveat : char {
@@ -112,10 +117,15 @@ struct row_types {
     std::string placeholder = {};           // for such a value; empty: Debezium's
     record_role role = record_role::captured;
     bool is_exact = false;  // values other than booleans and integers are Postgres's text
+
+    bool operator==(const row_types&) const = default;
 };
 
 // The fields of a struct; for a Debezium event, those of its row.
 row_types types_of(const schema& of);
+// The reverse of types_of(), without the role. Only the hints of the fields describe the values.
+class schema_store;
+const schema* schema_of(const row_types& types, schema_store& store);
 // Whether the schema is that of a Debezium event or row.
 bool is_captured_table(const schema& of);
 

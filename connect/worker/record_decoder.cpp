@@ -2,6 +2,7 @@
 
 #include "base/text/utf8.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/data/row_form.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -10,22 +11,48 @@ weir_value bytes_value(const std::optional<base::bytes_view>& from) {
     return from ? data::make_text(WEIR_BYTES, base::as_text(*from)) : data::make_null();
 }
 
-bool is_utf8(std::string_view text) {
-    while (!text.empty()) {
-        const auto front = base::front_sequence(text);
-        if (!front.valid) return false;
-        text.remove_prefix(front.size);
-    }
-    return true;
+std::optional<std::string_view> text_or_none(const weir_value& bytes) {
+    return data::is_null(bytes) ? std::nullopt : std::optional(data::text(bytes));
+}
+
+// Rows are made from bytes, so that numbers keep their digits.
+bool needs_bytes(std::uint32_t form) {
+    return form == WEIR_FORM_BYTES || form == WEIR_FORM_ROWS;
+}
+
+data::stream_input input_of(const pipeline::converter_config& converter) {
+    const bool is_text = converter.name == "string" || converter.name == "bytes";
+    return is_text ? data::stream_input::text : data::stream_input::automatic;
 }
 
 }  // namespace
+
+record_decoder::record_decoder(const task_setup& setup, record_tools tools)
+    : component_(*setup.component),
+      tools_(std::move(tools)),
+      key_rows_(input_of(component_.key_converter)),
+      value_rows_(input_of(component_.value_converter)) {}
+
+void record_decoder::set_rows(const kafka::message& from, bool is_transformed, weir_record& into) {
+    if (key_form_ == WEIR_FORM_ROWS) {
+        auto key = text_or_none(into.key);
+        if (key && key->starts_with(R"({"__weir.record")"))
+            key.reset();  // exists only for compaction
+        into.key = key_rows_.convert({.value = key}, memory_);
+    }
+    if (value_form_ != WEIR_FORM_ROWS) return;
+    const data::topic_record stored{.key = text_or_none(bytes_value(from.key)),
+                                    .value = text_or_none(bytes_value(from.value)),
+                                    .headers = types_headers_};
+    into.value = is_transformed ? value_rows_.convert(stored, text_or_none(into.value), memory_)
+                                : value_rows_.convert(stored, memory_);
+}
 
 record_decoder::value_result record_decoder::formed(const weir_value& from,
                                                     converters::converter& with,
                                                     std::uint32_t form) {
     if (form == WEIR_FORM_JSON) return converters::to_json(from, memory_);
-    if (form != WEIR_FORM_BYTES) return from;
+    if (!needs_bytes(form)) return from;
     const auto bytes = with.to_bytes(from, memory_);
     if (!bytes) return std::unexpected(bytes.error());
     return bytes_value(*bytes);
@@ -34,7 +61,7 @@ record_decoder::value_result record_decoder::formed(const weir_value& from,
 record_decoder::value_result record_decoder::value_of(const std::optional<base::bytes_view>& from,
                                                       converters::converter& with,
                                                       std::uint32_t form) {
-    if (form == WEIR_FORM_BYTES) return bytes_value(from);
+    if (needs_bytes(form)) return bytes_value(from);
     auto value = with.to_value(from, memory_, schemas_);
     if (!value || form != WEIR_FORM_JSON) return value;
     return converters::to_json(*value, memory_);
@@ -42,14 +69,19 @@ record_decoder::value_result record_decoder::value_of(const std::optional<base::
 
 void record_decoder::set_headers(const kafka::message& from, weir_record& into) {
     auto headers = from.headers();
-    std::erase_if(headers, [](const auto& each) { return each.key == data::types_header; });
+    types_headers_.clear();
+    std::erase_if(headers, [&](const auto& each) {
+        if (each.key != data::types_header) return each.key == data::order_header;
+        types_headers_.push_back({each.key, text_or_none(bytes_value(each.value))});
+        return true;
+    });
     if (headers.empty()) return;
     const auto made = memory_.take_array<weir_header>(headers.size());
     for (std::size_t index = 0; index < headers.size(); ++index) {
         const auto& each = headers[index];
         auto value = bytes_value(each.value);
         const bool as_text = value_form_ != WEIR_FORM_BYTES && each.value;
-        if (as_text && is_utf8(data::text(value))) value.kind = WEIR_STRING;
+        if (as_text && base::is_utf8(data::text(value))) value.kind = WEIR_STRING;
         made[index] = {.key = data::text_of(each.key), .value = value};
     }
     into.headers = made.data();
@@ -76,6 +108,7 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::trans
         return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     record.key = *key;
     record.value = *value;
+    set_rows(from, true, record);
     return record;
 }
 
@@ -88,7 +121,17 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::decod
     record.offset = from.offset;
     record.timestamp_ms = from.timestamp_ms;
     set_headers(from, record);
-    if (tools_.transform) return transformed(from, record);
+    const bool is_definition =
+        from.key && base::as_text(*from.key).starts_with(data::definition_key_prefix);
+    if (is_definition && value_form_ != WEIR_FORM_ROWS) return std::nullopt;
+    if (tools_.transform) {
+        auto result = transformed(from, record);
+        // Transforms that take events apart leave no use for a definition.
+        const bool is_event =
+            is_definition && result && *result && data::row_form((*result)->value).is_event();
+        if (is_definition && !is_event) return std::nullopt;
+        return result;
+    }
     const auto key = value_of(from.key, *tools_.key, key_form_);
     if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
     const auto value = value_of(from.value, *tools_.value, value_form_);
@@ -96,6 +139,12 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::decod
         return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     record.key = *key;
     record.value = *value;
+    set_rows(from, false, record);
+    // `auto` would read invalid JSON as text; a named converter must reject it.
+    if (value_form_ == WEIR_FORM_ROWS && data::row_form(record.value).is_text()) {
+        if (auto read = tools_.value->to_value(from.value, memory_, schemas_); !read)
+            return failed_at(stage::value_converter, component_.value_converter.name, read.error());
+    }
     return record;
 }
 

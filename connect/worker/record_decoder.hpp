@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "connect/converters/row_converter.hpp"
 #include "connect/data/schema.hpp"
 #include "connect/kafka/consumer.hpp"
 #include "connect/worker/record_encoder.hpp"
@@ -16,15 +17,14 @@ namespace weir::connect::worker {
 
 class record_decoder {
   public:
-    record_decoder(const task_setup& setup, record_tools tools)
-        : component_(*setup.component), tools_(std::move(tools)) {}
+    record_decoder(const task_setup& setup, record_tools tools);
 
     void set_forms(const weir_sink_wish& wish) {
         key_form_ = wish.key_form;
         value_form_ = wish.value_form;
     }
 
-    // Nothing when the transforms drop the record.
+    // Nothing when the transforms drop the record, or it is a definition that the sink cannot use.
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
     void clear();
 
@@ -33,6 +33,7 @@ class record_decoder {
     value_result value_of(const std::optional<base::bytes_view>& from, converters::converter& with,
                           std::uint32_t form);
     value_result formed(const weir_value& from, converters::converter& with, std::uint32_t form);
+    void set_rows(const kafka::message& from, bool is_transformed, weir_record& into);
     void set_headers(const kafka::message& from, weir_record& into);
     std::expected<std::optional<weir_record>, errors::failure> transformed(
         const kafka::message& from, weir_record record);
@@ -41,6 +42,9 @@ class record_decoder {
     record_tools tools_;
     std::uint32_t key_form_ = WEIR_FORM_TYPED;
     std::uint32_t value_form_ = WEIR_FORM_TYPED;
+    converters::row_converter key_rows_;
+    converters::row_converter value_rows_;
+    std::vector<data::record_header> types_headers_;  // of the current record
     data::arena memory_;
     data::schema_store schemas_;
 };

@@ -23,7 +23,7 @@ datum headers_object(std::span<const data::record_header> headers, replaced_byte
     const auto pairs = memory.take_array<json>(headers.size() * 2);
     std::size_t size = 0;
     for (const auto& [key, value] : headers) {
-        if (key == data::types_header) continue;
+        if (key == data::types_header || key == data::order_header) continue;
         pairs[size++] = string_of(key);
         pairs[size++] = value ? string_of(*value) : data::make_null();
     }
@@ -132,7 +132,7 @@ datum record_row::whole_row(column& of, const decoded_record& from, const json& 
 void record_row::prepare(const schema_pointer& schema) {
     prepared_for_ = schema;
     if (shape_.schema && schema != shape_.schema) warn_of_hidden_columns(*schema);
-    placeholder_ = toast_placeholder(schema ? schema->placeholder : "");
+    placeholder_ = connect::data::toast_placeholder(schema ? schema->placeholder : "");
     for (auto& each : columns_) {
         const auto* typed = column_in(schema, each.name);
         const auto* bound = column_in(shape_.schema, each.name);

@@ -9,13 +9,13 @@
 #include <string_view>
 #include <vector>
 
+#include "connect/data/toast_placeholder.hpp"
 #include "transforms/sql/column_decoder.hpp"
 #include "transforms/sql/decoded_record.hpp"
 #include "transforms/sql/expression.hpp"
 #include "transforms/sql/member_sample.hpp"
 #include "transforms/sql/replaced_bytes.hpp"
 #include "transforms/sql/scope.hpp"
-#include "transforms/sql/toast_placeholder.hpp"
 
 namespace weir::transforms::sql {
 
@@ -128,7 +128,7 @@ class record_row final : public scope {
     std::vector<problem> warnings_;
     // For the schema of the last record.
     std::optional<schema_pointer> prepared_for_;
-    toast_placeholder placeholder_;
+    connect::data::toast_placeholder placeholder_;
     bool needs_members_ = false;
     bool reads_only_message_ = false;
     bool waits_for_old_row_ = false;

@@ -1,4 +1,4 @@
-#include "transforms/sql/decoded_record.hpp"
+#include "connect/converters/decoded_record.hpp"
 
 #include <algorithm>
 
@@ -6,29 +6,28 @@
 #include "base/text/utf8.hpp"
 #include "connect/converters/json_values.hpp"
 
-namespace weir::transforms::sql {
+namespace weir::connect::converters {
 namespace {
 
-namespace data = connect::data;
-using connect::converters::json_numbers;
 using data::record_role;
 using data::stream_input;
 
 constexpr std::size_t schemas_max = 1024;
 
-const json* member_of_kind(const json& object, std::string_view name, weir_kind kind) {
-    const auto* found = json_member(object, name);
+const data::value* member_of_kind(const data::value& object, std::string_view name,
+                                  weir_kind kind) {
+    const auto* found = data::find_field(object, name);
     return found != nullptr && found->kind == kind ? found : nullptr;
 }
 
-bool has_envelope(const json& value) {
-    if (value.kind != WEIR_MAP || value.count != 2 || json_member(value, "payload") == nullptr)
+bool has_envelope(const data::value& value) {
+    if (value.kind != WEIR_MAP || value.count != 2 || data::find_field(value, "payload") == nullptr)
         return false;
-    const auto* schema = json_member(value, "schema");
+    const auto* schema = data::find_field(value, "schema");
     return schema != nullptr && (schema->kind == WEIR_MAP || schema->kind == WEIR_NULL);
 }
 
-bool has_columns(const json& row, const data::typed_columns& columns) {
+bool has_columns(const data::value& row, const data::typed_columns& columns) {
     if (row.count != columns.size()) return false;
     for (std::size_t index = 0; index < columns.size(); ++index) {
         if (data::text(row.of.items[index * 2]) != columns[index].name) return false;
@@ -37,9 +36,11 @@ bool has_columns(const json& row, const data::typed_columns& columns) {
 }
 
 // Empty unless the member is one of Debezium's letters.
-std::string_view operation_in(const json& object, std::string_view name) {
+std::string_view operation_in(const data::value& object, std::string_view name) {
     const auto* op = member_of_kind(object, name, WEIR_STRING);
     if (op == nullptr || op->count != 1) return {};
+    if (data::text(*op) == "s" && member_of_kind(object, "definition", WEIR_MAP) != nullptr)
+        return "s";
     return std::string_view("crudtm").contains(data::text(*op)) ? data::text(*op) : "";
 }
 
@@ -50,7 +51,7 @@ bool is_event_member(std::string_view name) {
 }
 
 // A writer puts the newest version last.
-std::string_view types_header_of(const topic_record& record) {
+std::string_view types_header_of(const data::topic_record& record) {
     std::string_view out;
     for (const auto& [name, value] : record.headers) {
         if (name == data::types_header && value && data::role_in(*value)) out = *value;
@@ -61,7 +62,7 @@ std::string_view types_header_of(const topic_record& record) {
 }  // namespace
 
 // What is not a JSON object comes back as a string.
-json value_decoder::parse(std::string_view text, data::arena& memory) {
+data::value value_decoder::parse(std::string_view text, data::arena& memory) {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     const auto begin = text.starts_with('{') ? 0 : text.find_first_not_of(base::c_whitespace);
     out_.is_blank = begin == text.npos;
@@ -79,14 +80,14 @@ json value_decoder::parse(std::string_view text, data::arena& memory) {
         return data::make_string(text);
     }
     if (!unwraps || !has_envelope(*value)) return *value;
-    if (json_member(*value, "schema")->kind == WEIR_MAP) {
+    if (data::find_field(*value, "schema")->kind == WEIR_MAP) {
         const auto envelope = reader_.read_envelope(text, memory);
         if (!envelope || !use_schema(envelope->schema, memory)) return *value;
     }
-    return *json_member(*value, "payload");
+    return *data::find_field(*value, "payload");
 }
 
-const decoded_record& value_decoder::decode(const topic_record& record, data::arena& memory) {
+const decoded_record& value_decoder::decode(const data::topic_record& record, data::arena& memory) {
     out_ = {.record = &record};
     const auto header = types_header_of(record);
     const auto value = record.value ? parse(*record.value, memory) : data::make_null();
@@ -109,7 +110,7 @@ const decoded_record& value_decoder::decode(const topic_record& record, data::ar
     return out_;
 }
 
-void value_decoder::take_line(json value, data::arena& memory) {
+void value_decoder::take_line(data::value value, data::arena& memory) {
     if (input_ == stream_input::json) {
         out_.wrong_input = out_.not_json.empty()
                                ? "the value is not a JSON object, which input = \"json\" requires"
@@ -117,17 +118,18 @@ void value_decoder::take_line(json value, data::arena& memory) {
     }
     if (out_.not_json.empty())
         out_.not_json = "the value is not a JSON object; a line of text is the column \"message\"";
-    if (value.kind == WEIR_STRING && !connect::converters::is_utf8(data::text(value))) {
+    if (value.kind == WEIR_STRING && !is_utf8(data::text(value))) {
         out_.invalid_line = data::text(value);
         value = data::make_string(memory.copy(base::to_valid_utf8(out_.invalid_line)));
     }
-    const auto member = memory.take_array<json>(2);
+    const auto member = memory.take_array<data::value>(2);
     member[0] = data::make_string("message");
     member[1] = value;
     out_.row = kept_json(data::make_map(member), memory);
 }
 
-void value_decoder::take_object(const json& value, std::string_view header, data::arena& memory) {
+void value_decoder::take_object(const data::value& value, std::string_view header,
+                                data::arena& memory) {
     out_.row = kept_json(value, memory);
     // The rows of a transform are no events, whatever their columns are called.
     const bool is_of_transform = !header.empty() && data::role_in(header) != record_role::captured;
@@ -140,16 +142,16 @@ void value_decoder::take_object(const json& value, std::string_view header, data
 }
 
 // An application's own record may have the same names. Debezium's source names its connector.
-bool value_decoder::is_event(const json& value) const {
-    const auto* source = json_member(value, "source");
+bool value_decoder::is_event(const data::value& value) const {
+    const auto* source = data::find_field(value, "source");
     bool has_row = false;
-    for (const auto* row : {json_member(value, "before"), json_member(value, "after")}) {
+    for (const auto* row : {data::find_field(value, "before"), data::find_field(value, "after")}) {
         if (row != nullptr && row->kind != WEIR_MAP && row->kind != WEIR_NULL) return false;
         has_row = has_row || row != nullptr;
     }
     if (input_ == stream_input::debezium) return has_row || source != nullptr;
     if (!has_row || source == nullptr || source->kind != WEIR_MAP) return false;
-    if (json_member(*source, "connector") != nullptr) return true;
+    if (data::find_field(*source, "connector") != nullptr) return true;
     const auto members = data::items(value);
     for (std::size_t index = 0; index < members.size(); index += 2) {
         if (!is_event_member(data::text(members[index]))) return false;
@@ -178,8 +180,7 @@ bool value_decoder::use_schema(std::string_view text, data::arena& memory) {
         if (by_text_.size() >= schemas_max) by_text_.clear();
         data::schema_store store;
         const auto tree = reader_.read(text, memory, json_numbers::raw).value_or(data::make_null());
-        const auto* schema =
-            connect::converters::schema_of_json(tree, memory, store, false).value_or(nullptr);
+        const auto* schema = schema_of_json(tree, memory, store, false).value_or(nullptr);
         // With an empty schema, or a struct with an unusable field, the payload has no types.
         const auto* kind = member_of_kind(tree, "type", WEIR_STRING);
         const bool is_struct = kind != nullptr && data::text(*kind) == "struct";
@@ -207,11 +208,12 @@ schema_pointer value_decoder::schema_of_header(std::string_view header) {
                std::make_shared<row_schema>(std::move(*types), std::string(text));
 }
 
-const json* value_decoder::key_columns(const topic_record& record, data::arena& memory) {
+const data::value* value_decoder::key_columns(const data::topic_record& record,
+                                              data::arena& memory) {
     if (!record.key || !record.key->starts_with('{')) return nullptr;
     const auto key = reader_.read(*record.key, memory, json_numbers::raw);
     if (!key) return nullptr;
     return has_envelope(*key) ? member_of_kind(*key, "payload", WEIR_MAP) : kept_json(*key, memory);
 }
 
-}  // namespace weir::transforms::sql
+}  // namespace weir::connect::converters

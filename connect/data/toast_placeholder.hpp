@@ -5,9 +5,9 @@
 #include <array>
 #include <string>
 
-#include "transforms/sql/json_value.hpp"
+#include "connect/data/value.hpp"
 
-namespace weir::transforms::sql {
+namespace weir::connect::data {
 
 class toast_placeholder {
   public:
@@ -15,12 +15,12 @@ class toast_placeholder {
     explicit toast_placeholder(std::string_view text = {});
 
     std::string_view text() const { return forms_.front(); }
-    bool matches(const json& value) const;
+    bool matches(const weir_value& value) const;
 
   private:
-    bool is_character_codes(const json& array) const;
+    bool is_character_codes(const weir_value& array) const;
 
     std::array<std::string, 5> forms_;  // as text, as the encodings of a bytea, as an hstore
 };
 
-}  // namespace weir::transforms::sql
+}  // namespace weir::connect::data

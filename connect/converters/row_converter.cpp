@@ -1,0 +1,87 @@
+#include "connect/converters/row_converter.hpp"
+
+#include <algorithm>
+
+#include "connect/data/row_form.hpp"
+
+namespace weir::connect::converters {
+namespace {
+
+constexpr std::size_t row_schemas_max = 1024;
+
+// A member keeps its type if its value is the same. Transforms may write a float differently.
+data::typed_columns surviving_columns(const decoded_record& original, const data::value& row) {
+    data::typed_columns out;
+    const auto members = data::items(row);
+    const auto& columns = original.schema->columns;
+    for (std::size_t index = 0; index < members.size(); index += 2) {
+        auto& column = out.emplace_back(std::string(data::text(members[index])));
+        const auto known = std::ranges::find(columns, column.name, &data::typed_column::name);
+        const auto* before = data::find_field(*original.row, column.name);
+        if (known == columns.end() || before == nullptr) continue;
+        const auto& after = members[index + 1];
+        const bool is_plain =
+            std::string_view("bhilfgsDM").contains(static_cast<char>(known->type.is));
+        if (data::equal(*before, after) || (is_plain && before->kind == after.kind))
+            column.type = known->type;
+    }
+    return out;
+}
+
+}  // namespace
+
+row_converter::row_converter(data::stream_input input) {
+    decoder_.set_input(input);
+    constexpr weir_kind kinds[] = {WEIR_STRING, WEIR_MAP,     WEIR_MAP,    WEIR_MAP,
+                                   WEIR_BYTES,  WEIR_BOOLEAN, WEIR_BOOLEAN};
+    data::schema_parts form{.type = WEIR_STRUCT};
+    for (const auto name : data::row_form::field_names)
+        form.fields.push_back({data::text_of(name), store_.plain(kinds[form.fields.size()], true)});
+    form_schema_ = store_.keep(form);
+}
+
+data::value row_converter::convert(const data::topic_record& record, data::arena& memory) {
+    return form_of(decoder_.decode(record, memory), memory);
+}
+
+data::value row_converter::convert(const data::topic_record& record,
+                                   std::optional<std::string_view> transformed,
+                                   data::arena& memory) {
+    const auto original = decoder_.decode(record, memory);
+    auto changed = record;
+    changed.value = transformed;
+    auto decoded = decoder_.decode(changed, memory);
+    const bool has_own_schema = decoded.schema && !decoded.schema->text.empty();
+    if (has_own_schema || !original.schema || original.row == nullptr || decoded.row == nullptr)
+        return form_of(decoded, memory);
+    auto types = *original.schema;
+    types.columns = surviving_columns(original, *decoded.row);
+    if (!transformed_schema_ || static_cast<const data::row_types&>(types) != *transformed_schema_)
+        transformed_schema_ = std::make_shared<row_schema>(std::move(types));
+    decoded.schema = transformed_schema_;
+    return form_of(decoded, memory);
+}
+
+data::value row_converter::form_of(const decoded_record& decoded, data::arena& memory) {
+    const auto or_null = [](const data::value* each) {
+        return each == nullptr ? data::make_null() : *each;
+    };
+    const auto& bytes = decoded.record->value;
+    const auto fields = memory.take_array<data::value>(std::size(data::row_form::field_names));
+    fields[0] = data::make_string(decoded.change);
+    fields[1] = or_null(decoded.row);
+    fields[2] = or_null(decoded.before);
+    fields[3] = or_null(decoded.event);
+    fields[4] = bytes ? data::make_text(WEIR_BYTES, *bytes) : data::make_null();
+    fields[5] = data::make_integer(WEIR_BOOLEAN, decoded.not_json.empty() ? 0 : 1);
+    fields[6] = data::make_integer(WEIR_BOOLEAN, decoded.is_of_view ? 1 : 0);
+    if (decoded.schema && decoded.row != nullptr) {
+        if (schemas_.size() >= row_schemas_max) schemas_.clear();
+        auto& known = schemas_[decoded.schema];
+        if (known == nullptr) known = data::schema_of(*decoded.schema, store_);
+        fields[1].schema = known;
+    }
+    return data::make_struct(fields, form_schema_);
+}
+
+}  // namespace weir::connect::converters

@@ -1,0 +1,30 @@
+// row_converter: turns the bytes of keys or of values into the form WEIR_FORM_ROWS. Results view
+// the record and the batch's memory; their schemas live as long as the converter. Pure.
+#pragma once
+
+#include "connect/converters/decoded_record.hpp"
+#include "connect/data/schema.hpp"
+
+namespace weir::connect::converters {
+
+class row_converter {
+  public:
+    explicit row_converter(data::stream_input input = data::stream_input::automatic);
+
+    // Reads the record's value and headers.
+    data::value convert(const data::topic_record& record, data::arena& memory);
+    // The same for the value that transforms made of it. Unchanged members keep their types.
+    data::value convert(const data::topic_record& record,
+                        std::optional<std::string_view> transformed, data::arena& memory);
+
+  private:
+    data::value form_of(const decoded_record& decoded, data::arena& memory);
+
+    value_decoder decoder_;
+    data::schema_store store_;
+    const data::schema* form_schema_ = nullptr;
+    std::map<schema_pointer, const data::schema*> schemas_;
+    schema_pointer transformed_schema_;  // of the last transformed row
+};
+
+}  // namespace weir::connect::converters
