@@ -1,7 +1,7 @@
 # What every connector must do, for those of this tree and for any other plugin.
 find_package(GTest REQUIRED)
 weir_library(weir_connector_suite connector_suite.cpp sink_checks.cpp source_checks.cpp
-  typed_settings.cpp LINK weir_plugin GTest::gtest ${CMAKE_DL_LIBS})
+  typed_settings.cpp LINK weir_plugin weir_converters GTest::gtest ${CMAKE_DL_LIBS})
 add_executable(connector_check connector_check.cpp)
 target_link_libraries(connector_check PRIVATE weir_connector_suite)
 weir_unoptimized(weir_connector_suite connector_check)

@@ -3,6 +3,7 @@
 
 #include <thread>
 
+#include "connect/converters/row_converter.hpp"
 #include "connect/sdk/values.hpp"
 #include "tests/conformance/connector_suite.hpp"
 #include "tests/conformance/suite_parts.hpp"
@@ -34,15 +35,21 @@ class sink_task {
     bool is_there() const { return task_ != nullptr; }
     void request_stop() { sink_.request_stop(task_); }
     void check_wish() const {
-        EXPECT_LE(wish_.key_form, std::uint32_t{WEIR_FORM_JSON})
+        EXPECT_LE(wish_.key_form, std::uint32_t{WEIR_FORM_ROWS})
             << "create() requested an unknown form";
-        EXPECT_LE(wish_.value_form, std::uint32_t{WEIR_FORM_JSON})
+        EXPECT_LE(wish_.value_form, std::uint32_t{WEIR_FORM_ROWS})
             << "create() requested an unknown form";
     }
     ended open(std::int64_t offset) {
-        if (sink_.open == nullptr) return {};
-        const weir_partition at = {sdk::text(topic_), 0, 0, offset};
-        return end_of([&](weir_error* error) { return sink_.open(task_, &at, 1, error); });
+        weir_partition at = {sdk::text(topic_), 0, 0, offset};
+        ended got;
+        if (sink_.open != nullptr)
+            got = end_of([&](weir_error* error) { return sink_.open(task_, &at, 1, error); });
+        if (wish_.cuts == 0 || got.status != WEIR_OK) return got;
+        at.offset = 0;
+        got = end_of([&](weir_error* error) { return sink_.resume(task_, &at, 1, error); });
+        EXPECT_TRUE(offset <= 0 || at.offset == offset) << "resume() must return the last commit";
+        return got;
     }
     ended close() {
         if (sink_.close == nullptr) return {};
@@ -57,23 +64,32 @@ class sink_task {
         for (std::size_t index = 0; index < count; ++index)
             texts.push_back("{\"n\":" + std::to_string(from + static_cast<std::int64_t>(index)) +
                             ",\"text\":\"a, \\\"b\\\"\"}");
+        connect::data::arena memory;
         std::vector<weir_record> records(count);
         for (std::size_t index = 0; index < count; ++index) {
             auto& record = records[index];
             record.topic = sdk::text(topic_);
             record.offset = from + static_cast<std::int64_t>(index);
             record.timestamp_ms = 1'700'000'000'000 + record.offset;
-            const auto kind_of = [](std::uint32_t form) {
-                return form == WEIR_FORM_BYTES ? WEIR_BYTES : WEIR_JSON;
+            const auto value_in = [&](std::uint32_t form) {
+                if (form == WEIR_FORM_ROWS) return rows_.convert({.value = texts[index]}, memory);
+                return sdk::text_value(form == WEIR_FORM_BYTES ? WEIR_BYTES : WEIR_JSON,
+                                       texts[index]);
             };
-            record.key = sdk::text_value(kind_of(wish_.key_form), texts[index]);
-            record.value = sdk::text_value(kind_of(wish_.value_form), texts[index]);
+            record.key = value_in(wish_.key_form);
+            record.value = value_in(wish_.value_form);
         }
         return put_until_taken(std::move(records));
     }
     std::int64_t committable(std::int64_t taken) {
-        if (sink_.committable == nullptr) return taken;
         weir_partition at = {sdk::text(topic_), 0, 0, taken};
+        if (wish_.cuts != 0) {
+            const weir_cut cut = {.size = sizeof cut, .partitions = &at, .partition_count = 1};
+            const auto got =
+                end_of([&](weir_error* error) { return sink_.commit(task_, &cut, error); });
+            EXPECT_EQ(got.status, WEIR_OK) << "commit() failed: " << got.reason;
+        }
+        if (wish_.cuts != 0 || sink_.committable == nullptr) return taken;
         const auto got =
             end_of([&](weir_error* error) { return sink_.committable(task_, &at, 1, error); });
         EXPECT_EQ(got.status, WEIR_OK) << "committable() failed: " << got.reason;
@@ -95,6 +111,7 @@ class sink_task {
                 return sink_.put(task_, records.data(), records.size(), results.data(), error);
             });
             if (got.status == WEIR_FATAL || clock::now() > deadline) return got;
+            if (got.status == WEIR_RESTART && wish_.cuts != 0) return got;
             if (got.status == WEIR_RETRY) {
                 EXPECT_FALSE(got.reason.empty()) << "put() must give a reason with WEIR_RETRY";
                 continue;
@@ -115,6 +132,7 @@ class sink_task {
         }
     }
 
+    connect::converters::row_converter rows_;
     noting_host host_;
     const weir_sink& sink_;
     void* task_ = nullptr;

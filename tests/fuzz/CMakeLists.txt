@@ -36,6 +36,7 @@ weir_fuzz(file_source_fuzz file_source_fuzz.cpp LINK weir_connector_file weir_ba
 weir_fuzz(log_lines_fuzz log_lines_fuzz.cpp LINK weir_connector_file weir_converters weir_base)
 weir_fuzz(postgres_values_fuzz postgres_values_fuzz.cpp
   LINK weir_connector_postgres weir_converters)
+weir_fuzz(postgres_sink_fuzz postgres_sink_fuzz.cpp LINK weir_connector_postgres weir_converters)
 weir_fuzz(pgoutput_fuzz pgoutput_fuzz.cpp LINK weir_connector_postgres weir_base)
 
 # The driver finds what is planted.

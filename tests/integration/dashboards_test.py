@@ -46,6 +46,10 @@ type = "http"
 from = ["ticks"]
 url = "{url}"
 retry.backoff = "50ms..200ms"
+[sink.rows]
+type = "postgres"
+dsn = "{dsn}"
+from = ["ticks"]
 [sink.nowhere]
 type = "blackhole"
 from = ["ticks"]
@@ -173,7 +177,7 @@ def check_connector_values(prometheus):
     for query in (
         'kafka_connect_connector_connector_class{connector="shop",connector_class="postgres"} == 1',
         'kafka_connect_worker_connector_running_task_count{connector="hook"} == 1',
-        "kafka_connect_coordinator_assigned_tasks == 8",
+        "kafka_connect_coordinator_assigned_tasks == 9",
         'debezium_metrics_TotalNumberOfEventsSeen{context="snapshot",plugin="postgres"} == 3',
         "count(debezium_metrics_NumberOfEventsSkipped == 0) == 2",
     ):

@@ -138,4 +138,13 @@ std::vector<server_place> servers_of(const server_lists& from) {
     return out;
 }
 
+std::string dsn_value(std::string_view text) {
+    std::string out = "'";
+    for (const char each : text) {
+        if (each == '\'' || each == '\\') out += '\\';
+        out += each;
+    }
+    return out + "'";
+}
+
 }  // namespace weir::connectors::postgres

@@ -33,6 +33,9 @@ struct dsn_options {
     void set_default(std::string_view name, std::string_view value);
 };
 
+// Quoted for a DSN of the form "name=value ...".
+std::string dsn_value(std::string_view text);
+
 // Why no session can come of the DSN, without any part of it that may be of a password; nothing
 // when it is well formed.
 std::optional<std::string> dsn_problem(const std::string& dsn);

@@ -39,7 +39,69 @@ constexpr std::array permanent_texts = {
     std::string_view("definition of service"),
 };
 
+std::string advice_of_network(const std::string& text) {
+    if (text.contains("could not translate host name") ||
+        text.contains("Name or service not known"))
+        return "no such host: check the host name";
+    if (text.contains("does not support SSL"))
+        return "the server does not support TLS: enable ssl on the server, or set sslmode=prefer "
+               "or disable";
+    if (text.contains("certificate"))
+        return "a TLS certificate was rejected: check sslmode, sslrootcert and sslcert";
+    if (text.contains("no password supplied"))
+        return "a password is needed: set it in dsn or database.password";
+    if (text.contains("Connection refused"))
+        return "no server is listening at this address: check the host and port, and "
+               "listen_addresses on the server";
+    if (text.contains("No such file or directory"))
+        return "the server's socket does not exist: check the host and port";
+    if (text.contains("read-only") || text.contains("hot standby") || text.contains("read-write"))
+        return "no server in dsn matches target_session_attrs";
+    if (text.contains("no connection within") || text.contains("timed out") ||
+        text.contains("timeout"))
+        return "the server did not respond: check the host and port, and any firewalls";
+    return {};
+}
+
+std::string advice_of(const database_error& error) {
+    const auto& state = error.sqlstate;
+    if (state.empty()) return advice_of_network(error.text);
+    if (state == "28P01") return "the password is wrong or the user does not exist";
+    if (state == "28000") {
+        if (error.text.contains("no encryption") || error.text.contains("SSL off"))
+            return "the server requires TLS or rejects connections from this host: set "
+                   "sslmode=require, or add an entry to pg_hba.conf";
+        if (error.text.contains("pg_hba.conf"))
+            return "the server's pg_hba.conf has no entry for this user, database and address";
+        return "the server rejected this user: check the user name";
+    }
+    if (state == "3D000") return "there is no such database: check dbname";
+    if (state == "53300") return "the server has no free connection: raise max_connections";
+    if (state == "57P03") return "the server is starting up or shutting down: try again later";
+    if (state == "57014")
+        return "the statement was cancelled, by a user or by a statement_timeout in dsn";
+    if (state == "25006")
+        return "the server is read-only, for example a standby that has not been promoted; to "
+               "capture from a standby, create the publication on its primary";
+    if (state == "08P01" && error.text.contains("startup parameter"))
+        return "the address is that of a connection pooler, such as PgBouncer, that does not "
+               "support "
+               "replication: use the server's own host and port";
+    if (state == "55000" && error.text.contains("accepting connections"))
+        return "the database is closed to connections (ALLOW_CONNECTIONS false)";
+    if (state == "22P05" || state == "22021")
+        return "a value cannot be converted to UTF-8: correct the row. If the stream failed, also "
+               "drop the slot and set on_gap = \"resnapshot\", because the WAL keeps the value";
+    if (state == "42501") return "the user lacks a required privilege";
+    return {};
+}
+
 }  // namespace
+
+std::string explain(const database_error& error) {
+    const auto advice = advice_of(error);
+    return advice.empty() ? error.text : advice + " (" + error.text + ")";
+}
 
 bool heals(std::string_view sqlstate) {
     if (sqlstate.size() != 5) return true;

@@ -27,6 +27,9 @@ database_error failure_of(std::string_view message, std::span<const std::string>
 database_error failure_of_statement(std::string_view sqlstate, std::string_view message,
                                     std::span<const std::string> secrets);
 
+// Why a session could not be opened, with what to do.
+std::string explain(const database_error& error);
+
 // The error of a call that interrupt() ended.
 database_error interrupted_error();
 

@@ -6,10 +6,12 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <map>
 #include <mutex>
 #include <pqxx/basic_connection>
 #include <pqxx/connectionpolicy>
 #include <pqxx/nontransaction>
+#include <pqxx/tablewriter>
 #include <system_error>
 #include <utility>
 
@@ -17,6 +19,8 @@
 
 namespace weir::connectors::postgres {
 namespace {
+
+constexpr std::size_t prepared_statements_max = 1000;
 
 // Gives libpqxx a handle that is already open. The handle's owner closes it.
 class adoption_policy : public pqxx::connectionpolicy {
@@ -67,6 +71,7 @@ struct sql_session::state {
     // session. Its destructor also sends ROLLBACK, which could not be interrupted.
     pqxx::nontransaction work;
     std::optional<database_error> statement_error;  // the first of the current call
+    std::map<std::string, std::string> prepared;    // names by SQL text
 
     std::mutex mutex;
     int socket = -1;  // a duplicate, because libpq closes its own when the connection breaks
@@ -97,13 +102,12 @@ struct sql_session::state {
         return !is_interrupted;
     }
 
-    database_result<pqxx::result> send(const std::string& sql, const parameter_list& parameters) {
+    database_result<pqxx::result> send(const std::function<pqxx::result()>& call) {
         statement_error.reset();
         if (!adopted.is_open())
             return std::unexpected(failure_of("no connection to the server", {}));
         try {
-            if (parameters.empty()) return work.exec(sql);
-            return work.exec_params(sql, pqxx::prepare::make_dynamic_params(parameters));
+            return call();
         } catch (const std::exception& thrown) {
             if (!adopted.is_open()) return std::unexpected(link.last_error());
             if (statement_error) return std::unexpected(*statement_error);
@@ -111,11 +115,30 @@ struct sql_session::state {
         }
     }
 
-    database_result<pqxx::result> run(const std::string& sql, const parameter_list& parameters) {
+    database_result<pqxx::result> run(const std::function<pqxx::result()>& call) {
         if (!set_running(true)) return std::unexpected(interrupted_error());
-        auto result = send(sql, parameters);
+        auto result = send(call);
         if (!set_running(false) && !result) return std::unexpected(interrupted_error());
         return result;
+    }
+
+    database_result<pqxx::result> run(const std::string& sql, const parameter_list& parameters) {
+        return run([&] {
+            if (parameters.empty()) return work.exec(sql);
+            return work.exec_params(sql, pqxx::prepare::make_dynamic_params(parameters));
+        });
+    }
+
+    static database_result<std::vector<named_row>> rows_of(
+        const database_result<pqxx::result>& ran) {
+        if (!ran) return std::unexpected(ran.error());
+        const auto result = std::make_shared<const named_row::result>(*ran);
+        std::vector<named_row> out(ran->size());
+        for (std::size_t index = 0; index < out.size(); ++index) {
+            out[index].result_ = result;
+            out[index].index_ = index;
+        }
+        return out;
     }
 };
 
@@ -147,15 +170,40 @@ database_result<std::unique_ptr<sql_session>> sql_session::open(const connection
 
 database_result<std::vector<named_row>> sql_session::query(const std::string& sql,
                                                            const parameter_list& parameters) {
-    const auto ran = state_->run(sql, parameters);
+    return state::rows_of(state_->run(sql, parameters));
+}
+
+database_result<std::vector<named_row>> sql_session::query_prepared(
+    const std::string& sql, const parameter_list& parameters) {
+    auto& names = state_->prepared;
+    if (names.size() >= prepared_statements_max && !names.contains(sql))
+        return query(sql, parameters);
+    return state::rows_of(state_->run([&] {
+        auto& name = names[sql];
+        if (name.empty()) {
+            name = "weir_" + std::to_string(names.size());
+            state_->adopted.prepare(name, sql);
+        }
+        return state_->work.exec_prepared(name, pqxx::prepare::make_dynamic_params(parameters));
+    }));
+}
+
+// stream_to takes only tuples of fixed types.
+database_result<void> sql_session::copy_in(const std::string& target, const std::string& lines) {
+    const auto ran = state_->run([&] {
+        // libpqxx does not wait for a full socket.
+        PQsetnonblocking(connection_->handle(), 0);
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+        pqxx::tablewriter writer(state_->work, target);
+#pragma GCC diagnostic pop
+        writer.write_raw_line(lines);
+        writer.complete();
+        return pqxx::result();
+    });
+    PQsetnonblocking(connection_->handle(), 1);
     if (!ran) return std::unexpected(ran.error());
-    const auto result = std::make_shared<const named_row::result>(*ran);
-    std::vector<named_row> out(ran->size());
-    for (std::size_t index = 0; index < out.size(); ++index) {
-        out[index].result_ = result;
-        out[index].index_ = index;
-    }
-    return out;
+    return {};
 }
 
 database_result<named_row> sql_session::query_row(const std::string& sql,

@@ -65,6 +65,11 @@ class sql_session {
     database_result<named_row> query_row(const std::string& sql,
                                          const parameter_list& parameters = {});
     database_result<void> execute(const std::string& sql, const parameter_list& parameters = {});
+    // As query(), for a statement that is repeated: the server parses it only once.
+    database_result<std::vector<named_row>> query_prepared(const std::string& sql,
+                                                           const parameter_list& parameters);
+    // COPY FROM in text format. `target` is a quoted table with its columns.
+    database_result<void> copy_in(const std::string& target, const std::string& lines);
 
     // Outside a transaction, each call commits by itself. Closing the session rolls back.
     database_result<void> begin(transaction_mode mode);

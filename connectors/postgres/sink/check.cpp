@@ -1,0 +1,170 @@
+// What `weir check` finds for a sink: wrong options, and with --connect each grant, table and
+// constraint that is in the way. It changes nothing in the target.
+#include <algorithm>
+
+#include "connectors/postgres/sink/evolution.hpp"
+#include "connectors/postgres/sink/sink.hpp"
+#include "connectors/postgres/verify/source_tables.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+class target_check {
+  public:
+    target_check(const sink_options& options, sql_session& session, sdk::problems& into)
+        : options_(options), session_(session), into_(into) {}
+
+    void check_server() {
+        const auto server = session_.query_row(
+            "SELECT current_setting('transaction_read_only')::bool AS is_read_only");
+        if (server && server->is_true("is_read_only"))
+            report("the target is read-only: connect to its primary");
+        if (const auto state = check_state_rights(session_, options_.state_schema); !state)
+            report(state.error().text);
+    }
+
+    void check_captured(sourced_tables& source) {
+        const bool is_same =
+            source.session && identity_of(*source.session) == identity_of(session_);
+        for (const auto& each : source.tables) {
+            const auto name = options_.target_of({each.topic, each.schema, each.name});
+            topics_.push_back(each.topic);
+            if (is_same && name == target_name{each.schema, each.name})
+                report("the sink would write to " + name.text() +
+                       ", the table that it reads; change dsn or table");
+            table_outline outline{.key = each.key};
+            for (const auto& column : each.columns) {
+                outline.columns.push_back({column.name, column.type});
+                fields_.insert(fields_.end(), {column.name, each.topic + ":" + column.name});
+            }
+            outline = as_configured(std::move(outline), options_, each.topic);
+            check_table(name, &outline);
+        }
+    }
+
+    // The columns of other topics are not known before their records are read.
+    void check_other(const std::string& topic) {
+        const bool is_pattern = topic.find_first_of("*?^") != topic.npos;
+        if (std::ranges::count(topics_, topic) > 0 || (is_pattern && !topics_.empty())) return;
+        knows_all_fields_ = false;
+        const auto name = options_.target_of({topic});
+        if (!is_pattern || name == options_.table) check_table(name, nullptr);
+    }
+
+    void check_fields() {
+        if (topics_.empty() || !knows_all_fields_) return;
+        const bool includes = !options_.included.empty();
+        for (const auto& each : includes ? options_.included : options_.excluded) {
+            if (std::ranges::count(fields_, each) == 0)
+                into_.add(includes ? "field.include.list" : "field.exclude.list",
+                          each + " matches no captured column");
+        }
+    }
+
+  private:
+    static std::string identity_of(sql_session& on) {
+        const auto found =
+            on.query_row("SELECT current_database() || pg_postmaster_start_time() AS identity");
+        return found ? found->string("identity") : std::to_string(on.process());
+    }
+
+    void report(const std::string& reason) {
+        if (reason.empty() || std::ranges::count(reported_, reason) > 0) return;
+        reported_.push_back(reason);
+        into_.add("", reason);
+    }
+
+    void check_table(const target_name& name, const table_outline* outline) {
+        if (const auto refusal = options_.refusal_of(name); !refusal.empty())
+            return report(refusal);
+        const auto found = read_target_table(session_, name);
+        if (!found) return report(found.error().text);
+        const auto* table = *found ? &**found : nullptr;
+        const auto fallback = table == nullptr ? with_record_columns({}) : table_outline();
+        const auto plan =
+            plan_evolution({name, table, nullptr, outline != nullptr ? *outline : fallback,
+                            options_.evolution, &outline_column::type});
+        // The topic may hold change events, which name other tables.
+        if (outline == nullptr && options_.table.text().contains("{table}") &&
+            !plan.obstacle.empty())
+            return into_.warn("", "unless its topic has change events, " + plan.obstacle);
+        report(plan.obstacle);
+        if (table == nullptr) {
+            const auto may = check_schema_right(session_, name.schema, schema_right::create);
+            if (!may && !plan.steps.empty()) report(may.error().text);
+            return;
+        }
+        if (!plan.steps.empty() && !table->is_owned) report(ownership_obstacle(*table));
+        for (const auto& each : table->obstacles(
+                 {outline != nullptr ? outline->key : options_.key_fields, outline != nullptr},
+                 options_))
+            report(each);
+        if (outline != nullptr) check_columns(*table, *outline);
+    }
+
+    void check_columns(const target_table& table, const table_outline& outline) {
+        if (!options_.skips_triggers && !table.strict_foreign_keys.empty())
+            report(table.foreign_key_obstacle(table.strict_foreign_keys));
+        const auto filled = with_record_columns(outline);
+        for (const auto& each : table.columns) {
+            if (!each.can_move_sequence && outline.find(each.name) != nullptr)
+                report(table.sequence_obstacle(each));
+            if (each.is_required && !each.has_default && filled.find(each.name) == nullptr &&
+                options_.inserts != insert_mode::update)
+                report("column " + each.name + " of table " + table.name.text() +
+                       " is NOT NULL, but the records lack it; run: ALTER TABLE " +
+                       table.name.quoted() + " ALTER COLUMN " + each.quoted + " DROP NOT NULL;");
+        }
+    }
+
+    const sink_options& options_;
+    sql_session& session_;
+    sdk::problems& into_;
+    std::vector<std::string> reported_;
+    std::vector<std::string> topics_;  // of captured tables
+    std::vector<std::string> fields_;
+    bool knows_all_fields_ = true;
+};
+
+void reach_target(const sdk::settings& given, const sink_options& options, sdk::problems& into) {
+    auto plain = options;
+    plain.skips_triggers = false;
+    const auto session = open_target(plain);
+    if (!session)
+        return into.add(given.has("dsn") ? "dsn" : "connection.url", session.error().text);
+    if (options.skips_triggers) {
+        if (const auto replica = open_target(options); !replica)
+            into.add("triggers", replica.error().text);
+    }
+    target_check check(options, **session, into);
+    check.check_server();
+    for (const auto& each : given.sources()) {
+        // The source's own check reports an error.
+        auto tables = read_source_tables({.source = each, .sink = given});
+        if (tables && each.text("format") != "flat") check.check_captured(*tables);
+    }
+    for (const auto& each : given.inputs())
+        check.check_other(each);
+    check.check_fields();
+}
+
+}  // namespace
+
+void postgres_sink::check(const sdk::settings& given, bool reach, sdk::problems& into) {
+    const auto options = read_sink_options(given);
+    for (const auto& [option, reason] : options.errors)
+        into.add(option, reason);
+    if (!options.errors.empty()) return;
+    const bool has_events = std::ranges::any_of(given.sources(), [&](const sdk::settings& each) {
+        return each.text("format") != "flat" && may_read_source({.source = each, .sink = given});
+    });
+    if (has_events && given.task_count() > 1) into.add("tasks", "change events require tasks = 1");
+    if (has_events && given.tolerates_bad_records())
+        into.warn("dlq",
+                  "with dlq or tolerance, a rejected change is skipped, and the copy is then no "
+                  "longer consistent");
+    if (reach) return reach_target(given, options, into);
+    if (const auto problem = dsn_problem(options.connection.dsn)) into.warn("dsn", *problem);
+}
+
+}  // namespace weir::connectors::postgres

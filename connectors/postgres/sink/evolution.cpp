@@ -1,0 +1,153 @@
+#include "connectors/postgres/sink/evolution.hpp"
+
+#include <algorithm>
+
+#include "base/text/lists.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Asks the side session, because a malformed name is an error before Postgres 16.
+database_result<bool> has_type(target_database& database, const std::string& type) {
+    if (type.empty()) return false;
+    const auto side = database.side_session();
+    if (!side) return std::unexpected(side.error());
+    const auto found = (*side)->query_row("SELECT to_regtype($1) AS type", {type});
+    if (found) return found->at("type").has_value();
+    if (found.error().retriable || found.error().sqlstate == "42501")
+        return std::unexpected(found.error());
+    return false;
+}
+
+database_result<void> create_enum(target_database& database, const outline_column& column) {
+    const auto parsed =
+        database.session().query_row("SELECT parse_ident($1, false) AS parts", {column.enum_name});
+    if (!parsed) return std::unexpected(parsed.error());
+    const auto parts = parsed->array("parts");
+    const target_name name{parts.size() > 1 ? parts.front() : "public", parts.back()};
+    if (auto made = database.create_schema(name.schema); !made) return made;
+    return database.define("CREATE TYPE " + name.quoted() + " AS ENUM (" +
+                           base::join(column.labels, ", ", connection::literal) + ")");
+}
+
+database_result<std::string> resolve_type(target_database& database, const outline_column& column,
+                                          evolution_mode mode) {
+    if (!column.enum_name.empty() && mode != evolution_mode::none) {
+        const auto exists = has_type(database, column.enum_name);
+        if (!exists) return std::unexpected(exists.error());
+        if (!*exists) {
+            if (auto made = create_enum(database, column); !made)
+                return std::unexpected(made.error());
+        }
+    }
+    for (const auto* type : {&column.type, &column.base}) {
+        const auto exists = has_type(database, *type);
+        if (!exists) return std::unexpected(exists.error());
+        if (*exists) return *type;
+    }
+    return "text";
+}
+
+// A label cannot be used in the transaction that adds it, so the side session adds it.
+database_result<void> add_labels(target_database& database, const outline_column& column,
+                                 const evolution_input& input) {
+    const auto index = input.table == nullptr ? std::nullopt : input.table->index_of(column.name);
+    const auto side = database.side_session();
+    if (!side) return std::unexpected(side.error());
+    const auto* earlier = input.before == nullptr ? nullptr : input.before->find(column.name);
+    // A user's table may have an enum with another name.
+    const bool keeps_type = index && (earlier == nullptr || earlier->type == column.type);
+    const auto found = (*side)->query(
+        "SELECT t.oid::regtype AS name, ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = "
+        "t.oid) AS labels "
+        "FROM pg_type t WHERE typtype = 'e' AND (to_regtype($1) IN (t.oid, typarray) OR ($3 AND "
+        "t.oid = to_regtype($2)))",
+        {keeps_type ? input.table->columns[*index].cast_type : column.enum_name, column.enum_name,
+         input.mode == evolution_mode::none ? "f" : "t"});
+    if (!found) return std::unexpected(found.error());
+    std::vector<std::string> statements;
+    for (const auto& type : *found) {
+        const auto labels = type.array("labels");
+        std::string place;
+        for (auto label = column.labels.rbegin(); label != column.labels.rend(); ++label) {
+            if (std::ranges::count(labels, *label) == 0)
+                statements.push_back("ALTER TYPE " + type.string("name") +
+                                     " ADD VALUE IF NOT EXISTS " + connection::literal(*label) +
+                                     place);
+            place = " BEFORE " + connection::literal(*label);
+        }
+    }
+    if (statements.empty()) return {};
+    const auto sql = base::join(statements, "; ");
+    if (input.mode != evolution_mode::none) return database.define(sql);
+    return obstacle("the enum of column " + column.name +
+                    " lacks labels, and schema.evolution is \"none\"; run: " + sql + ";");
+}
+
+database_result<void> run_step(sql_session& on, const evolution_step& step, const sdk::host& host) {
+    if (step.missing) {
+        auto set = on.execute("SELECT set_config('weir.missing', $1, true)", {*step.missing});
+        if (!set) return set;
+    }
+    for (const auto& sql : step.statements) {
+        const bool is_last = &sql == &step.statements.back();
+        auto done = on.execute(is_last ? sql : "SAVEPOINT step; " + sql + "; RELEASE step");
+        if (done) {
+            host.info("changed the target: " + sql);
+            if (is_last && !step.loss.empty()) host.warn(step.loss);
+            break;
+        }
+        const auto& state = done.error().sqlstate;
+        if (is_last || !(state.starts_with("22") || state.starts_with("23") || state == "42846"))
+            return obstacle(done.error().text + "; the sink tried: " + sql + ";");
+        if (auto undone = on.execute("ROLLBACK TO step; RELEASE step"); !undone) return undone;
+    }
+    return {};
+}
+
+}  // namespace
+
+std::string ownership_obstacle(const target_table& table) {
+    return "the sink must alter table " + table.name.text() +
+           ", which only its owner may do; run: ALTER TABLE " + table.name.quoted() + " OWNER TO " +
+           table.role + ";";
+}
+
+database_result<bool> evolve(target_database& database, evolution_input input,
+                             const sdk::host& host) {
+    database_result<void> done;
+    input.type_of = [&](const outline_column& column) -> std::string {
+        if (!input.now.is_exact || !done) return column.type;
+        const auto type = resolve_type(database, column, input.mode);
+        if (!type) done = std::unexpected(type.error());
+        if (type == "text" && column.type != "text" && column.base != "text")
+            host.warn("the target lacks the type " + column.type + ", so column " + column.name +
+                      " of table " + input.name.text() + " is text");
+        return type.value_or("");
+    };
+    const auto plan = plan_evolution(input);
+    for (const auto& each : input.now.columns) {
+        if (done && !each.enum_name.empty()) done = add_labels(database, each, input);
+    }
+    if (!done) return std::unexpected(done.error());
+    if (!plan.obstacle.empty()) return obstacle(plan.obstacle);
+    for (const auto& each : plan.warnings)
+        host.warn(each);
+    if (plan.steps.empty()) return false;
+    if (input.table == nullptr) {
+        done = database.create_schema(input.name.schema);
+    } else if (auto checked = database.check_constraints(); !checked) {
+        // A table with pending checks cannot be altered.
+        return checked;
+    }
+    for (const auto& each : plan.steps) {
+        if (input.table != nullptr && !input.table->is_owned &&
+            each.statements[0].starts_with("ALTER"))
+            return obstacle(ownership_obstacle(*input.table));
+        if (done) done = run_step(database.session(), each, host);
+    }
+    if (!done) return std::unexpected(done.error());
+    return true;
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,287 @@
+#include "connectors/postgres/sink/evolution_plan.hpp"
+
+#include <algorithm>
+
+#include "base/text/lists.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Whether each value of the first type keeps its meaning in the second.
+bool widens(std::pair<std::string_view, std::string_view> types) {
+    constexpr std::string_view numbers[] = {"smallint", "integer", "bigint", "numeric"};
+    const auto [from, to] = types;
+    const auto* wide = std::ranges::find(numbers, to);
+    return (wide != std::end(numbers) && std::ranges::find(numbers, from) < wide) ||
+           (from == "real" && to == "double precision") || to == "text";
+}
+
+class evolution_planner {
+  public:
+    explicit evolution_planner(const evolution_input& input)
+        : in_(input),
+          alter_("ALTER TABLE " + input.name.quoted() + " "),
+          is_full_(input.mode == evolution_mode::full),
+          is_exact_(input.before != nullptr && input.before->is_exact && input.now.is_exact) {}
+
+    evolution_plan run() {
+        if (in_.table == nullptr) {
+            create();
+        } else if (in_.mode == evolution_mode::none || !in_.table->is_table) {
+            require_columns();
+        } else {
+            alter();
+        }
+        return std::move(out_);
+    }
+
+  private:
+    static std::string quote(std::string_view name) { return connection::identifier(name); }
+    void add(std::string sql) { out_.steps.push_back({{std::move(sql)}}); }
+    std::string described(const outline_column& column) const {
+        return "column " + column.name + " of table " + in_.name.text();
+    }
+    std::string declaration(const outline_column& column) const {
+        return quote(column.name) + " " + in_.type_of(column);
+    }
+    std::string key_constraint() const {
+        return (in_.now.has_nullable_key ? "UNIQUE (" : "PRIMARY KEY (") +
+               quoted_list(in_.now.key) + ")";
+    }
+    target_column* stored(std::string_view name) {
+        const auto found = std::ranges::find(columns_, name, &target_column::name);
+        return found == columns_.end() ? nullptr : &*found;
+    }
+
+    // The same column in the other outline: by number where both have one, otherwise by name.
+    const outline_column* counterpart(const outline_column& column,
+                                      const table_outline* other) const {
+        if (other == nullptr) return nullptr;
+        const auto* named = other->find(column.name);
+        if (!is_exact_ || in_.before->id != in_.now.id || column.number == 0) return named;
+        const auto found =
+            std::ranges::find(other->columns, column.number, &outline_column::number);
+        if (found != other->columns.end()) return &*found;
+        return named != nullptr && named->number == 0 ? named : nullptr;
+    }
+
+    void create() {
+        auto sql = "CREATE TABLE " + in_.name.quoted() + " (" +
+                   base::join(in_.now.columns, ", ",
+                              [&](const outline_column& each) { return declaration(each); }) +
+                   (in_.now.key.empty() ? "" : ", " + key_constraint()) + ")";
+        if (in_.mode != evolution_mode::none) return add(std::move(sql));
+        out_.obstacle = "table " + in_.name.text() +
+                        " does not exist, and schema.evolution is \"none\"; run: " + sql + ";";
+    }
+
+    void require_columns() {
+        std::vector<std::string> additions;
+        for (const auto& each : in_.now.columns) {
+            if (!in_.table->index_of(each.name))
+                additions.push_back("ADD COLUMN " + declaration(each));
+        }
+        if (additions.empty()) return;
+        out_.obstacle = "table " + in_.name.text() +
+                        " lacks columns that the sink may not add (schema.evolution); "
+                        "list them in field.exclude.list, or run: " +
+                        alter_ + base::join(additions, ", ") + ";";
+    }
+
+    void alter() {
+        columns_ = in_.table->columns;
+        const auto* old_key = outdated_key();
+        if (old_key != nullptr) add(alter_ + "DROP CONSTRAINT " + quote(old_key->constraint));
+        if (is_exact_ && is_full_) {
+            drop_columns();
+            rename_columns();
+        } else if (is_exact_) {
+            copy_renamed_columns();
+        }
+        for (const auto& each : in_.now.columns) {
+            const auto* earlier = counterpart(each, in_.before);
+            if (stored(each.name) == nullptr)
+                add_column(each);
+            else if (earlier == nullptr && is_exact_)
+                reset_column(each);
+            else if (earlier != nullptr && earlier->type != each.type)
+                retype(*earlier, each);
+        }
+        if (in_.before != nullptr) release_columns();
+        const bool gets_key = old_key != nullptr || (is_exact_ && in_.before->key.empty());
+        if (gets_key && !in_.now.key.empty()) {
+            const auto* index = in_.table->index_for(in_.now.key);
+            if (index == nullptr || index == old_key) add(alter_ + "ADD " + key_constraint());
+        }
+        if (old_key == nullptr) return;
+        for (const auto& name : old_key->columns) {
+            if (std::ranges::count(in_.now.key, name) == 0) allow_null(name);
+        }
+    }
+
+    // The constraint on the earlier key, unless it will also cover the new one.
+    const unique_index* outdated_key() const {
+        if (!is_exact_) return nullptr;
+        const auto* index = in_.table->index_for(in_.before->key);
+        if (index == nullptr || index->constraint.empty()) return nullptr;
+        auto key = in_.before->key;
+        for (auto& name : key) {
+            const auto* earlier = in_.before->find(name);
+            if (!is_full_ || earlier == nullptr) continue;
+            const auto* later = counterpart(*earlier, &in_.now);
+            name = later == nullptr ? "" : later->name;
+        }
+        return std::ranges::is_permutation(key, in_.now.key) ? nullptr : index;
+    }
+
+    void drop_column(const std::string& name) {
+        add(alter_ + "DROP COLUMN " + quote(name));
+        stored(name)->name.clear();
+    }
+    void drop_columns() {
+        for (const auto& each : in_.before->columns) {
+            if (counterpart(each, &in_.now) == nullptr && stored(each.name) != nullptr)
+                drop_column(each.name);
+        }
+    }
+
+    struct renaming {
+        std::string from;
+        const outline_column* to;
+    };
+    std::vector<renaming> renamings() {
+        std::vector<renaming> out;
+        for (const auto& each : in_.now.columns) {
+            const auto* earlier = counterpart(each, in_.before);
+            if (earlier != nullptr && earlier->name != each.name &&
+                stored(earlier->name) != nullptr)
+                out.push_back({earlier->name, &each});
+        }
+        return out;
+    }
+    void rename(renaming& column, std::string name) {
+        add(alter_ + "RENAME COLUMN " + quote(column.from) + " TO " + quote(name));
+        stored(column.from)->name = name;
+        column.from = std::move(name);
+    }
+    std::string copy_of(const renaming& each) {
+        return quote(each.to->name) + " = " + quote(each.from) +
+               "::text::" + stored(each.to->name)->cast_type;
+    }
+
+    void rename_columns() {
+        auto all = renamings();
+        // Names may be exchanged.
+        for (auto& each : all) {
+            if (all.size() > 1) rename(each, "weir_renaming_" + std::to_string(each.to->number));
+        }
+        for (auto& each : all) {
+            if (stored(each.to->name) == nullptr) {
+                rename(each, each.to->name);
+                continue;
+            }
+            add("UPDATE " + in_.table->reference + " SET " + copy_of(each));
+            drop_column(each.from);
+        }
+    }
+
+    // Without renames, the new name becomes a new column with the old one's values.
+    void copy_renamed_columns() {
+        std::vector<std::string> copies;
+        for (const auto& each : renamings()) {
+            if (stored(each.to->name) == nullptr) {
+                auto column = *stored(each.from);
+                column.name = each.to->name;
+                add(alter_ + "ADD COLUMN " + quote(column.name) + " " + column.declared_type);
+                columns_.push_back(std::move(column));
+            }
+            copies.push_back(copy_of(each));
+        }
+        if (!copies.empty())
+            add("UPDATE " + in_.table->reference + " SET " + base::join(copies, ", "));
+    }
+
+    // A default that is not volatile fills the old rows without a rewrite.
+    void add_column(const outline_column& column) {
+        const auto type = in_.type_of(column);
+        auto sql = alter_ + "ADD COLUMN " + quote(column.name) + " " + type;
+        if (column.missing)
+            sql += " DEFAULT current_setting('weir.missing')::" + type + "; " + alter_ +
+                   "ALTER COLUMN " + quote(column.name) + " DROP DEFAULT";
+        out_.steps.push_back({{std::move(sql)}, column.missing});
+    }
+
+    // A new column whose name the target has already, perhaps with the values of a dropped one.
+    void reset_column(const outline_column& column) {
+        const auto& existing = *stored(column.name);
+        if (existing.is_generated || existing.is_always_identity ||
+            (existing.is_required && !column.missing))
+            return;
+        const auto value =
+            column.missing ? "current_setting('weir.missing')::" + existing.cast_type : "NULL";
+        out_.steps.push_back(
+            {{"UPDATE " + in_.table->reference + " SET " + quote(column.name) + " = " + value +
+              " WHERE " + quote(column.name) + "::text IS DISTINCT FROM " + value + "::text"},
+             column.missing});
+    }
+
+    void retype(const outline_column& earlier, const outline_column& column) {
+        if (in_.before->is_exact != in_.now.is_exact) return;
+        const auto& existing = *stored(column.name);
+        const auto type = in_.type_of(column);
+        if (existing.declared_type == type || existing.is_generated) return;
+        const auto name = quote(column.name);
+        const auto change = alter_ + "ALTER COLUMN " + name + " TYPE " + type + " USING ";
+        const auto cast = change + name + "::" + type;
+        if (!is_full_ || (!is_exact_ && !widens({existing.declared_type, type}))) {
+            out_.warnings.push_back(
+                described(column) + " changed from " + earlier.type + " to " + column.type +
+                " in the source, so values may be rounded or rejected; to follow, run: " + cast +
+                ";");
+            return;
+        }
+        if (!is_exact_) return add(cast);
+        // The source needed USING too, and so reads the table again.
+        const auto clear = existing.is_required ? "DELETE FROM " + in_.table->reference + "; " : "";
+        out_.steps.push_back(
+            {.statements = {cast, change + name + "::text::" + type, clear + change + "NULL"},
+             .loss = described(column) + " cannot be converted to " + type +
+                     "; its values are missing until the source has read the table again"});
+    }
+
+    void allow_null(const std::string& name) {
+        auto* existing = stored(name);
+        if (existing == nullptr || !existing->is_required || !existing->sequence.empty()) return;
+        add(alter_ + "ALTER COLUMN " + quote(name) + " DROP NOT NULL");
+        existing->is_required = false;
+    }
+
+    // Columns that the records no longer have, and that remain in the target.
+    void release_columns() {
+        for (const auto& each : in_.before->columns) {
+            if (in_.now.find(each.name) != nullptr || stored(each.name) == nullptr) continue;
+            const bool is_key = std::ranges::count(in_.before->key, each.name) > 0;
+            if (!is_key) allow_null(each.name);
+            if (!in_.now.is_exact)
+                out_.warnings.push_back(
+                    described(each) +
+                    " is no longer in the records. If it was renamed, old rows "
+                    "lack the new column: run weir snapshot, or capture with format = \"exact\"");
+        }
+    }
+
+    const evolution_input& in_;
+    std::string alter_;
+    bool is_full_;
+    bool is_exact_;                       // both outlines are
+    std::vector<target_column> columns_;  // as the steps so far leave them
+    evolution_plan out_;
+};
+
+}  // namespace
+
+evolution_plan plan_evolution(const evolution_input& input) {
+    return evolution_planner(input).run();
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,35 @@
+// evolution_plan: the statements that make a target table fit an outline. Pure.
+#pragma once
+
+#include <functional>
+
+#include "connectors/postgres/sink/outline.hpp"
+#include "connectors/postgres/sink/target_table.hpp"
+
+namespace weir::connectors::postgres {
+
+struct evolution_step {
+    // Alternatives: each is tried if the one before cannot convert the stored values.
+    std::vector<std::string> statements;
+    std::optional<std::string> missing = {};  // what current_setting('weir.missing') must return
+    std::string loss = {};                    // a warning, if the last alternative is needed
+};
+
+struct evolution_plan {
+    std::vector<evolution_step> steps;
+    std::vector<std::string> warnings;
+    std::string obstacle;  // with schema.evolution = "none": what is missing, and its SQL
+};
+
+struct evolution_input {
+    const target_name& name;
+    const target_table* table;    // null: it does not exist
+    const table_outline* before;  // what the table was last fitted to, if known
+    const table_outline& now;
+    evolution_mode mode;
+    std::function<std::string(const outline_column&)> type_of;  // in the target
+};
+
+evolution_plan plan_evolution(const evolution_input& input);
+
+}  // namespace weir::connectors::postgres

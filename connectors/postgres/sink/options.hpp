@@ -1,0 +1,63 @@
+// options: the sink's option table and its parsed settings. Pure.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "connect/sdk/plugin.hpp"
+#include "connectors/postgres/database/connection.hpp"
+
+namespace weir::connectors::postgres {
+
+struct target_name {
+    std::string schema;
+    std::string table;
+
+    std::string text() const { return schema + "." + table; }
+    std::string quoted() const;
+    bool operator==(const target_name&) const = default;
+};
+
+// `schema` and `table` are those of a change event, and empty for other records.
+struct record_origin {
+    std::string_view topic;
+    std::string_view schema = {};
+    std::string_view table = {};
+};
+
+enum class key_mode : std::uint8_t { automatic, none, record_key, record_value, kafka };
+enum class insert_mode : std::uint8_t { automatic, insert, upsert, update };
+enum class evolution_mode : std::uint8_t { none, basic, full };
+
+struct sink_options {
+    std::string name;
+    connection_options connection;
+    target_name table;  // templates
+    std::string state_schema;
+    key_mode keys = key_mode::automatic;
+    std::vector<std::string> key_fields;
+    insert_mode inserts = insert_mode::automatic;
+    evolution_mode evolution = evolution_mode::basic;
+    bool deletes = true;
+    bool truncates = true;
+    bool skips_triggers = false;
+    bool types_from_table = false;
+    std::uint32_t batch_size = 0;
+    std::vector<std::string> included;  // "column" or "topic:column"
+    std::vector<std::string> excluded;
+    std::vector<std::pair<std::string, std::string>> errors;  // option, reason
+
+    target_name target_of(const record_origin& origin) const;
+    bool writes(std::string_view topic, std::string_view column) const;
+    // Why the sink must not write to this table; empty if it may.
+    std::string refusal_of(const target_name& target) const;
+};
+
+std::span<const sdk::option> sink_option_table();
+sink_options read_sink_options(const sdk::settings& given);
+
+// Postgres would silently truncate a longer name.
+bool is_legal_name(std::string_view name);
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,145 @@
+#include "connectors/postgres/sink/outline.hpp"
+
+#include <algorithm>
+
+#include "base/text/ascii.hpp"
+#include "connectors/postgres/sink/options.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::size_t table_columns_max = 1600;
+
+std::vector<std::string> strings_in(const base::json::value& array) {
+    std::vector<std::string> out;
+    for (const auto& each : array.items())
+        out.emplace_back(each.string());
+    return out;
+}
+
+}  // namespace
+
+const outline_column* table_outline::find(std::string_view name) const {
+    const auto found = std::ranges::find(columns, name, &outline_column::name);
+    return found == columns.end() ? nullptr : &*found;
+}
+
+std::expected<table_outline, std::string> read_outline(const base::json::value& definition) {
+    if (definition["version"].integer() != 1)
+        return std::unexpected("the table's definition has an unknown version; upgrade Weir");
+    table_outline out{.id = definition["oid"].integer().value_or(0),
+                      .is_exact = !definition["inferred"].is_true(),
+                      .has_nullable_key = definition["nullable_key"].is_true(),
+                      .key = strings_in(definition["key"])};
+    for (const auto& each : definition["columns"].items()) {
+        outline_column column{.name = std::string(each["name"].string()),
+                              .type = std::string(each["type"].string()),
+                              .number = each["attnum"].integer().value_or(0),
+                              .base = std::string(each["base"].string()),
+                              .enum_name = std::string(each["enum"].string()),
+                              .labels = strings_in(each["labels"])};
+        if (each["missing"].is_string()) column.missing = each["missing"].string();
+        const bool has_types = !column.type.empty() && is_type_name(column.type) &&
+                               is_type_name(column.base) && is_type_name(column.enum_name);
+        const bool has_name = is_legal_name(column.name) && out.find(column.name) == nullptr;
+        const bool has_labels = std::ranges::all_of(column.labels, [](const std::string& label) {
+            return label.empty() || is_legal_name(label);
+        });
+        if (!has_types || !has_name || !has_labels || out.columns.size() == table_columns_max)
+            return std::unexpected("the table's definition has an invalid column " + column.name);
+        out.columns.push_back(std::move(column));
+    }
+    for (const auto& each : out.key) {
+        if (out.find(each) == nullptr)
+            return std::unexpected("the table's definition lacks its key column " + each);
+    }
+    return out;
+}
+
+std::string outline_json(const table_outline& outline) {
+    using base::json::value;
+    auto columns = value::array();
+    for (const auto& each : outline.columns)
+        columns.push_back(value::object({{"name", each.name}, {"type", each.type}}));
+    return value::object({{"version", 1},
+                          {"inferred", true},
+                          {"key", value::array_of(outline.key)},
+                          {"columns", columns}})
+        .dump();
+}
+
+table_outline as_configured(table_outline outline, const sink_options& options,
+                            std::string_view topic) {
+    if (!options.key_fields.empty()) outline.key = options.key_fields;
+    if (options.keys == key_mode::none || options.keys == key_mode::kafka) outline.key.clear();
+    for (const auto& [name, type] : std::span(record_columns).first(3)) {
+        if (options.keys != key_mode::kafka) break;
+        outline.key.emplace_back(name);
+        if (outline.find(name) == nullptr)
+            outline.columns.push_back({std::string(name), std::string(type)});
+    }
+    std::erase_if(outline.columns, [&](const outline_column& each) {
+        return !options.writes(topic, each.name) && std::ranges::count(outline.key, each.name) == 0;
+    });
+    return outline;
+}
+
+table_outline with_record_columns(table_outline outline) {
+    for (const auto& [name, type] : record_columns) {
+        if (outline.find(name) == nullptr)
+            outline.columns.push_back({std::string(name), std::string(type)});
+    }
+    return outline;
+}
+
+std::string coarse_type(const connect::data::column_type& type, bool is_exact) {
+    using connect::data::caveat;
+    // By the letters of connect/data/FORMAT.md.
+    constexpr std::pair<std::string_view, std::string_view> names[] = {
+        {"b", "boolean"},
+        {"h", "smallint"},
+        {"i", "integer"},
+        {"l", "bigint"},
+        {"f", "real"},
+        {"gD", "double precision"},
+        {"yxBY", "bytea"},
+        {"nNmM", "numeric"},
+        {"jJ?", "jsonb"},
+        {"u", "uuid"},
+        {"d", "date"},
+        {"pqr", "time without time zone"},
+        {"PQR", "timestamp without time zone"},
+        {"z", "timestamp with time zone"},
+        {"v", "interval"}};
+    const bool is_opaque = type.differs == caveat::money || type.differs == caveat::other_type ||
+                           type.is == connect::data::encoding::untyped;
+    if (is_exact && is_opaque) return "text";
+    std::string out = "text";
+    for (const auto& [letters, name] : names) {
+        if (letters.contains(static_cast<char>(type.is))) out = name;
+    }
+    return type.is_array ? out + "[]" : out;
+}
+
+bool is_type_name(std::string_view text) {
+    bool is_quoted = false;
+    bool is_in_modifier = false;
+    char previous = ' ';
+    for (const char each : text) {
+        if (each == '\0') return false;
+        if (each == '"') is_quoted = !is_quoted;
+        if (is_quoted || each == '"') continue;
+        if (each == '(' || each == ')') {
+            if (is_in_modifier == (each == '(')) return false;
+            is_in_modifier = !is_in_modifier;
+        } else if (each == ',' || each == '-') {
+            if (!is_in_modifier || previous == '-') return false;
+        } else if (!base::is_alphanumeric(each) && !std::string_view("_ .[]").contains(each)) {
+            return false;
+        }
+        previous = each;
+    }
+    return !is_quoted && !is_in_modifier;
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,59 @@
+// outline: the columns and key that a topic's records need, from a definition event or from the
+// types of a row. Pure.
+#pragma once
+
+#include <expected>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/json/value.hpp"
+#include "connect/data/column_types.hpp"
+
+namespace weir::connectors::postgres {
+
+struct outline_column {
+    std::string name;
+    std::string type;
+    std::int64_t number = 0;  // attnum in the source; 0: unknown
+    std::string base = {};    // of a domain
+    std::string enum_name = {};
+    std::vector<std::string> labels = {};
+    std::optional<std::string> missing = {};  // the value in rows that are older than the column
+};
+
+struct table_outline {
+    std::int64_t id = 0;    // the source table's OID
+    bool is_exact = false;  // from a definition; otherwise types are coarse
+    bool has_nullable_key = false;
+    std::vector<std::string> key;
+    std::vector<outline_column> columns;
+
+    const outline_column* find(std::string_view name) const;
+};
+
+// Reads the member `definition` of an event, or what outline_json() wrote.
+std::expected<table_outline, std::string> read_outline(const base::json::value& definition);
+// For an outline that is not exact.
+std::string outline_json(const table_outline& outline);
+
+std::string coarse_type(const connect::data::column_type& type, bool is_exact);
+
+// The columns that describe a record itself, with the types that a created table gives them.
+enum class record_column : std::uint8_t { topic, partition, offset, timestamp, key, value };
+inline constexpr std::pair<std::string_view, std::string_view> record_columns[] = {
+    {"_topic", "text"},    {"_partition", "integer"},
+    {"_offset", "bigint"}, {"_timestamp", "timestamp with time zone"},
+    {"_key", "text"},      {"_value", "jsonb"}};
+
+table_outline with_record_columns(table_outline outline);
+// With the key and the columns that the options select.
+struct sink_options;
+table_outline as_configured(table_outline outline, const sink_options& options,
+                            std::string_view topic);
+
+// Whether the text has only names, dots, a modifier and array brackets. A type that also passes
+// to_regtype() is safe in SQL.
+bool is_type_name(std::string_view text);
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,287 @@
+#include "connectors/postgres/sink/record_router.hpp"
+
+#include <algorithm>
+
+namespace weir::connectors::postgres {
+namespace {
+
+namespace data = connect::data;
+using data::row_form;
+
+// Without cuts, the create of a key change may have come first, in another partition.
+constexpr auto create_wait = std::chrono::seconds(10);
+
+bool has_header(const weir_record& record, std::string_view name) {
+    return std::ranges::any_of(
+        std::span(record.headers, record.header_count),
+        [&](const weir_header& each) { return data::view(each.key) == name; });
+}
+
+std::string_view source_member(const weir_record& record, std::string_view name) {
+    const auto* source = data::find_field(row_form(record.value).event(), "source");
+    const auto* found = source == nullptr ? nullptr : data::find_field(*source, name);
+    const bool has_text =
+        found != nullptr && (found->kind == WEIR_STRING || found->kind == WEIR_JSON);
+    return has_text ? data::text(*found) : "";
+}
+
+bool lacks_value(sink_row row, const std::vector<std::size_t>& columns) {
+    return std::ranges::any_of(columns,
+                               [&](std::size_t each) { return row[each].is != cell_state::text; });
+}
+
+// With REPLICA IDENTITY USING INDEX, a delete has only that index's columns.
+std::vector<std::size_t> unique_columns_in(sink_row row, const target_table& table) {
+    for (const auto& index : table.unique_indexes) {
+        std::vector<std::size_t> columns(index.columns.size());
+        std::ranges::transform(index.columns, columns.begin(),
+                               [&](const std::string& name) { return *table.index_of(name); });
+        if (!index.is_deferrable && !lacks_value(row, columns)) return columns;
+    }
+    return {};
+}
+
+std::unexpected<database_error> lacks_old_row() {
+    return bad_record(
+        "the event has neither a key nor the old row; set REPLICA IDENTITY FULL in the source");
+}
+
+}  // namespace
+
+database_result<void> record_router::add(const weir_record& record, std::size_t index) {
+    const auto name = data::view(record.topic);
+    const auto known = topics_.find(name);
+    auto& topic = known != topics_.end() ? known->second : topics_[std::string(name)];
+    const row_form value(record.value);
+    const auto key = data::text(row_form(record.key).bytes());
+    if (value.is_absent() && (key.empty() || key == topic.deleted_key)) return {};
+    topic.deleted_key.assign(value.op() == 'd' ? key : "");
+    if (value.is_event()) return add_event(record, index, topic);
+    if (auto released = release(topic); !released) return released;
+    if (value.is_absent()) return add_tombstone(record, index);
+    const auto feed = tables_.feed_for({name}, false);
+    if (!feed) return std::unexpected(feed.error());
+    const routed input{record, index, **feed};
+    // A flat record can describe a delete.
+    const auto keys = keys_for(input);
+    const bool deletes =
+        value.op() == 'd' && options_.deletes && keys != key_mode::none && keys != key_mode::kafka;
+    return deletes ? add_delete(input) : add_row(input, nullptr);
+}
+
+database_result<void> record_router::add_event(const weir_record& record, std::size_t index,
+                                               topic_state& topic) {
+    const row_form value(record.value);
+    const auto op = value.op();
+    if (op == 'm') return release(topic);
+    const auto feed = tables_.feed_for(
+        {data::view(record.topic), source_member(record, "schema"), source_member(record, "table")},
+        true);
+    const bool completes_move =
+        topic.held && op == 'c' && feed == topic.held->feed &&
+        has_header(record, "__debezium.oldkey") &&
+        source_member(record, "lsn") == source_member(topic.held->record, "lsn");
+    if (completes_move) {
+        auto added = add_row({record, index, **feed}, &topic.held->record);
+        topic.held.reset();
+        return added;
+    }
+    if (auto released = release(topic); !released) return released;
+    if (!feed) return std::unexpected(feed.error());
+    const routed input{record, index, **feed};
+    if (op == 's') return tables_.define(input.feed, record);
+    if (op == 't')
+        return options_.truncates ? tables_.truncate(input.feed) : database_result<void>();
+    if (op != 'd') return add_row(input, nullptr);
+    if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
+        return add_delete(input);
+    topic.held = {record, index, *feed, std::chrono::steady_clock::now()};
+    return {};
+}
+
+// Compaction may have removed the delete event before a tombstone.
+database_result<void> record_router::add_tombstone(const weir_record& record, std::size_t index) {
+    const auto topic = data::view(record.topic);
+    auto& feeds = tables_.feeds_of(topic);
+    const auto sources = std::ranges::count(feeds, true, &table_feed::has_events);
+    if (sources > 1) return {};
+    const auto events = std::ranges::find(feeds, true, &table_feed::has_events);
+    const auto feed =
+        sources == 0
+            ? tables_.feed_for({topic}, false)
+            : tables_.feed_for({topic, events->stored.source.schema, events->stored.source.table},
+                               true);
+    if (!feed) return std::unexpected(feed.error());
+    const routed input{record, index, **feed};
+    const auto keys = keys_for(input);
+    if (keys == key_mode::record_key || (keys == key_mode::record_value && sources == 0))
+        return add_delete(input);
+    return {};
+}
+
+key_mode record_router::keys_for(const routed& input) const {
+    if (options_.keys != key_mode::automatic) return options_.keys;
+    const auto& writer = input.feed.table->writer;
+    const bool is_view = row_form(input.record.value).is_of_view() &&
+                         !row_form(input.record.key).is_absent() &&
+                         (!writer || !writer->table().unique_indexes.empty());
+    const bool needs_key =
+        input.feed.has_events || is_view || options_.inserts > insert_mode::insert;
+    return needs_key ? key_mode::record_key : key_mode::none;
+}
+
+database_result<row_mapping*> record_router::mapping_for(const routed& input) {
+    auto& feed = input.feed;
+    const row_form value(input.record.value);
+    if (!data::is_null(value.row())) feed.last_schema = value.row().schema;
+    const auto keys = keys_for(input);
+    for (auto each = feed.mappings.begin(); each != feed.mappings.end(); ++each) {
+        const auto& shape = each->shape();
+        if (shape.schema != feed.last_schema || shape.keys != keys ||
+            !has_key_of(shape, input.record, options_))
+            continue;
+        feed.mappings.splice(feed.mappings.begin(), feed.mappings, each);
+        return &*each;
+    }
+    record_shape shape{feed.last_schema, row_form(input.record.key).row().schema, keys,
+                       key_columns_of(input.record, keys, options_), feed.has_events};
+    if (keys == key_mode::record_key && shape.key.empty() && !feed.has_events)
+        return bad_record(
+            "the record has no key, which primary.key.mode = \"record_key\" requires");
+    return tables_.add_mapping(feed, std::move(shape), input.record);
+}
+
+database_result<void> record_router::add_row(const routed& input, const weir_record* moved_from) {
+    const row_form value(input.record.value);
+    if (data::is_null(value.row())) return bad_record("the event has no row");
+    const auto found = mapping_for(input);
+    if (!found) return std::unexpected(found.error());
+    auto& mapping = **found;
+    const auto& key = mapping.key();
+    const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
+    const auto row = mapping.row_of(input.record, is_update, tools_);
+    if (!row) return bad_record(row.error());
+    if (!mapping.has_content() && !std::exchange(input.feed.has_warned, true))
+        host_.warn("no member of a record in topic " + input.feed.stored.topic +
+                   " matches a column of table " + input.feed.table->name.text() +
+                   "; names are case-sensitive");
+    row_write write{.after = *row, .is_new = !is_update && (value.op() != 0 || key.empty())};
+    const auto keys = mapping.shape().keys;
+    if (keys == key_mode::kafka) write.is_new = true;
+    if (!value.is_event() || options_.inserts == insert_mode::insert || keys == key_mode::kafka)
+        return queue(input, write, key);
+    const auto& old = moved_from != nullptr ? *moved_from : input.record;
+    // Several rows may have a null in the columns of a unique index.
+    const bool is_keyed = !key.empty() && !lacks_value(*row, key);
+    if (is_keyed && moved_from == nullptr && keys != key_mode::record_value)
+        return queue(input, write, key);
+    const auto before = is_keyed && moved_from != nullptr ? mapping.key_of(old, tools_)
+                                                          : mapping.before_of(old, tools_);
+    if (!before) return bad_record(before.error());
+    if (is_keyed) {
+        if (!before->empty() && !lacks_value(*before, key)) write.before = *before;
+        write.keeps_before = !options_.deletes;
+        if (moved_from == nullptr || !write.before.empty()) return queue(input, write, key);
+        if (auto queued = queue(input, write, key); !queued) return queued;
+        return add_delete({old, input.index, input.feed});
+    }
+    if (value.op() == 'u' && before->empty()) return lacks_old_row();
+    for (std::size_t column = 0; column < before->size(); ++column) {
+        if ((*row)[column].is == cell_state::unchanged && (*before)[column].is_given())
+            (*row)[column] = (*before)[column];
+    }
+    write.before = *before;
+    return queue(input, write, {});
+}
+
+database_result<void> record_router::add_delete(const routed& input) {
+    const row_form value(input.record.value);
+    if (!options_.deletes || keys_for(input) == key_mode::kafka) return {};
+    if (!input.feed.table->writer && data::is_null(value.row())) return {};
+    const auto found = mapping_for(input);
+    if (!found) return std::unexpected(found.error());
+    auto& mapping = **found;
+    if (!mapping.key().empty()) {
+        const auto key = mapping.key_of(input.record, tools_);
+        if (!key) return bad_record(key.error());
+        if (!input.feed.has_events || !lacks_value(*key, mapping.key()))
+            return queue(input, {.before = *key}, mapping.key());
+        if (!value.is_event()) return {};
+    }
+    const auto before = mapping.before_of(input.record, tools_);
+    if (!before) return bad_record(before.error());
+    if (std::ranges::none_of(*before, &sink_cell::is_given)) return lacks_old_row();
+    return queue(input, {.before = *before},
+                 unique_columns_in(*before, input.feed.table->writer->table()));
+}
+
+database_result<void> record_router::queue(const routed& input, row_write write,
+                                           const std::vector<std::size_t>& key) {
+    auto& run = input.feed.table->waiting;
+    const bool is_log =
+        options_.inserts == insert_mode::insert || (key.empty() && !input.feed.has_events);
+    const bool appends = is_log && !write.after.empty();
+    if (appends && has_unchanged(write.after))
+        return bad_record(
+            "the record lacks an unchanged TOAST value, so it cannot be inserted; use a key, or "
+            "capture with toast = \"fill\"");
+    run.updates_only = options_.inserts == insert_mode::update;
+    if (run.updates_only && key.empty() && write.before.empty()) return {};
+    if (run.appends != appends || run.key != key) {
+        if (auto flushed = tables_.flush(*input.feed.table); !flushed) return flushed;
+        run.appends = appends;
+        run.key = key;
+    }
+    write.record = input.index;
+    run.writes.push_back(write);
+    return {};
+}
+
+database_result<void> record_router::release(topic_state& topic) {
+    if (!topic.held) return {};
+    const auto held = *std::exchange(topic.held, std::nullopt);
+    auto done = tables_.refresh(*held.feed->table);
+    if (done) done = add_delete({held.record, held.index, *held.feed});
+    if (done || done.error().sqlstate != bad_record_state) return done;
+    tables_.report().rejected.emplace_back(held.index, done.error().text);
+    return {};
+}
+
+database_result<void> record_router::release_deletes() {
+    for (auto& [name, topic] : topics_) {
+        if (auto released = release(topic); !released) return released;
+    }
+    return {};
+}
+
+bool record_router::has_overdue_deletes() const {
+    const auto now = std::chrono::steady_clock::now();
+    return std::ranges::any_of(topics_, [&](const auto& each) {
+        return each.second.held && now - each.second.held->since > create_wait;
+    });
+}
+
+void record_router::hold_back(stored_offsets& offsets) const {
+    for (const auto& [name, topic] : topics_) {
+        if (!topic.held) continue;
+        const auto found = offsets.find({name, topic.held->record.partition});
+        if (found != offsets.end())
+            found->second.next = std::min(found->second.next, topic.held->record.offset);
+    }
+}
+
+void record_router::end_batch() {
+    memory_.clear();
+    for (auto& [name, topic] : topics_) {
+        if (!topic.held || topic.held->index == earlier_record) continue;
+        auto& record = topic.held->record;
+        topic.memory.clear(0);
+        record.topic = data::text_of(name);
+        record.key = data::deep_copy(record.key, topic.memory);
+        record.value = data::deep_copy(record.value, topic.memory);
+        record.header_count = 0;
+        topic.held->index = earlier_record;
+    }
+}
+
+}  // namespace weir::connectors::postgres

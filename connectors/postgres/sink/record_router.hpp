@@ -1,0 +1,68 @@
+// record_router: decides what each record means, and queues its write for its table. Belongs to the
+// task's thread.
+#pragma once
+
+#include <chrono>
+
+#include "connectors/postgres/sink/table_set.hpp"
+
+namespace weir::connectors::postgres {
+
+class record_router {
+  public:
+    // The index of a record that an earlier put() accepted.
+    static constexpr std::size_t earlier_record = SIZE_MAX;
+
+    record_router(table_set& tables, const sink_options& options, sdk::host host)
+        : tables_(tables), options_(options), host_(host) {}
+
+    // The record must live until end_batch(), which follows the flush of all tables.
+    database_result<void> add(const weir_record& record, std::size_t index);
+    void end_batch();
+
+    // The delete of a key change waits for its create, so its offset must not be stored yet.
+    void hold_back(stored_offsets& offsets) const;
+    bool has_overdue_deletes() const;
+    database_result<void> release_deletes();
+
+    std::uint64_t replaced_nuls() const { return values_.replaced_nuls(); }
+
+  private:
+    struct held_delete {
+        weir_record record = {};
+        std::size_t index = earlier_record;
+        table_feed* feed = nullptr;
+        std::chrono::steady_clock::time_point since;
+    };
+    struct topic_state {
+        std::optional<held_delete> held;
+        connect::data::arena memory;  // of a delete that outlives its batch
+        std::string deleted_key;      // if the previous record was a delete event
+    };
+    struct routed {
+        const weir_record& record;
+        std::size_t index;
+        table_feed& feed;
+    };
+
+    database_result<void> add_event(const weir_record& record, std::size_t index,
+                                    topic_state& topic);
+    database_result<void> add_tombstone(const weir_record& record, std::size_t index);
+    database_result<void> add_row(const routed& input, const weir_record* moved_from);
+    database_result<void> add_delete(const routed& input);
+    database_result<void> release(topic_state& topic);
+    key_mode keys_for(const routed& input) const;
+    database_result<row_mapping*> mapping_for(const routed& input);
+    database_result<void> queue(const routed& input, row_write write,
+                                const std::vector<std::size_t>& key);
+
+    table_set& tables_;
+    const sink_options& options_;
+    sdk::host host_;
+    connect::data::arena memory_;
+    value_writer values_{memory_};
+    row_mapping::tools tools_{memory_, values_};
+    std::map<std::string, topic_state, std::less<>> topics_;
+};
+
+}  // namespace weir::connectors::postgres

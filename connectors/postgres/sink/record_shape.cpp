@@ -1,0 +1,97 @@
+// The parts of row_mapping.hpp that run once for each shape.
+#include <algorithm>
+
+#include "connectors/postgres/sink/row_mapping.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+using connect::data::row_form;
+using connect::data::row_types;
+
+row_types types_in(const weir_schema* schema) {
+    return schema == nullptr ? row_types() : connect::data::types_of(*schema);
+}
+
+const connect::data::column_type* type_in(const row_types& types, std::string_view name) {
+    const auto found = std::ranges::find(types.columns, name, &connect::data::typed_column::name);
+    const bool is_typed =
+        found != types.columns.end() && found->type.is != connect::data::encoding::untyped;
+    return is_typed ? &found->type : nullptr;
+}
+
+}  // namespace
+
+std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys,
+                                        const sink_options& options) {
+    const row_form key(record.key);
+    if (keys == key_mode::kafka) return {"_topic", "_partition", "_offset"};
+    if (keys == key_mode::record_value) return options.key_fields;
+    if (keys == key_mode::none || key.is_absent()) return {};
+    if (!options.key_fields.empty()) return options.key_fields;
+    if (key.is_text() || key.row().count == 0) return {"_key"};
+    std::vector<std::string> out;
+    const auto members = connect::data::items(key.row());
+    for (std::size_t index = 0; index < members.size(); index += 2)
+        out.emplace_back(connect::data::text(members[index]));
+    return out;
+}
+
+table_outline outline_of(const record_shape& shape, const weir_record& record) {
+    table_outline out{.key = shape.key};
+    const auto types = types_in(shape.schema);
+    for (const auto& [name, type] : types.columns)
+        out.columns.push_back({name, coarse_type(type, types.is_exact)});
+    const auto key_types = types_in(shape.key_schema);
+    const row_form holder(shape.keys == key_mode::record_key ? record.key : record.value);
+    for (const auto& name : shape.key) {
+        if (out.find(name) != nullptr) continue;
+        const auto* sample = connect::data::find_field(holder.row(), name);
+        std::string type = sample != nullptr && sample->kind == WEIR_JSON ? "numeric" : "text";
+        if (const auto* declared = type_in(key_types, name)) type = coarse_type(*declared, false);
+        for (const auto& each : record_columns) {
+            if (each.first == name) type = each.second;
+        }
+        out.columns.push_back({name, type});
+    }
+    return out;
+}
+
+row_mapping::row_mapping(record_shape shape, const target_table& table, const sink_options& options,
+                         std::string_view topic)
+    : shape_(std::move(shape)), table_(&table) {
+    const auto types = types_in(shape_.schema);
+    if (!types.is_exact) placeholder_.emplace(types.placeholder);
+    const auto member_for = [&](std::string_view name, const row_types& in) {
+        member out{.name = std::string(name), .from = {.is_exact = types.is_exact}};
+        const auto index = table.index_of(name);
+        const bool is_key = std::ranges::count(shape_.key, name) > 0;
+        if (!index ||
+            (!is_key && (table.columns[*index].is_generated || !options.writes(topic, name))))
+            return out;
+        out.column = *index;
+        const auto& column = table.columns[*index];
+        if (const auto* type = type_in(in, name))
+            out.from = {type->is, type->scale, types.is_exact};
+        else if (!types.is_exact && (shape_.is_event || options.types_from_table))
+            out.from = debezium_encoding(column, options.types_from_table);
+        return out;
+    };
+    for (const auto& each : types.columns)
+        members_.push_back(member_for(each.name, types));
+    for (const auto& each : types.omitted)
+        members_.emplace_back(member_for(each, types)).is_omitted = true;
+    for (const auto& each : table.columns) {
+        if (shape_.schema == nullptr) members_.push_back(member_for(each.name, types));
+    }
+    const auto key_types = shape_.key_schema != nullptr ? types_in(shape_.key_schema) : types;
+    for (const auto& each : shape_.key)
+        key_.push_back(key_members_.emplace_back(member_for(each, key_types)).column);
+    for (std::size_t index = 0; index < std::size(record_columns); ++index) {
+        const auto column = member_for(record_columns[index].first, {}).column;
+        if (column != SIZE_MAX)
+            record_columns_.emplace_back(static_cast<record_column>(index), column);
+    }
+}
+
+}  // namespace weir::connectors::postgres

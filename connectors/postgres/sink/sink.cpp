@@ -1,0 +1,195 @@
+#include "connectors/postgres/sink/sink.hpp"
+
+#include <algorithm>
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::uint32_t write_bytes_max = 8 << 20;
+
+bool has_events(std::span<const weir_record> records) {
+    return std::ranges::any_of(records, [](const weir_record& each) {
+        return connect::data::row_form(each.value).is_event();
+    });
+}
+
+}  // namespace
+
+postgres_sink::postgres_sink(sdk::host host, const sdk::settings& given)
+    : host_(host),
+      options_(read_sink_options(given)),
+      tolerates_(given.tolerates_bad_records()),
+      is_only_task_(given.task_count() <= 1),
+      tables_(database_, options_, host, tolerates_),
+      router_(tables_, options_, host) {}
+
+// The task connects later, when request_stop() can interrupt it.
+sdk::outcome postgres_sink::create(sdk::host host, const sdk::settings& given, weir_sink_wish& wish,
+                                   std::unique_ptr<sdk::sink>& task) {
+    auto made = std::make_unique<postgres_sink>(host, given);
+    const auto& options = made->options_;
+    if (!options.errors.empty())
+        return sdk::fatal(options.errors[0].first + " " + options.errors[0].second);
+    if (const auto problem = dsn_problem(options.connection.dsn))
+        return sdk::fatal("dsn " + *problem);
+    wish.key_form = WEIR_FORM_ROWS;
+    wish.value_form = WEIR_FORM_ROWS;
+    wish.records_max = options.batch_size;
+    wish.bytes_max = write_bytes_max;
+    wish.cuts = 1;
+    task = std::move(made);
+    return sdk::ok();
+}
+
+sdk::outcome postgres_sink::outcome_of(const database_result<void>& result) {
+    if (result) return sdk::ok();
+    failure_ = result.error().text;
+    return sdk::restart(failure_);
+}
+
+database_result<void> postgres_sink::connect() {
+    if (!failure_.empty()) return obstacle(failure_);
+    if (std::exchange(is_connected_, true)) return {};
+    if (auto opened = database_.open(); !opened) return opened;
+    return tables_.load();
+}
+
+sdk::outcome postgres_sink::resume(std::span<weir_partition> partitions) {
+    if (auto connected = connect(); !connected) return outcome_of(connected);
+    auto stored = database_.claim(partitions);
+    if (!stored) return outcome_of(std::unexpected(stored.error()));
+    for (auto& each : partitions) {
+        const std::string topic(sdk::view(each.topic));
+        const auto offset = (*stored)[{topic, each.partition}];
+        const auto name = topic + "-" + std::to_string(each.partition);
+        std::string gap;
+        if (offset.topic_id != 0 && each.topic_id != 0 && offset.topic_id != each.topic_id)
+            gap = "topic " + topic +
+                  " was recreated, or a sink with this name read it from another cluster";
+        else if (offset.next >= 0 && offset.next < each.offset)
+            gap = "the target needs offset " + std::to_string(offset.next) + " of " + name +
+                  ", but retention has removed the records before " + std::to_string(each.offset);
+        if (!gap.empty())
+            return sdk::fatal(
+                gap +
+                ". To continue with the records that the topic has, restart the sink after: DELETE "
+                "FROM " +
+                (options_.state_schema == "weir" ? "weir"
+                                                 : connection::identifier(options_.state_schema)) +
+                ".offsets WHERE sink = " + connection::literal(options_.name) +
+                " AND topic = " + connection::literal(topic) +
+                (gap.starts_with("topic") ? ""
+                                          : " AND partition = " + std::to_string(each.partition)) +
+                ";");
+        if (offset.next < 0 && each.offset > 0)
+            host_.warn(name + " begins at offset " + std::to_string(each.offset) +
+                       ", so the target will lack earlier records; for a captured table, run weir "
+                       "snapshot");
+        each.offset = offset.next;
+    }
+    return sdk::ok();
+}
+
+sdk::outcome postgres_sink::close(std::span<const weir_partition> partitions) {
+    if (database_.is_in_transaction()) failure_ = "partitions were revoked during a transaction";
+    database_.release(partitions);
+    cut_.clear();
+    return sdk::ok();
+}
+
+sdk::outcome postgres_sink::put(std::span<const weir_record> records,
+                                std::span<weir_result> results) {
+    if (!is_only_task_ && has_events(records)) return sdk::fatal("change events require tasks = 1");
+    auto done = connect();
+    if (!done) return outcome_of(done);
+    tables_.report().rejected.clear();
+    if (records.empty()) return outcome_of(idle());
+    done = write(records);
+    if (done) done = settle(results);
+    return outcome_of(done);
+}
+
+database_result<void> postgres_sink::write(std::span<const weir_record> records) {
+    auto done = database_.begin();
+    if (done && has_events(records)) done = database_.defer_constraints();
+    if (!done) return done;
+    for (std::size_t index = 0; index < records.size(); ++index) {
+        auto added = router_.add(records[index], index);
+        if (added) continue;
+        if (added.error().sqlstate != bad_record_state) return added;
+        tables_.report().rejected.emplace_back(index, std::move(added.error().text));
+        if (!tolerates_) break;
+    }
+    return {};
+}
+
+// Writes what is queued, and reports the records that failed.
+database_result<void> postgres_sink::settle(std::span<weir_result> results) {
+    if (auto flushed = tables_.flush_all(); !flushed) return flushed;
+    router_.end_batch();
+    auto& report = tables_.report();
+    for (const auto record : std::exchange(report.orphans, {})) {
+        if (!host_.is_loading(record))
+            report.rejected.emplace_back(
+                record,
+                "the event omits an unchanged TOAST value, and the target lacks the row; "
+                "skip it with dlq, and read the row again with weir snapshot");
+    }
+    for (const auto& [record, reason] : report.rejected) {
+        if (record == record_router::earlier_record) return obstacle(reason);
+        results[record] = {WEIR_BAD_RECORD, 0, sdk::text(reason)};
+        // Some of the records before it may be unwritten, and some after it written.
+        if (!tolerates_) failure_ = reason;
+    }
+    if (report.unmatched > 0 && unmatched_ == 0)
+        host_.warn(
+            "the target lacks the old row of an update or delete in a table without a key; compare "
+            "the tables with weir verify");
+    unmatched_ += std::exchange(report.unmatched, 0);
+    host_.counter("weir_postgres_sink_unmatched_rows_total",
+                  "Updates and deletes without a key whose old row the target lacks.",
+                  static_cast<double>(unmatched_));
+    host_.counter("weir_postgres_sink_nul_replaced_total",
+                  "NUL characters that were written as U+FFFD.",
+                  static_cast<double>(router_.replaced_nuls()));
+    return {};
+}
+
+// Notices a restored target without waiting for the next record.
+database_result<void> postgres_sink::idle() {
+    if (database_.is_in_transaction() || !router_.has_overdue_deletes())
+        return database_.verify_offsets();
+    return commit_cut();
+}
+
+sdk::outcome postgres_sink::commit(const weir_cut& cut) {
+    if (auto connected = connect(); !connected) return outcome_of(connected);
+    for (const auto& each : std::span(cut.partitions, cut.partition_count))
+        cut_[{std::string(sdk::view(each.topic)), each.partition}] = {each.topic_id, each.offset};
+    loading_.clear();
+    for (const auto each : std::span(cut.loading, cut.loading_count))
+        loading_.emplace_back(sdk::view(each));
+    return outcome_of(commit_cut());
+}
+
+database_result<void> postgres_sink::commit_cut() {
+    auto done = database_.begin();
+    if (done && router_.has_overdue_deletes()) {
+        tables_.report().rejected.clear();
+        done = router_.release_deletes();
+        if (done) done = settle({});
+    }
+    if (!done) return done;
+    if (!loading_.empty()) {
+        // Deferred foreign keys may not hold until all tables are loaded; a later cut commits.
+        const auto hold = database_.check_constraints();
+        if (!hold) return std::unexpected(hold.error());
+        if (!*hold) return {};
+    }
+    if (auto ended = tables_.end_transaction(); !ended) return ended;
+    auto offsets = cut_;
+    router_.hold_back(offsets);
+    return database_.commit(offsets, loading_);
+}
+
+}  // namespace weir::connectors::postgres

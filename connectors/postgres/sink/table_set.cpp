@@ -1,0 +1,246 @@
+#include "connectors/postgres/sink/table_set.hpp"
+
+#include <algorithm>
+
+#include "base/text/lists.hpp"
+#include "connectors/postgres/sink/evolution.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::size_t mappings_max = 64;  // of a feed
+
+// Whether other source tables also write to the feed's table.
+bool is_shared(const table_feed& feed) {
+    return std::ranges::any_of(feed.table->feeds, [&](const table_feed* each) {
+        return each != &feed && each->has_events;
+    });
+}
+
+}  // namespace
+
+database_result<void> table_set::load() {
+    auto found = database_.read_tables();
+    if (!found) return std::unexpected(found.error());
+    for (auto& each : *found) {
+        const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
+        if (target != each.target)
+            host_.warn("topic " + each.topic + " was written to table " + each.target.text() +
+                       " so far; " + target.text() +
+                       " will lack its earlier rows unless you run weir snapshot");
+        each.target = target;
+        auto outline =
+            read_outline(base::json::value::parse(each.definition).value_or(base::json::value()));
+        if (!outline) return obstacle(options_.state_schema + ".tables: " + outline.error());
+        add_feed(std::move(each), true).outline = std::move(*outline);
+    }
+    return {};
+}
+
+std::list<table_feed>& table_set::feeds_of(std::string_view topic) {
+    const auto found = feeds_.find(topic);
+    return found != feeds_.end() ? found->second : feeds_[std::string(topic)];
+}
+
+table_feed& table_set::add_feed(stored_table stored, bool has_events) {
+    auto& table = tables_[stored.target.quoted()];
+    table.name = stored.target;
+    auto& feed = feeds_of(stored.topic).emplace_back();
+    feed = {.stored = std::move(stored), .table = &table, .has_events = has_events};
+    table.feeds.push_back(&feed);
+    return feed;
+}
+
+database_result<table_feed*> table_set::feed_for(const record_origin& origin, bool has_events) {
+    table_feed* feed = nullptr;
+    for (auto& each : feeds_of(origin.topic)) {
+        const auto& source = each.stored.source;
+        if (each.has_events == has_events && source.table == origin.table &&
+            source.schema == origin.schema)
+            feed = &each;
+    }
+    if (feed == nullptr) {
+        auto target = options_.target_of(origin);
+        auto refusal = options_.refusal_of(target);
+        if (!refusal.empty())
+            return has_events ? bad_record(std::move(refusal)) : obstacle(std::move(refusal));
+        feed = &add_feed({.topic = std::string(origin.topic),
+                          .source = {std::string(origin.schema), std::string(origin.table)},
+                          .target = std::move(target)},
+                         has_events);
+        if (has_events && is_shared(*feed))
+            host_.warn(
+                "several source tables or topics write to table " + feed->table->name.text() +
+                ", so rows with the same key overwrite each other, and columns are only added");
+    }
+    if (auto done = refresh(*feed->table); !done) return std::unexpected(done.error());
+    return feed;
+}
+
+database_result<void> table_set::refresh(sink_table& table) {
+    if (std::exchange(table.is_current, true)) return {};
+    current_.push_back(&table);
+    if (table.writer) {
+        const auto version = read_table_version(database_.session(), table.name);
+        if (!version) return std::unexpected(version.error());
+        if (*version == table.writer->table().version) return {};
+    }
+    return reload(table);
+}
+
+database_result<void> table_set::reload(sink_table& table) {
+    for (auto* each : table.feeds)
+        each->mappings.clear();
+    table.writer.reset();
+    auto found = read_target_table(database_.session(), table.name);
+    if (!found) return std::unexpected(found.error());
+    if (*found)
+        table.writer.emplace(database_.session(), std::move(**found),
+                             writer_options{options_.skips_triggers, tolerates_});
+    return {};
+}
+
+database_result<void> table_set::fit(table_feed& feed, const table_outline& outline) {
+    auto& table = *feed.table;
+    const auto now = as_configured(outline, options_, feed.stored.topic);
+    for (const auto& each : now.columns) {
+        if (!is_legal_name(each.name))
+            return bad_record("the column name \"" + each.name +
+                              "\" is not valid, because a name in Postgres has 1 to 63 bytes");
+    }
+    if (auto flushed = flush(table); !flushed) return flushed;
+    const auto before =
+        as_configured(feed.outline.value_or(table_outline()), options_, feed.stored.topic);
+    const bool knows_before = feed.outline && !is_shared(feed);
+    if (!table.writer && feed.outline && feed.has_events)
+        host_.warn("table " + table.name.text() +
+                   " is gone with its rows; to get them again, run weir snapshot");
+    const auto changed = evolve(database_,
+                                {table.name,
+                                 table.writer ? &table.writer->table() : nullptr,
+                                 knows_before ? &before : nullptr,
+                                 now,
+                                 options_.evolution,
+                                 {}},
+                                host_);
+    if (!changed) return std::unexpected(changed.error());
+    return *changed ? reload(table) : database_result<void>();
+}
+
+database_result<void> table_set::fit_untyped(table_feed& feed, table_outline keys) {
+    if (feed.table->writer) return {};
+    if (feed.has_events)
+        return obstacle("table " + feed.table->name.text() +
+                        " does not exist, and the events in topic " + feed.stored.topic +
+                        " have no types; CREATE TABLE it, or write the events with their schemas");
+    return fit(feed, with_record_columns(std::move(keys)));
+}
+
+database_result<void> table_set::remember(table_feed& feed, table_outline outline,
+                                          std::string definition) {
+    feed.outline = std::move(outline);
+    if (!feed.has_events || definition == feed.stored.definition) return {};
+    feed.stored.definition = std::move(definition);
+    return database_.store_table(feed.stored);
+}
+
+database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_shape shape,
+                                                     const weir_record& record) {
+    const connect::data::row_form value(record.value);
+    const auto types = shape.schema == nullptr ? connect::data::row_types()
+                                               : connect::data::types_of(*shape.schema);
+    auto outline = outline_of(shape, record);
+    for (const auto& name : types.omitted) {
+        const auto* known = feed.outline ? feed.outline->find(name) : nullptr;
+        if (known != nullptr && outline.find(name) == nullptr) outline.columns.push_back(*known);
+    }
+    database_result<void> done;
+    if (types.is_exact && feed.outline && feed.outline->is_exact) {
+        // The user may have dropped the table or a column, and transforms may add members.
+        auto defined = *feed.outline;
+        for (const auto& each : outline.columns) {
+            const bool is_stored =
+                feed.table->writer && feed.table->writer->table().index_of(each.name);
+            if (defined.find(each.name) == nullptr && !is_stored) defined.columns.push_back(each);
+        }
+        done = fit(feed, defined);
+    } else if (!value.is_absent()) {
+        done = shape.schema == nullptr ? fit_untyped(feed, outline) : fit(feed, outline);
+        auto definition = outline_json(outline);
+        const bool is_readable = read_outline(*base::json::value::parse(definition)).has_value();
+        if (done && is_readable && (shape.schema != nullptr || !feed.outline))
+            done = remember(feed, std::move(outline), std::move(definition));
+    }
+    if (!done) return std::unexpected(done.error());
+    const auto& table = feed.table->writer->table();
+    // If the table has served other records, an unusual key is the fault of this one.
+    const bool is_odd_key = !feed.mappings.empty() && !feed.has_events;
+    for (const auto& each : shape.key) {
+        if (table.index_of(each)) continue;
+        const auto text = "table " + table.name.text() + " lacks the key column " + each +
+                          "; set primary.key.fields, or run: ALTER TABLE " + table.name.quoted() +
+                          " ADD COLUMN " + connection::identifier(each) + " text;";
+        return is_odd_key ? bad_record(text) : obstacle(text);
+    }
+    const auto obstacles = table.obstacles({shape.key, feed.has_events}, options_);
+    if (!obstacles.empty())
+        return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));
+    const bool may_fail =
+        feed.has_events && !options_.skips_triggers && !table.strict_foreign_keys.empty();
+    if (may_fail && !std::exchange(feed.has_warned, true))
+        host_.warn(table.foreign_key_obstacle(table.strict_foreign_keys));
+    if (feed.mappings.size() == mappings_max) feed.mappings.pop_back();
+    return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
+}
+
+database_result<void> table_set::define(table_feed& feed, const weir_record& record) {
+    const auto event = base::json::value::parse(
+        connect::data::text(connect::data::row_form(record.value).bytes()));
+    if (!event) return bad_record("the table's definition is not valid JSON");
+    auto outline = read_outline((*event)["definition"]);
+    if (!outline) return bad_record(outline.error());
+    if (auto fitted = fit(feed, *outline); !fitted) return fitted;
+    return remember(feed, std::move(*outline), (*event)["definition"].dump());
+}
+
+database_result<void> table_set::truncate(table_feed& feed) {
+    auto& table = *feed.table;
+    if (!table.writer) return {};
+    if (is_shared(feed))
+        return obstacle("a truncate in topic " + feed.stored.topic +
+                        " would also delete the rows that other topics wrote to table " +
+                        table.name.text() +
+                        "; set truncate.enabled = false, or delete the other topics from " +
+                        options_.state_schema + ".tables");
+    const auto obstacles = table.writer->table().obstacles({.has_events = true}, options_);
+    if (!obstacles.empty()) return obstacle(base::join(obstacles, " "));
+    table.waiting.writes.clear();
+    return table.writer->delete_all();
+}
+
+database_result<void> table_set::flush(sink_table& table) {
+    if (table.waiting.writes.empty()) return {};
+    auto done = table.writer->write(table.waiting, report_);
+    table.waiting.writes = std::vector<row_write>();
+    if (done || done.error().sqlstate != "42501") return done;
+    done.error().text += table.writer->table().grant_for(done.error().text);
+    return done;
+}
+
+database_result<void> table_set::flush_all() {
+    for (auto* each : current_) {
+        if (auto flushed = flush(*each); !flushed) return flushed;
+    }
+    return {};
+}
+
+database_result<void> table_set::end_transaction() {
+    for (auto* each : std::exchange(current_, {}))
+        each->is_current = false;
+    for (const auto& [sequence, largest] : std::exchange(report_.sequences, {})) {
+        if (auto done = database_.advance_sequence(sequence, largest); !done) return done;
+    }
+    return {};
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,81 @@
+// table_set: the target tables of a task, the inputs that feed them, and the writes that wait.
+// Blocks; belongs to the task's thread.
+#pragma once
+
+#include <list>
+
+#include "connectors/postgres/sink/row_mapping.hpp"
+#include "connectors/postgres/sink/table_writer.hpp"
+#include "connectors/postgres/sink/target_database.hpp"
+
+namespace weir::connectors::postgres {
+
+struct table_feed;
+
+struct sink_table {
+    target_name name;
+    std::optional<table_writer> writer;  // nothing: the table does not exist
+    write_run waiting;
+    std::vector<table_feed*> feeds;
+    bool is_current = false;  // the catalog was checked in this transaction
+};
+
+// The events of one source table in a topic, or all other records of the topic.
+struct table_feed {
+    stored_table stored;
+    sink_table* table = nullptr;
+    std::optional<table_outline> outline;      // what the table was last fitted to
+    std::list<row_mapping> mappings;           // the most recently used one first
+    const weir_schema* last_schema = nullptr;  // for tombstones, which have no types
+    bool has_events = false;
+    bool has_warned = false;
+};
+
+// An error that concerns only the current record.
+inline constexpr std::string_view bad_record_state = "record";
+inline std::unexpected<database_error> bad_record(std::string reason) {
+    return std::unexpected(database_error{std::string(bad_record_state), std::move(reason)});
+}
+
+class table_set {
+  public:
+    table_set(target_database& database, const sink_options& options, sdk::host host,
+              bool tolerates)
+        : database_(database), options_(options), host_(host), tolerates_(tolerates) {}
+
+    database_result<void> load();
+    std::list<table_feed>& feeds_of(std::string_view topic);
+    // Also reads the feed's table if it may have changed.
+    database_result<table_feed*> feed_for(const record_origin& origin, bool has_events);
+    database_result<void> refresh(sink_table& table);
+
+    // Creates or alters the table for a new shape of records.
+    database_result<row_mapping*> add_mapping(table_feed& feed, record_shape shape,
+                                              const weir_record& record);
+    database_result<void> define(table_feed& feed, const weir_record& record);
+    database_result<void> truncate(table_feed& feed);
+
+    database_result<void> flush(sink_table& table);
+    database_result<void> flush_all();
+    write_report& report() { return report_; }
+    // Advances the sequences; call it before the commit.
+    database_result<void> end_transaction();
+
+  private:
+    table_feed& add_feed(stored_table stored, bool has_events);
+    database_result<void> reload(sink_table& table);
+    database_result<void> fit(table_feed& feed, const table_outline& outline);
+    database_result<void> fit_untyped(table_feed& feed, table_outline keys);
+    database_result<void> remember(table_feed& feed, table_outline outline, std::string definition);
+
+    target_database& database_;
+    const sink_options& options_;
+    sdk::host host_;
+    bool tolerates_;
+    std::map<std::string, sink_table> tables_;                         // by quoted name
+    std::map<std::string, std::list<table_feed>, std::less<>> feeds_;  // by topic
+    std::vector<sink_table*> current_;  // in the order of their first use in this transaction
+    write_report report_;
+};
+
+}  // namespace weir::connectors::postgres

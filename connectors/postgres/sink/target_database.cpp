@@ -1,0 +1,295 @@
+#include "connectors/postgres/sink/target_database.hpp"
+
+#include "base/text/lists.hpp"
+#include "connectors/postgres/database/failure.hpp"
+#include "connectors/postgres/sink/value_text.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Triggers and checks commonly name objects of `public` without their schema. The idle timeout ends
+// the transaction of a frozen node; a running task sends a statement every second.
+constexpr auto target_settings =
+    "SET search_path = public; SET default_transaction_isolation = 'read committed'; "
+    "SET enable_seqscan = off; SET jit = off; SET plan_cache_mode = force_generic_plan; "
+    "SET array_nulls = on; SET xmloption = content; SET client_min_messages = error; "
+    "SET idle_in_transaction_session_timeout = '60s'";
+
+std::string text_array(const std::vector<std::string>& items) {
+    std::string out = "{";
+    for (const auto& each : items)
+        append_element(out.append(out.size() > 1 ? "," : ""), each);
+    return out + "}";
+}
+
+// The sink's name, then arrays of the topics, partitions, topic ids and offsets.
+sql_session::parameter_list offset_parameters(const std::string& sink,
+                                              const stored_offsets& offsets) {
+    std::vector<std::string> columns[4];
+    for (const auto& [partition, offset] : offsets) {
+        columns[0].push_back(partition.first);
+        columns[1].push_back(std::to_string(partition.second));
+        columns[2].push_back(std::to_string(offset.topic_id));
+        columns[3].push_back(std::to_string(offset.next));
+    }
+    sql_session::parameter_list out = {sink};
+    for (const auto& each : columns)
+        out.push_back(text_array(each));
+    return out;
+}
+constexpr auto given_offsets =
+    "unnest($2::text[], $3::int4[], $4::int8[], $5::int8[]) s(t, p, id, next)";
+
+std::unexpected<database_error> offsets_changed() {
+    return obstacle(
+        "the offsets in the target have changed: it was restored, or another sink with this name "
+        "writes to it");
+}
+
+database_result<void> skip_triggers(sql_session& on) {
+    auto done = on.execute("SET session_replication_role = replica");
+    if (done || done.error().sqlstate != "42501") return done;
+    const auto user = on.query_row("SELECT quote_ident(current_user) AS role");
+    if (!user) return std::unexpected(user.error());
+    return obstacle(
+        "triggers = \"skip\" needs the permission to set session_replication_role; run: " +
+        (on.server_version() < 150000
+             ? "ALTER ROLE " + user->string("role") + " SUPERUSER;"
+             : "GRANT SET ON PARAMETER session_replication_role TO " + user->string("role") + ";"));
+}
+
+}  // namespace
+
+database_result<std::unique_ptr<sql_session>> open_target(const sink_options& options) {
+    auto opened = sql_session::open(options.connection);
+    if (!opened) return obstacle("cannot connect to the target: " + explain(opened.error()));
+    auto& session = **opened;
+    if (session.server_version() < 130000) return obstacle("the target needs Postgres 13 or newer");
+    auto done = session.execute(target_settings);
+    if (done && options.skips_triggers) done = skip_triggers(session);
+    if (!done) return std::unexpected(done.error());
+    return opened;
+}
+
+database_result<bool> check_state_rights(sql_session& on, const std::string& schema) {
+    const auto found = on.query(
+        "SELECT format('%I.%I', nspname, relname) AS name, quote_ident(current_user) AS role, "
+        "has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'INSERT') AND "
+        "has_table_privilege(c.oid, 'UPDATE') AS may FROM pg_class c JOIN pg_namespace n ON n.oid "
+        "= relnamespace "
+        "WHERE nspname = $1 AND relname IN ('offsets', 'sinks', 'tables')",
+        {schema});
+    if (!found) return std::unexpected(found.error());
+    const bool exist = found->size() == 3;
+    if (auto may = check_schema_right(on, schema, exist ? schema_right::use : schema_right::create);
+        !may)
+        return std::unexpected(may.error());
+    std::vector<std::string> denied;
+    for (const auto& each : *found) {
+        if (!each.is_true("may")) denied.push_back(each.string("name"));
+    }
+    if (denied.empty()) return exist;
+    return obstacle(
+        "permission denied for the sink's own tables; run: GRANT SELECT, INSERT, UPDATE ON " +
+        base::join(denied, ", ") + " TO " + found->front().string("role") + ";");
+}
+
+target_database::target_database(const sink_options& options)
+    : options_(options), state_(connection::identifier(options.state_schema) + ".") {}
+
+database_result<void> target_database::open_into(std::unique_ptr<sql_session>& session) {
+    auto options = options_;
+    options.connection.stop = stop_.get_token();
+    if (main_) options.connection.at = main_->place();
+    auto opened = open_target(options);
+    if (!opened) return std::unexpected(opened.error());
+    const std::scoped_lock lock(mutex_);
+    session = std::move(*opened);
+    if (stop_.stop_requested()) session->interrupt();
+    return {};
+}
+
+void target_database::interrupt() {
+    const std::scoped_lock lock(mutex_);
+    stop_.request_stop();
+    if (main_) main_->interrupt();
+    if (side_) side_->interrupt();
+}
+
+database_result<void> target_database::open() {
+    if (auto opened = open_into(main_); !opened) return opened;
+    const auto exist = check_state_rights(*main_, options_.state_schema);
+    if (!exist) return std::unexpected(exist.error());
+    if (*exist) return {};
+    if (auto made = create_schema(options_.state_schema); !made) return made;
+    const auto create = "CREATE TABLE IF NOT EXISTS " + state_;
+    return define(
+        create +
+        "offsets (sink text, topic text, partition integer, topic_id bigint NOT NULL, "
+        "next_offset bigint NOT NULL, PRIMARY KEY (sink, topic, partition)); " +
+        create +
+        "sinks (sink text PRIMARY KEY, state text NOT NULL, loading text[] NOT NULL, "
+        "updated_at timestamptz NOT NULL); " +
+        create +
+        "tables (sink text, topic text, source_schema text, source_table text, "
+        "target_schema text NOT NULL, target_table text NOT NULL, definition json NOT NULL, "
+        "PRIMARY KEY (sink, topic, source_schema, source_table))");
+}
+
+database_result<sql_session*> target_database::side_session() {
+    if (side_) return side_.get();
+    if (auto opened = open_into(side_); !opened) return std::unexpected(opened.error());
+    return side_.get();
+}
+
+database_result<void> target_database::define(const std::string& sql) {
+    const auto side = side_session();
+    if (!side) return std::unexpected(side.error());
+    auto done =
+        (*side)->execute("SELECT pg_advisory_xact_lock(x'77656972'::int8); " + sql);  // "weir"
+    if (!done && done.error().sqlstate == "42710") return {};  // another sink created it meanwhile
+    if (!done && done.error().sqlstate == "42501") done.error().text += "; run: " + sql + ";";
+    return done;
+}
+
+database_result<void> target_database::create_schema(const std::string& schema) {
+    if (auto may = check_schema_right(*main_, schema, schema_right::create); !may) return may;
+    const auto found = main_->query("SELECT FROM pg_namespace WHERE nspname = $1", {schema});
+    if (!found) return std::unexpected(found.error());
+    if (!found->empty()) return {};
+    return define("CREATE SCHEMA IF NOT EXISTS " + connection::identifier(schema));
+}
+
+// The lock waits for a commit of an earlier task whose outcome is not yet known.
+database_result<stored_offsets> target_database::read_offsets(const stored_offsets& of) {
+    const auto found = main_->query_prepared(
+        std::string("SELECT o.* FROM ") + given_offsets + ", LATERAL (SELECT * FROM " + state_ +
+            "offsets WHERE sink = $1 AND topic = s.t AND partition = s.p " +
+            (is_in_transaction_ ? "FOR UPDATE" : "LIMIT 1") + ") o",
+        offset_parameters(options_.name, of));
+    if (!found) return std::unexpected(found.error());
+    auto out = of;
+    for (auto& each : out)
+        each.second = {};
+    for (const auto& row : *found) {
+        out[{row.string("topic"), row.number<std::int32_t>("partition")}] = {
+            row.number<std::uint32_t>("topic_id"), row.number<std::int64_t>("next_offset")};
+    }
+    return out;
+}
+
+database_result<stored_offsets> target_database::claim(std::span<const weir_partition> partitions) {
+    stored_offsets wanted;
+    for (const auto& each : partitions)
+        wanted[{std::string(sdk::view(each.topic)), each.partition}] = {};
+    auto found = read_offsets(wanted);
+    if (!found) return found;
+    for (const auto& [partition, offset] : *found)
+        expected_[partition] = offset;
+    return found;
+}
+
+void target_database::release(std::span<const weir_partition> partitions) {
+    for (const auto& each : partitions)
+        expected_.erase({std::string(sdk::view(each.topic)), each.partition});
+}
+
+database_result<void> target_database::verify_offsets() {
+    const auto found = read_offsets(expected_);
+    if (!found) return std::unexpected(found.error());
+    if (*found != expected_) return offsets_changed();
+    return {};
+}
+
+database_result<void> target_database::begin() {
+    if (is_in_transaction_) return {};
+    is_in_transaction_ = true;
+    if (auto begun = main_->begin(transaction_mode::read_write); !begun) return begun;
+    return verify_offsets();
+}
+
+database_result<void> target_database::defer_constraints() {
+    if (std::exchange(defers_, true)) return {};
+    return main_->execute("SET CONSTRAINTS ALL DEFERRED");
+}
+
+database_result<bool> target_database::check_constraints() {
+    if (!defers_) return true;
+    auto done = main_->execute(
+        "SAVEPOINT checks; SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED; RELEASE "
+        "checks");
+    if (done) return true;
+    if (done.error().sqlstate.starts_with("23"))
+        done = main_->execute("ROLLBACK TO checks; RELEASE checks");
+    if (!done) return std::unexpected(done.error());
+    return false;
+}
+
+// An unused sequence has no last value, so nextval() finds where it stands.
+database_result<void> target_database::advance_sequence(const std::string& sequence,
+                                                        std::int64_t largest) {
+    const auto done = main_->query_prepared(
+        "SELECT setval(seqrelid, least($2::int8, seqmax)) FROM pg_sequence WHERE seqrelid = "
+        "to_regclass($1) "
+        "AND $2::int8 > coalesce(pg_sequence_last_value(to_regclass($1)), "
+        "nextval(to_regclass($1)))",
+        {sequence, std::to_string(largest)});
+    if (!done) return std::unexpected(done.error());
+    return {};
+}
+
+database_result<void> target_database::commit(const stored_offsets& offsets,
+                                              const std::vector<std::string>& loading) {
+    stored_offsets changed;
+    std::size_t added = 0;
+    for (const auto& [partition, offset] : offsets) {
+        auto& expected = expected_[partition];
+        if (offset.next < 0 || offset == expected) continue;
+        added += expected.next < 0 ? 1 : 0;
+        expected = changed[partition] = offset;
+    }
+    auto parameters = offset_parameters(options_.name, changed);
+    parameters.push_back(text_array(loading));
+    parameters.emplace_back(loading.empty() ? "streaming" : "loading");
+    const auto stored = main_->query_prepared(
+        "WITH state AS (INSERT INTO " + state_ +
+            "sinks VALUES ($1, $7, $6::text[], clock_timestamp()) "
+            "ON CONFLICT (sink) DO UPDATE SET state = excluded.state, loading = excluded.loading, "
+            "updated_at = excluded.updated_at), written AS (INSERT INTO " +
+            state_ + "offsets SELECT $1, * FROM " + given_offsets +
+            " ON CONFLICT (sink, topic, partition) DO UPDATE SET topic_id = excluded.topic_id, "
+            "next_offset = excluded.next_offset RETURNING xmax = 0 AS is_new) SELECT count(*) FROM "
+            "written WHERE is_new",
+        parameters);
+    if (!stored) return std::unexpected(stored.error());
+    // A row that did not exist could not be locked, so another writer may have inserted it.
+    if (stored->front().number<std::size_t>("count") != added) return offsets_changed();
+    is_in_transaction_ = false;
+    defers_ = false;
+    return main_->commit();
+}
+
+database_result<std::vector<stored_table>> target_database::read_tables() {
+    const auto found =
+        main_->query("SELECT * FROM " + state_ + "tables WHERE sink = $1", {options_.name});
+    if (!found) return std::unexpected(found.error());
+    std::vector<stored_table> out;
+    for (const auto& row : *found) {
+        out.push_back({row.string("topic"),
+                       {row.string("source_schema"), row.string("source_table")},
+                       {row.string("target_schema"), row.string("target_table")},
+                       row.string("definition")});
+    }
+    return out;
+}
+
+database_result<void> target_database::store_table(const stored_table& table) {
+    return main_->execute("INSERT INTO " + state_ +
+                              "tables VALUES ($1, $2, $3, $4, $5, $6, $7) "
+                              "ON CONFLICT (sink, topic, source_schema, source_table) DO UPDATE "
+                              "SET target_schema = $5, target_table = $6, definition = $7",
+                          {options_.name, table.topic, table.source.schema, table.source.table,
+                           table.target.schema, table.target.table, table.definition});
+}
+
+}  // namespace weir::connectors::postgres

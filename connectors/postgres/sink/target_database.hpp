@@ -1,0 +1,82 @@
+// target_database: the sink's sessions, its transaction, and its own tables (README.md). Blocks;
+// belongs to the task's thread, except for interrupt().
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "connectors/postgres/sink/target_table.hpp"
+
+namespace weir::connectors::postgres {
+
+using input_partition = std::pair<std::string, std::int32_t>;
+struct stored_offset {
+    std::uint32_t topic_id = 0;
+    std::int64_t next = -1;  // -1: none
+
+    bool operator==(const stored_offset&) const = default;
+};
+using stored_offsets = std::map<input_partition, stored_offset>;
+
+// A source table in one topic.
+struct stored_table {
+    std::string topic;
+    target_name source;
+    target_name target;
+    std::string definition;
+};
+
+// Opens a session with the settings that the sink's statements rely on.
+database_result<std::unique_ptr<sql_session>> open_target(const sink_options& options);
+// Fails with the GRANT that the role needs for the sink's own tables. True if they exist.
+database_result<bool> check_state_rights(sql_session& on, const std::string& schema);
+
+class target_database {
+  public:
+    explicit target_database(const sink_options& options);
+
+    // Creates the sink's tables if they are missing.
+    database_result<void> open();
+    void interrupt();
+    sql_session& session() { return *main_; }
+    // Commits each statement by itself, for schemas and enums.
+    database_result<sql_session*> side_session();
+    // Runs the DDL there, under a lock that all sinks of the database share.
+    database_result<void> define(const std::string& sql);
+    database_result<void> create_schema(const std::string& schema);
+
+    // Returns the stored offsets of the partitions, and expects them from now on.
+    database_result<stored_offsets> claim(std::span<const weir_partition> partitions);
+    void release(std::span<const weir_partition> partitions);
+    // Fails if another writer or a restore has changed the offsets.
+    database_result<void> verify_offsets();
+
+    bool is_in_transaction() const { return is_in_transaction_; }
+    database_result<void> begin();
+    // Change events obey their constraints only at the end of a source transaction.
+    database_result<void> defer_constraints();
+    // Runs the deferred checks now. False if one fails; they then stay deferred.
+    database_result<bool> check_constraints();
+    database_result<void> advance_sequence(const std::string& sequence, std::int64_t largest);
+    database_result<void> commit(const stored_offsets& offsets,
+                                 const std::vector<std::string>& loading);
+
+    database_result<std::vector<stored_table>> read_tables();
+    database_result<void> store_table(const stored_table& table);
+
+  private:
+    database_result<void> open_into(std::unique_ptr<sql_session>& session);
+    database_result<stored_offsets> read_offsets(const stored_offsets& of);
+
+    const sink_options& options_;
+    std::string state_;  // the quoted schema and a dot
+    std::stop_source stop_;
+    std::mutex mutex_;  // for interrupt(), while a session is set
+    std::unique_ptr<sql_session> main_;
+    std::unique_ptr<sql_session> side_;
+    stored_offsets expected_;
+    bool is_in_transaction_ = false;
+    bool defers_ = false;
+};
+
+}  // namespace weir::connectors::postgres
