@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Installs packages, builds Weir and runs two pipelines in one process. examples/logs sends this
+# Installs packages, builds Weir and runs three pipelines in one process. examples/logs sends this
 # machine's logs to files and a small HTTP server. examples/postgres captures a shop database on a
-# private Postgres server. The script prints the results and runs until Ctrl-C, then cleans up.
+# private Postgres server, and examples/sync copies it into a second database. The script prints the
+# results and runs until Ctrl-C, then cleans up.
 # QUICKSTART_ONCE=1 exits after the results. WEIR_LOGS names a log directory other than /var/log.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -79,15 +80,18 @@ print(*("127.0.0.1:%d" % each.getsockname()[1] for each in sockets))')
 PGPASSWORD=$(openssl rand -hex 12)
 export PGPASSWORD
 examples/postgres/server.sh start "$data/postgres" "${shop##*:}"
+examples/postgres/server.sh sql "$data/postgres" < examples/sync/prepare.sql
+export WEIR_DSN="postgresql://weir:$PGPASSWORD@$shop/shop"
+export WEIR_COPY_DSN="postgresql://weir:$PGPASSWORD@$shop/shop_copy"
 printf 'SELECT trade() \\watch 0.2\n' | examples/postgres/server.sh sql "$data/postgres" \
   > "$data/trader.out" 2>&1 &
 pids+=($!)
 mkdir "$data/pipelines"
 cp examples/logs/pipeline.toml "$data/pipelines/logs.toml"
 cp examples/postgres/pipeline.toml "$data/pipelines/shop.toml"
+cp examples/sync/pipeline.toml "$data/pipelines/sync.toml"
 env WEIR_LOGS="$logs" WEIR_DATA="$data/data" WEIR_OUT="$data/files" WEIR_LISTEN="$broker" \
   WEIR_HTTP="$http" WEIR_ENDPOINT="http://$endpoint" WEIR_CHANGES="$data/changes" WEIR_ROLL=2s \
-  WEIR_DSN="postgresql://weir:$PGPASSWORD@$shop/shop" \
   "$weir" run "$data/pipelines" > "$data/weir.out" 2>&1 &
 pids+=($!)
 set +m
@@ -127,6 +131,7 @@ within_a_minute "all records in files" '[ "$(in_files)" -ge "$(in_metrics $writt
 for op in r c u d; do
   within_a_minute "changes ($op) of the shop in files" '[ "$(changes_of $op)" -gt 0 ]'
 done
+within_a_minute "the copy of the shop" 'examples/sync/compare.sh > "$data/compare.out" 2>&1'
 
 echo "records in topics: $(in_topics)"
 echo "lines in files: $(in_files)"
@@ -141,6 +146,8 @@ done
 echo "the latest records of the orders topic:"
 "$weir" tap shop.public.orders --bootstrap "$broker" --last 3 --to-end 2> /dev/null | cut -c-180 |
   sed 's/^/  /'
+echo "the latest orders in the database shop and in its copy, shop_copy:"
+sed 's/^/  /' "$data/compare.out"
 echo "the files:"
 find "$data/files" "$data/changes" -name '[!.]*.jsonl' -printf '  %p %s bytes\n'
 "$weir" top --http "$http" --once | sed '/^\(CAPTURE\|TOPIC\)/,$d'
@@ -157,10 +164,11 @@ Commands to try (everything is below $data):
   $weir tap 'shop.*' --bootstrap $broker --format pretty
   echo "UPDATE customers SET email = 'me@shop.example' WHERE id = 1;" |
     examples/postgres/server.sh sql $data/postgres
+  printf %s '\c shop_copy \\\\ TABLE customers' | examples/postgres/server.sh sql $data/postgres
   $weir top --http $http
   curl http://$http/metrics
   kcat -b $broker -t logs.system -C
-  less examples/logs/pipeline.toml examples/postgres/pipeline.toml
+  less examples/logs/pipeline.toml examples/postgres/pipeline.toml examples/sync/pipeline.toml
 END
 [ -z "${QUICKSTART_ONCE:-}" ] || exit 0
 echo "The pipelines run until Ctrl-C, which also removes their data."

@@ -46,8 +46,9 @@ SETTINGS = {"fsync": "on", "shared_buffers": "512MB", "max_wal_size": "16GB",
 class Capture(movers.Weir):
     """`weir run` with one source of this database."""
 
-    def __init__(self, directory, server, delivery="exactly_once"):
-        super().__init__(directory, delivery=delivery)
+    def __init__(self, directory, server, delivery="exactly_once", bootstrap=None):
+        super().__init__(directory, bootstrap, delivery)
+        self.more_options, self.sink = {}, ""
         self.label = f"Weir, {delivery.replace('_', ' ')}"
         self.server, self.slot = server, f"w_{os.path.basename(directory)}"
         self.begun, self.runs = 0.0, 0
@@ -56,10 +57,10 @@ class Capture(movers.Weir):
         options = {**debezium_access(self.server, DATABASE), "topic.prefix": "b",
                    "slot.name": self.slot, "publication.name": self.slot,
                    "table.include.list": f"public\\.{table}", "snapshot.mode": snapshot,
-                   "delivery": self.delivery}
+                   "delivery": self.delivery, **self.more_options}
         self.runs += 1
         self.begun = time.monotonic()
-        self.run(source("pg", options))
+        self.run(source("pg", options) + self.sink)
 
     def wait_streaming(self):
         def streaming():
@@ -246,6 +247,15 @@ class Bench:
                 self.with_capture(self.measure_drain, delivery)
             self.with_debezium(self.measure_drain)
 
+    def update_accounts(self):
+        count = self.options.changes // PER_TRANSACTION * PER_TRANSACTION
+        self.server.sql(f"""do $$ begin for k in 0..{count // PER_TRANSACTION - 1} loop
+            update pgbench_accounts set abalance = abalance + 1 where aid between
+            k * {PER_TRANSACTION} % {self.options.rows} + 1 and
+            k * {PER_TRANSACTION} % {self.options.rows} + {PER_TRANSACTION};
+            commit; end loop; end $$""", DATABASE)
+        return count
+
     def measure_drain(self, mover):
         """The same backlog, waiting in a slot for each."""
         mover.start("pgbench_accounts", "never")
@@ -254,12 +264,7 @@ class Bench:
         own = f"r_{mover.slot}"
         self.server.sql(f"select pg_create_logical_replication_slot('{own}', 'pgoutput')",
                         DATABASE)
-        count = self.options.changes // PER_TRANSACTION * PER_TRANSACTION
-        self.server.sql(f"""do $$ begin for k in 0..{count // PER_TRANSACTION - 1} loop
-            update pgbench_accounts set abalance = abalance + 1 where aid between
-            k * {PER_TRANSACTION} % {self.options.rows} + 1 and
-            k * {PER_TRANSACTION} % {self.options.rows} + {PER_TRANSACTION};
-            commit; end loop; end $$""", DATABASE)
+        count = self.update_accounts()
         end = self.server.value("select pg_current_wal_flush_lsn()")
         self.quiet()
         begin = time.monotonic()
@@ -278,17 +283,20 @@ class Bench:
 
     def snapshot(self):
         for _ in range(self.options.repetitions):
-            self.quiet()
-            begin = time.monotonic()
-            with open(os.devnull, "wb") as nowhere:
-                subprocess.run(as_server(
-                    os.path.join(BIN, "psql"), "-X", "-h", self.server.directory, "-p",
-                    str(self.server.port), "-U", "postgres", "-d", DATABASE, "-c",
-                    "copy pgbench_accounts to stdout"), stdout=nowhere, check=True, cwd="/")
-            self.keep_rows("snapshot", "COPY TO STDOUT", self.options.rows,
-                           time.monotonic() - begin)
+            self.measure_copy()
             self.with_capture(self.measure_snapshot)
             self.with_debezium(self.measure_snapshot)
+
+    def measure_copy(self):
+        self.quiet()
+        begin = time.monotonic()
+        with open(os.devnull, "wb") as nowhere:
+            subprocess.run(as_server(
+                os.path.join(BIN, "psql"), "-X", "-h", self.server.directory, "-p",
+                str(self.server.port), "-U", "postgres", "-d", DATABASE, "-c",
+                "copy pgbench_accounts to stdout"), stdout=nowhere, check=True, cwd="/")
+        self.keep_rows("snapshot", "COPY TO STDOUT", self.options.rows,
+                       time.monotonic() - begin)
 
     def measure_snapshot(self, mover):
         self.quiet()

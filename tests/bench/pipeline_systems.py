@@ -64,6 +64,8 @@ class Mover:
 
 class Weir(Mover):
     """`weir run` with its own broker, or with the broker at `bootstrap`."""
+    program = WEIR
+
     def __init__(self, directory, bootstrap=None, delivery="exactly_once"):
         super().__init__(directory)
         self.delivery = delivery
@@ -79,7 +81,7 @@ class Weir(Mover):
                      + middle)
 
     def run(self, components):
-        self.launch([WEIR, "run", self.write("pipeline.toml", self.head + components)])
+        self.launch([self.program, "run", self.write("pipeline.toml", self.head + components)])
 
     def tail(self, path, topic):
         self.run(f'[source.tail]\ntype = "file"\npaths = ["{path}"]\ntopic = "{topic}"\n'
@@ -167,10 +169,10 @@ class Connect(Mover):
     def ask(self, path, body=None):
         request = urllib.request.Request(
             f"http://127.0.0.1:{self.port}{path}", json.dumps(body).encode() if body else None,
-            {"Content-Type": "application/json"}, method="PUT" if body else "GET")
+            {"Content-Type": "application/json"}, method="GET" if body is None else "PUT")
         try:
             with urllib.request.urlopen(request, timeout=30) as answer:
-                return json.load(answer)
+                return json.loads(answer.read() or "{}")
         except OSError:
             return None
 

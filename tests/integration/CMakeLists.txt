@@ -41,6 +41,12 @@ weir_integration_tests(broker
 weir_integration_tests(postgres
   postgres_golden postgres_differential postgres_crash postgres_interrupted postgres_slot
   postgres_tables postgres_guide postgres_large postgres_watch)
+weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync_recovery
+  sync_verbs
+  sync_source)
+weir_integration_tests("sync;full_only" sync_versions)
+weir_integration_tests("sync;cluster;full_only" sync_cluster)
+weir_integration_tests("sync;kafka;full_only" sync_kafka)
 weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
@@ -60,6 +66,7 @@ weir_integration_tests("kafka;sql" transform_crash)
 
 set_tests_properties(bad_load_test cluster_test PROPERTIES PROCESSORS 2)
 set_tests_properties(quickstart_test cluster_upgrade_test PROPERTIES TIMEOUT 1800)  # they build
+set_tests_properties(sync_versions_test PROPERTIES TIMEOUT 1800)
 set_tests_properties(cluster_upgrade_test PROPERTIES RUN_SERIAL TRUE)
 # These run CMake in the build directory.
 set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)

@@ -1,7 +1,7 @@
 """Goal: the pipelines of examples/ are right, and run as they stand. Method: `weir check` on each;
 examples/kafka is examples/logs but for its cluster, and runs against a node beside it, on logs of
 our own: each line comes into the topic and into the files once; examples/postgres
-captures its shop."""
+captures its shop, and examples/sync copies it."""
 import glob
 import json
 import os
@@ -28,7 +28,7 @@ def is_the_same_but_for_the_cluster():
 
 def checks():
     for path in ("examples/logs/pipeline.toml", "examples/kafka/pipeline.toml",
-                 "examples/postgres"):
+                 "examples/postgres", "examples/sync"):
         done = subprocess.run([WEIR, "check", path], capture_output=True, text=True, timeout=60,
                               check=False)
         assert done.returncode == 0 and "warning" not in done.stdout, done.stdout + done.stderr
@@ -78,8 +78,19 @@ def tells_the_statements_that_prepare():
     assert shown.replace("'a password'", ":'password'").strip() == done, (shown, done)
 
 
-def captures_a_shop(place):
-    """examples/postgres/run.sh as at a terminal, until Ctrl-C."""
+def has_captured(place):
+    rows = [json.loads(line) for path in glob.glob(f"{place}/changes/orders/*.jsonl")
+            for line in read_text(path).splitlines()]
+    return {row["op"] for row in rows} >= {"c", "u", "d"}
+
+
+def has_copied(place):
+    """An order that no longer changes is the same on both sides."""
+    return re.search(r"^(order \d+ +sent .*\d) +\1$", read_text(f"{place}/shop.out"), re.M)
+
+
+def runs_on_a_shop(place, script, has_result):
+    """Runs the script as at a terminal, until Ctrl-C."""
     os.chmod(place, 0o711)  # Postgres runs as another user than root
     changes, out = f"{place}/changes", f"{place}/shop.out"
     environment = {**os.environ, "TMPDIR": place, "WEIR_CHANGES": changes, "WEIR_BIN": WEIR,
@@ -87,16 +98,11 @@ def captures_a_shop(place):
                    "WEIR_LISTEN": f"127.0.0.1:{free_port()}"}
     environment.pop("WEIR_DSN", None)
     with open(out, "wb") as said:
-        shell = subprocess.Popen(["examples/postgres/run.sh"], stdout=said, env=environment,
+        shell = subprocess.Popen([script], stdout=said, env=environment,
                                  stderr=subprocess.STDOUT, start_new_session=True)
-
-    def operations():
-        assert shell.poll() is None, read_text(out)
-        rows = [json.loads(line) for path in glob.glob(f"{changes}/orders/*.jsonl")
-                for line in read_text(path).splitlines()]
-        return {row["op"] for row in rows}
     try:
-        wait_for(lambda: operations() >= {"c", "u", "d"}, 60, "changes of the orders in files")
+        wait_for(lambda: shell.poll() is not None or has_result(place), 60, f"{script} works")
+        assert shell.poll() is None
         os.killpg(shell.pid, signal.SIGINT)
         assert shell.wait(timeout=60) == 0, read_text(out)
         left = [name for name in os.listdir(place) if name.startswith("weir-postgres")]
@@ -118,11 +124,12 @@ def main():
     try:
         with Node() as node:
             runs_beside(node, place)
-        captures_a_shop(place)
+        runs_on_a_shop(place, "examples/postgres/run.sh", has_captured)
+        runs_on_a_shop(place, "examples/sync/run.sh", has_copied)
     finally:
         shutil.rmtree(place, ignore_errors=True)
     print("examples/kafka: each line once in the topic and in the files; "
-          "examples/postgres: inserts, updates and deletes")
+          "examples/postgres: inserts, updates and deletes; examples/sync: equal orders")
 
 
 main()

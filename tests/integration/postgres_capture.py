@@ -23,10 +23,14 @@ def toml(value):
     return json.dumps(value, ensure_ascii=False)
 
 
-def source(name, options, kind="postgres"):
-    """A source's table; keys with dots are quoted, as Debezium's are."""
+def component(role, name, options, kind="postgres"):
+    """A component's table; keys with dots are quoted, as Debezium's are."""
     rows = "".join(f"{json.dumps(key)} = {toml(value)}\n" for key, value in options.items())
-    return f"[source.{name}]\ntype = \"{kind}\"\n{rows}"
+    return f"[{role}.{name}]\ntype = \"{kind}\"\n{rows}"
+
+
+def source(name, options, kind="postgres"):
+    return component("source", name, options, kind)
 
 
 def debezium_access(server, database, port=None):
@@ -175,4 +179,5 @@ class TopicReader:
 
 def is_internal(topic):
     """What the broker and the worker keep for themselves."""
-    return topic.startswith(("__consumer", "__transaction", "connect-", "__connect", "__weir"))
+    return topic.startswith(("__consumer", "__transaction", "connect-", "__connect", "__weir",
+                             "weir-cuts"))

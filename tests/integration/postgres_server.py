@@ -39,9 +39,11 @@ def as_server(*command):
 
 class Postgres:
     """`rules` are lines of pg_hba.conf before the others; settings as in postgresql.conf.
-    `copy_of` is a data directory to start from, instead of an empty one."""
+    `copy_of` is a data directory to start from, instead of an empty one. `programs` is the
+    directory of another version of Postgres."""
 
-    def __init__(self, rules="", copy_of=None, **settings):
+    def __init__(self, rules="", copy_of=None, programs=BIN, **settings):
+        self.programs = programs
         self.directory = tempfile.mkdtemp(prefix="weir-postgres.")
         self.data = os.path.join(self.directory, "data")
         self.log_path = os.path.join(self.directory, "log")
@@ -83,8 +85,8 @@ class Postgres:
         """One of Postgres's programs, as the server's user. Its output may go on in a child that
         stays (pg_ctl): it goes to a file and not to a pipe."""
         with tempfile.TemporaryFile("w+") as said:
-            done = subprocess.run(as_server(os.path.join(BIN, program), *arguments), stdout=said,
-                                  stderr=said, timeout=seconds, cwd="/", check=False)
+            done = subprocess.run(as_server(os.path.join(self.programs, program), *arguments),
+                                  stdout=said, stderr=said, timeout=seconds, cwd="/", check=False)
             said.seek(0)
             text = said.read()
         assert not check or done.returncode == 0, f"{program} ended with {done.returncode}: {text}"

@@ -64,6 +64,7 @@ def check_output(said):
     for wanted in ("key customer-101: {\"order_id\": 1, \"amount\": 29.99}",
                    "offset 1 key customer-102", "weir run exited with 0"):
         assert wanted in said, f"{wanted!r} is not in {said}"
+    assert re.search(r"original +copy\n +order \d+ .* order \d+ ", said), said
     counts = {number(said, "records in topics"), number(said, "lines in files"),
               number(said, "records at http://[^ ]+")}
     assert len(counts) == 1 and counts.pop() > 0, said
@@ -108,6 +109,8 @@ def check_running(said, logs):
         assert [row["event"] for row in in_topics["logs.packages"]] == [
             "Start-Date: 1\nInstall: a", "Start-Date: 2\nInstall: b"]
     check_shop(said, broker, place)
+    query = re.search(r"^.*shop_copy.*server.sh.*$", said, re.M).group()
+    assert "(20 rows)" in subprocess.check_output(["bash", "-c", query], text=True, timeout=60)
     assert re.search(r'^  /system \{"message"', said, re.M), said
 
 

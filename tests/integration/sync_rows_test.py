@@ -1,0 +1,171 @@
+"""Goal: the Postgres sink writes logs, JSON and results of transforms, and isolates bad rows.
+Method: short scenarios with records from a Kafka client (sync_pair.py)."""
+import json
+import re
+
+from node import write_text
+from postgres_capture import source
+from sync_pair import full_scenario, main, scenario
+
+
+@scenario
+def members_fill_columns(sync):
+    sync.target("""create table events(id serial, n numeric, level text default 'info', j jsonb,
+        k json, message text, at timestamptz, "Ok" boolean)""")
+    sync.start_sink()
+    digits = "12345678901234567890123.4500"
+    sync.produce(f'{{"n": {digits}, "other": 1, "j": {{"a": [1.50]}}, "k": [1]}}', "plain text",
+                 {"level": None, "message": "a\0b", "j": {"s": "\0", "t": "\\u0000"}},
+                 {"level": "warn", "at": "2024-02-03T04:05:06+01:00", "Ok": True}, {})
+    sync.expect("select n::text, level, j::text, k::text, message from events",
+                (digits, "info", '{"a": [1.50]}', "[1]", None),
+                (None, "info", None, None, "plain text"),
+                (None, None, '{"s": "\ufffd", "t": "\\\\u0000"}', None, "a\ufffdb"),
+                (None, "warn", None, None, None), (None, "info", None, None, None))
+    sync.expect('select at::text from events where "Ok"', "2024-02-03 03:05:06+00")
+    assert "other" not in sync.target.columns("events")
+    sync.until(lambda: re.search(r"^\w*nul\w*\{.*\} [1-9]", sync.weir.page("/metrics"), re.M),
+               "replaced NULs are counted")
+
+
+@scenario
+def untyped_records_create_six_columns(sync):
+    sync.start_sink({"from": ["events", "app.*"]})
+    sync.produce(("k", {"a": 1}), "not json", topic="app.raw", timestamp=1_700_000_000_123)
+    sync.expect("select _topic, _partition, _offset, _timestamp::text from app_raw",
+                *(("app.raw", 0, n, "2023-11-14 22:13:20.123+00") for n in (0, 1)))
+    sync.expect("select _key, _value::jsonb ->> 'a' from app_raw where _offset = 0", ("k", "1"))
+    sync.expect("select _offset from app_raw where _value::text like '%not json%'", 1)
+    assert len(sync.target.columns("app_raw")) == 6
+
+
+@scenario
+def key_modes(sync):
+    for table in ("events", "by_value", "known"):
+        sync.target(f"create table {table}(id int primary key, n int default 7)")
+    sync.target("insert into known values (1, 0)")
+    by_value = {"primary.key.mode": "record_value", "primary.key.fields": ["id"]}
+    sinks = {"by_value": by_value, "known": by_value | {"insert.mode": "update"},
+             "by_offset": {"primary.key.mode": "kafka"}}
+    sync.start_sink({"primary.key.mode": "record_key"}, "".join(
+        sync.sink(name, {"from": ["events"], "table": name, **each})
+        for name, each in sinks.items()))
+    sync.produce(*(({"id": key}, {"id": key, "n": n}) for key, n in ((1, 1), (2, 2), (1, 3))))
+    for table in ("events", "by_value"):
+        sync.expect(f"select * from {table}", (1, 3), (2, 2))
+    sync.expect("select * from known", (1, 3))
+    sync.expect("select _offset from by_offset", 0, 1, 2)
+    assert sync.target.key("by_offset") == [("PRIMARY KEY (_topic, _partition, _offset)",)]
+    sync.produce(({"id": 2}, None), ({"id": 1}, {"id": 1}), ({"id": 4}, {"id": 4}))
+    sync.expect("select * from events", (1, 7), (4, 7))
+
+
+@full_scenario
+def plain_keys_and_insert_mode(sync):
+    sync.target("create table events(name text primary key, n int)")
+    sync.start_sink({"primary.key.mode": "record_key", "primary.key.fields": ["name"],
+                     "insert.mode": "insert", "dlq": "bad"})
+    sync.produce(("a", {"n": 1}), ("a", {"n": 2}), (None, {"n": 3}), ("b", {"n": 4}))
+    sync.expect("select * from events", ("a", 1), ("b", 4))
+    assert sorted(json.loads(each.value())["n"] for each in sync.records("bad", 2)) == [2, 3]
+
+
+@scenario
+def logs_and_transform_results(sync):
+    write_text(sync.weir.path("app.log"), "one\ntwo\n")
+    sync.source("""create table items(id int primary key, price numeric(8,2), day date);
+        insert into items values (1, 1.50, '2024-02-03'), (2, 9.99, null)""")
+    sync.target("create table logs(message text)")
+    query = "select id, price * 2 as twice, day from {} where price > 1"
+    view = query.format('"shop.public.items"')
+    sync.start({"from": ["logs"]}, more=(
+        source("app", {"paths": ["{directory}/app.log"], "topic": "logs"}, "file")
+        + f"""[transform.doubled]\nto = "doubled"\nsql = '{view}'\n"""
+        + sync.sink("view", {"from": ["doubled"], "primary.key.mode": "record_key"})))
+    sync.expect("select message from logs", "one", "two")
+    for each in ("select", "update items set price = price - 1", "delete from items"):
+        sync.source(each)
+        sync.expect("select id, twice, day from doubled", *sync.source(query.format("items")))
+
+
+@full_scenario
+def tasks_share_plain_records(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink({"tasks": 2}, partitions=4)
+    for turn in range(3):
+        sync.produce(*((str(n), {"n": turn * 1000 + n}) for n in range(1000)))
+        sync.crash_weir()
+    sync.expect("select n from events", *range(3000))
+
+
+@scenario
+def bad_rows_are_dead_letters(sync):
+    sync.target("""create table events(id int not null unique check (id >= 0), v varchar(3),
+        c char(2), b bit(2), s smallint, d date)""")
+    sync.start_sink({"dlq": "bad", "primary.key.mode": "record_value", "primary.key.fields": "id"})
+    flaws = [{"v": "long"}, {"c": "abc"}, {"b": "101"}, {"s": 40000}, {"s": "x"}, {"s": 1.5},
+             {"d": "2024-02-30"}, {"id": None}, {"id": -1}]
+    good, bad = [], []
+    for first, step in ((0, 2), (100, 70)):
+        rows = [{"id": first + n, "v": "abc", "c": "ab", "b": "10", "s": 1, "d": None}
+                for n in range(len(flaws) * step)]
+        good += [row["id"] for n, row in enumerate(rows) if n % step]
+        for row, flaw in zip(rows[::step], flaws):
+            row.update(flaw)
+            bad.append(json.dumps(row).encode())
+        sync.produce(*rows)
+        sync.expect("select id from events", *good)
+    letters = sync.records("bad", len(bad))
+    assert sorted(each.value() for each in letters) == sorted(bad)
+    assert any(b"too long" in dict(each.headers())["__connect.errors.exception.message"]
+               for each in letters)
+    sync.expect("select distinct v, c, b from events", ("abc", "ab", "10"))
+
+
+@full_scenario
+def odd_records_do_not_stop_the_others(sync):
+    sync.target("create table events(n int, message text, j jsonb); create index on events(j)")
+    sync.start_sink({"dlq": "bad"})
+    sync.produce({"n": 1}, b"", None, b"\xff\xfe", "[1]", "5", '{"j": "\\ud800"}', '{"n": 1e999}',
+                 '{"j": ' + "[" * 100_000 + "]" * 100_000 + "}", {"message": "x" * 900_000},
+                 '{"message": "a", "message": "b"}', {"": 1, "a\0": 2},
+                 {"j": [n * 7919 % 100_003 for n in range(9000)]}, {"n": 2})
+    sync.expect("select n from events where n is not null", 1, 2)
+
+
+@full_scenario
+def bad_change_stops_the_sink_at_a_whole_transaction(sync):
+    sync.both("create table items(id int primary key, n int)")
+    sync.target("alter table items add constraint small check (n < 10)")
+    sync.start({"batch.size": 1}).streaming()
+    sync.source("insert into items values (1, 1), (2, 20), (3, 3)")
+    assert "small" in sync.failure()
+    assert not sync.target("select from items")
+    sync.target("alter table items drop constraint small")
+    sync.restart_sink()
+    sync.equal("items")
+
+
+@full_scenario
+def bad_changes_leave_the_other_rows(sync):
+    sync.both("create table items(id int primary key, n int)")
+    sync.target("alter table items add check (n % 10 <> 0), add unique (n)")
+    sync.source("insert into items select g, g from generate_series(1, 1000) g")
+    sync.start({"dlq": "bad"}).streaming()
+    sync.expect("select count(*) from items", 900)
+    sync.source("update items set n = 2 where id = 1; update items set n = -3 where id = 3")
+    sync.expect("select n from items where id <= 3", 1, 2, -3)
+    assert len(sync.records("bad", 101)) == 101
+
+
+@full_scenario
+def deferred_violation_is_a_bad_record(sync):
+    sync.target("create table events(n int unique deferrable initially deferred)")
+    sync.start_sink({"dlq": "bad"})
+    sync.produce({"n": 1}, {"n": 1}, {"n": 2})
+    sync.expect("select n from events", 1, 2)
+    assert len(sync.records("bad", 1)) == 1
+
+
+if __name__ == "__main__":
+    main()
