@@ -93,6 +93,8 @@ constexpr verb verbs[] = {
     {"sql", "Query a topic with SQL", pipeline_tools::run_sql},
     {"top", "Show the state, rates and lag of a running pipeline", pipeline_tools::run_top},
     {"dlq", "List, show and replay dead letters", pipeline_tools::run_dlq},
+    {"snapshot", "Read tables of a running source again", pipeline_tools::run_snapshot},
+    {"verify", "Compare a sink's copy with the source's tables", pipeline_tools::run_verify},
     {"tool", "Run one of Kafka's command line tools", run_tool_verb},
     {"help", "Print the arguments and options of a verb", run_help_verb, help_help},
 };

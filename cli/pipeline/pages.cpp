@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/time/clock.hpp"
 #include "cli/pipeline/running.hpp"
 
 namespace weir::cli {
@@ -19,6 +20,9 @@ using connect::worker::component_id;
 using connect::worker::component_status;
 
 constexpr std::string_view version = "0.1.0";
+// How long a source may take to store a request for a snapshot, and to report its progress.
+constexpr std::int64_t snapshot_start_ms_max = 20'000;
+constexpr std::int64_t snapshot_progress_ms_max = 3'000;
 
 // As Connect shows a configuration: one pair a key.
 connect::http::text_pairs config_of(const component& of) {
@@ -73,6 +77,9 @@ connect::http::runtime running_pipeline::pages() {
     if (node_ != nullptr) out.metrics.push_back([this] { return node_->metrics(); });
     out.act = [this](const std::string& name, connector_action what,
                      connect::http::restart_options how) { return act(name, what, how); };
+    out.snapshot = [this](const std::string& name, const std::string& body) {
+        return snapshot(name, body);
+    };
     out.restart_task = [this](const std::string& name, int task) -> action_result {
         const auto id = find(name);
         if (!id) return action_error{.status = 404, .message = "connector not found"};
@@ -156,6 +163,34 @@ action_result running_pipeline::act(const std::string& name, connector_action wh
             return result_of(worker_->restart(*id, how.only_failed));
     }
     return std::nullopt;
+}
+
+connect::http::response running_pipeline::refusal(int status, std::string reason) const {
+    const std::lock_guard lock(mutex_);
+    return connect::http::error_response(
+        status, weir::config::without_secrets(std::move(reason), current_.secrets));
+}
+
+connect::http::response running_pipeline::snapshot(const std::string& name,
+                                                   const std::string& body) {
+    using connect::http::response;
+    const auto id = find(name);
+    if (!id) return refusal(404, "Unknown connector " + name);
+    if (id->kind != component_kind::source)
+        return refusal(400, fmt::format("{} is a {}, not a source", name, table_of(id->kind)));
+    const auto call = std::make_shared<connect::worker::snapshot_call>(body);
+    if (const auto passed = worker_->snapshot(*id, call); !passed)
+        return refusal(409, passed.error());
+    const bool starts = !body.empty();
+    const auto deadline_ms =
+        base::steady_ms() + (starts ? snapshot_start_ms_max : snapshot_progress_ms_max);
+    return {.later = [this, call, starts, deadline_ms]() -> std::optional<response> {
+        auto [status, text] = call->answer();
+        if (status == WEIR_OK) return response{.status = starts ? 202 : 200, .body = text};
+        if (status != WEIR_RETRY) return refusal(status == WEIR_BAD_RECORD ? 400 : 409, text);
+        if (base::steady_ms() < deadline_ms) return std::nullopt;
+        return refusal(503, text);
+    }};
 }
 
 }  // namespace weir::cli

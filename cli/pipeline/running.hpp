@@ -71,6 +71,8 @@ class running_pipeline {
     std::optional<connect::worker::component_id> find(const std::string& name) const;
     connect::http::action_result act(const std::string& name, connect::http::connector_action what,
                                      connect::http::restart_options how);
+    connect::http::response snapshot(const std::string& name, const std::string& body);
+    connect::http::response refusal(int status, std::string reason) const;
 
     broker::node* node_;
     pipeline_loader& loader_;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 
 #include "cli/pipeline/loading.hpp"
@@ -32,15 +33,21 @@ std::optional<cluster_access> cluster_of(const broker_choice& choice) {
     if (!choice.bootstrap.empty()) return cluster_access{choice.bootstrap};
     if (choice.file.empty()) return cluster_access{std::string(default_bootstrap)};
     auto read = pipeline_loader(choice.file).load(false);
-    // The components do not matter here, and their secrets need not be set.
-    std::erase_if(read.errors, [](const auto& each) {
-        return each.key != "file" && each.key != config::syntax_key &&
-               !each.key.starts_with("kafka") && !each.key.starts_with("broker.listen");
-    });
-    for (const auto& each : read.errors)
-        fmt::print(stderr, "{}\n", each.text());
-    if (!read.errors.empty()) return std::nullopt;
+    if (!has_valid(read, {"kafka", "broker.listen"})) return std::nullopt;
     return cluster_access{bootstrap_of(read.result), std::move(read.result.client_settings)};
+}
+
+bool has_valid(const connect::pipeline::reading& read, const std::vector<std::string>& keys) {
+    bool is_valid = true;
+    for (const auto& each : read.errors) {
+        const auto is_below = [&](const auto& key) { return (each.key + ".").starts_with(key); };
+        if (each.key != "file" && each.key != config::syntax_key &&
+            std::ranges::none_of(keys, is_below))
+            continue;
+        fmt::print(stderr, "{}\n", each.text());
+        is_valid = false;
+    }
+    return is_valid;
 }
 
 int fail(std::string_view verb, std::string_view problem) {

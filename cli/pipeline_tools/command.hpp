@@ -7,6 +7,10 @@
 #include "cli/pipeline_tools/option_table.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
 
+namespace weir::connect::pipeline {
+struct reading;
+}
+
 namespace weir::cli::pipeline_tools {
 
 // Where the brokers are: --bootstrap, or what --file says, or 127.0.0.1:9092.
@@ -18,6 +22,9 @@ verb_option bootstrap_option(broker_choice& into);
 verb_option file_option(broker_choice& into);
 // Nothing after printing what is wrong with the file.
 std::optional<cluster_access> cluster_of(const broker_choice& choice);
+// Prints the errors of the keys that begin with one of `keys`. The rest of the pipeline does not
+// matter, so its secrets need not be set.
+bool has_valid(const connect::pipeline::reading& read, const std::vector<std::string>& keys);
 
 // Tells "weir VERB: problem" on standard error; gives exit_failed.
 int fail(std::string_view verb, std::string_view problem);

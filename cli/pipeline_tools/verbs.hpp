@@ -17,4 +17,10 @@ int run_top(const arguments& given);
 // weir dlq list|show|replay: dead letters.
 int run_dlq(const arguments& given);
 
+// weir snapshot SOURCE TABLE...: starts a back-fill and shows its progress.
+int run_snapshot(const arguments& given);
+
+// weir verify SINK: compares a sink's copy with the source.
+int run_verify(const arguments& given);
+
 }  // namespace weir::cli::pipeline_tools

@@ -1,6 +1,7 @@
 // message: a request and its response as handlers see them. Pure.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ struct response {
     std::string content_type = "application/json";
     std::string body;
     text_pairs headers;  // further ones
+    // If set, the server calls this every few milliseconds until it returns the real response.
+    std::function<std::optional<response>()> later = {};
 };
 
 // Connect's form of an error: {"error_code":404,"message":"..."}.

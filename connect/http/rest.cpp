@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
 #include "connect/http/rest_json.hpp"
 
@@ -126,6 +127,18 @@ response restart_task(const runtime& from, const request& asked) {
     return empty_response(204);
 }
 
+response answer_snapshot(const runtime& from, const request& asked) {
+    if (!from.snapshot) return error_response(501, "This worker does not support this operation.");
+    if (asked.method == "GET") return from.snapshot(asked.parameters[0], {});
+    // Browsers send Origin with every POST, also for a page whose host name was pointed here.
+    if (asked.header("origin")) return error_response(403, "A web page cannot start a snapshot.");
+    const auto type = asked.header("content-type").value_or("");
+    if (!base::equals_ignoring_case(base::trim(type.substr(0, type.find(';'))), "application/json"))
+        return error_response(415, "The Content-Type must be application/json.");
+    if (asked.body.empty()) return error_response(400, "The request has no body.");
+    return from.snapshot(asked.parameters[0], asked.body);
+}
+
 response only_in_file(const request&) {
     return error_response(405,
                           "Connectors cannot be created, changed or deleted over REST. Edit the "
@@ -185,6 +198,9 @@ void add_actions(std::vector<route>& out, const shared_runtime& from) {
     out.push_back({"POST", "/connectors/{connector}/restart", action(from, restart, 204)});
     out.push_back({"POST", "/connectors/{connector}/tasks/{task}/restart",
                    [from](const request& asked) { return restart_task(*from, asked); }});
+    const handler snapshot = [from](const request& asked) { return answer_snapshot(*from, asked); };
+    out.push_back({"POST", "/connectors/{connector}/snapshot", snapshot});
+    out.push_back({"GET", "/connectors/{connector}/snapshot", snapshot});
     out.push_back({"POST", "/connectors", only_in_file});
     out.push_back({"DELETE", "/connectors/{connector}", only_in_file});
     out.push_back({"PUT", "/connectors/{connector}/config", only_in_file});

@@ -77,6 +77,8 @@ struct runtime {
     std::function<action_result(const std::string& connector, connector_action, restart_options)>
         act;
     std::function<action_result(const std::string& connector, int task)> restart_task;
+    // Starts the back-fill that `body` describes, or reports the progress if it is empty.
+    std::function<response(const std::string& connector, const std::string& body)> snapshot;
 };
 
 }  // namespace weir::connect::http

@@ -34,6 +34,7 @@ constexpr auto farewell_time = std::chrono::seconds(1);
 constexpr std::size_t refused_max = 32;
 // What a connection reads beyond a header: the beginning of the body, or requests sent ahead.
 constexpr std::size_t reads_ahead_max = 64 * 1024;
+constexpr auto pause_before_later = std::chrono::milliseconds(10);
 constexpr auto pause_after_accept_error = std::chrono::milliseconds(100);
 
 // A page of another site may make a browser send requests here, but not without saying so.
@@ -74,6 +75,7 @@ class server::connection : public std::enable_shared_from_this<server::connectio
     connection(state& owner, tcp::socket socket)
         : owner_(owner),
           stream_(std::move(socket)),
+          timer_(owner.loop),
           buffer_(owner.options.header_bytes_max + reads_ahead_max) {
         owner_.connections.insert(this);
     }
@@ -94,11 +96,13 @@ class server::connection : public std::enable_shared_from_this<server::connectio
     void answer();
     request take_request();
     void send(response what, bool with_body, bool keep_alive);
+    void send_later(response pending, bool with_body, bool keep_alive);
     void say_goodbye();
     void drain(std::size_t bytes_left);
 
     state& owner_;
     beast::tcp_stream stream_;
+    asio::steady_timer timer_;
     beast::flat_buffer buffer_;
     std::optional<beast::http::request_parser<beast::http::string_body>> parser_;
     beast::http::response<beast::http::string_body> response_;
@@ -203,7 +207,17 @@ void server::connection::answer() {
     send(owner_.routes.answer(asked), !is_head, keep_alive);
 }
 
+void server::connection::send_later(response pending, bool with_body, bool keep_alive) {
+    if (auto ready = pending.later()) return send(std::move(*ready), with_body, keep_alive);
+    if (owner_.stopping) return send(error_response(503, "Weir is stopping."), with_body, false);
+    timer_.expires_after(pause_before_later);
+    timer_.async_wait(
+        [self = shared_from_this(), pending = std::move(pending), with_body,
+         keep_alive](error_code) { self->send_later(pending, with_body, keep_alive); });
+}
+
 void server::connection::send(response what, bool with_body, bool keep_alive) {
+    if (what.later) return send_later(std::move(what), with_body, keep_alive);
     response_ = {static_cast<beast::http::status>(what.status), 11};
     if (!what.content_type.empty()) {
         response_.set(beast::http::field::content_type, what.content_type);

@@ -1,5 +1,5 @@
 // server: a small HTTP/1.1 server with one thread of its own, on which all handlers run one after
-// the other; they answer from memory and do not wait.
+// the other; they answer from memory or set response::later, and do not wait.
 //
 // Bounded in everything that comes from outside: connections, the size of headers and body, the
 // time that a connection is idle, and the time that a request and its response take. start() and

@@ -29,8 +29,14 @@ std::expected<got, std::string> get(const get_options& options) {
                                     .body_bytes_max = options.body_bytes_max,
                                     .follows_redirects = false});
     if (!made) return std::unexpected(made.error());
-    (*made)->start({.method = "GET",
-                    .to = {.host = where->host, .port = where->port, .target = options.path}});
+    request asked = {.method = "GET",
+                     .to = {.host = where->host, .port = where->port, .target = options.path}};
+    if (!options.json.empty()) {
+        asked.method = "POST";
+        asked.headers.emplace_back("Content-Type", "application/json");
+        asked.body = std::make_shared<const std::string>(options.json);
+    }
+    (*made)->start(std::move(asked));
     const auto& answers = (*made)->wait(timeout_ms);
     if (answers.empty()) return std::unexpected(options.address + " does not answer: timed out");
     const auto& reply = answers.front();

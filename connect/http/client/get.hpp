@@ -1,4 +1,4 @@
-// get: one GET over plain HTTP, for verbs that query a running program. Blocks the caller.
+// get: one request over plain HTTP, for verbs that query a running program. Blocks the caller.
 #pragma once
 
 #include <chrono>
@@ -12,6 +12,7 @@ struct get_options {
     std::string path = "/";
     std::chrono::milliseconds timeout{5000};  // for all of it
     std::size_t body_bytes_max = 64 * 1024 * 1024;
+    std::string json = {};  // if not empty, it is sent with POST
 };
 
 struct got {

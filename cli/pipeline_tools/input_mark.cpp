@@ -1,0 +1,65 @@
+#include "cli/pipeline_tools/input_mark.hpp"
+
+#include <algorithm>
+
+#include "connect/sdk/outcome.hpp"
+#include "connect/worker/topic_patterns.hpp"
+
+namespace weir::cli::pipeline_tools {
+
+text_result<std::unique_ptr<topic_reader>> input_mark::open(bool uncommitted) const {
+    // A pattern, unlike a name, may match no topic.
+    auto patterns = sink_.from;
+    for (auto& each : patterns)
+        each += '*';
+    return topic_reader::open({.cluster = cluster_,
+                               .topics = std::move(patterns),
+                               .start = start_at::beginning,
+                               .to_end = true,
+                               .uncommitted = uncommitted});
+}
+
+text_result<void> input_mark::set() {
+    const auto reader = open(true);
+    if (!reader) return std::unexpected(reader.error());
+    unread_ = std::move((*reader)->parts());
+    (*reader)->close();
+    std::erase_if(unread_, [this](const auto& each) {
+        return !connect::worker::is_subscribed(each.first.first, sink_.from,
+                                               sink_.errors.dead_letter_topic);
+    });
+    return {};
+}
+
+text_result<bool> input_mark::is_reached(std::span<const weir_partition> next) {
+    bool has_moved = false;
+    for (const auto& each : next) {
+        const auto found = unread_.find({std::string(sdk::view(each.topic)), each.partition});
+        if (found == unread_.end() || each.offset <= found->second.begin) continue;
+        found->second.begin = each.offset;
+        has_moved = true;
+    }
+    std::erase_if(unread_, [](const auto& each) { return each.second.begin >= each.second.end; });
+    if (unread_.empty() || has_moved) return unread_.empty();
+    const auto reader = open(false);
+    if (!reader) return std::unexpected(reader.error());
+    auto out = has_only_markers(**reader);
+    (*reader)->close();
+    return out;
+}
+
+text_result<bool> input_mark::has_only_markers(topic_reader& reader) const {
+    for (const auto& [place, part] : unread_) {
+        // A transaction that began before the mark is still open.
+        if (reader.parts()[place].end < part.end) return false;
+    }
+    reader.parts() = unread_;
+    while (!reader.at_end()) {
+        const auto count = reader.poll(std::chrono::milliseconds(10), 1, [](const auto&) {});
+        if (!count) return std::unexpected(count.error());
+        if (*count > 0) return false;
+    }
+    return true;
+}
+
+}  // namespace weir::cli::pipeline_tools

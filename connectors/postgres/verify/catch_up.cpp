@@ -1,0 +1,112 @@
+#include "connectors/postgres/verify/catch_up.hpp"
+
+#include <thread>
+
+#include "base/time/backoff.hpp"
+#include "connectors/postgres/source/snapshot/backfill.hpp"
+
+namespace weir::connectors::postgres::verify {
+namespace {
+
+// How long a source must be without a session to count as stopped.
+constexpr std::chrono::seconds absence_max{2};
+// After one timeout, the other tables do not wait that long again.
+constexpr std::chrono::milliseconds wait_after_timeout{1000};
+
+}  // namespace
+
+database_result<std::vector<named_row>> compared_servers::read_state(
+    const char* table, std::string_view select, sql_session::parameter_list more) const {
+    more.insert(more.begin(), sink.name);
+    auto found =
+        copy.query("WITH own AS (SELECT * FROM " + connection::identifier(sink.state_schema) + "." +
+                       table + " WHERE sink = $1) " + std::string(select),
+                   more);
+    if (!found && found.error().sqlstate == "42P01") return {};
+    return found;
+}
+
+database_result<void> catch_up::wait(const std::string& topic) {
+    deadline_ = clock::now() + (has_timed_out_ ? wait_after_timeout : servers_.host.wait_max());
+    while (!is_stopped_) {
+        const auto mark = mark_source();
+        if (!mark) return std::unexpected(mark.error());
+        if (auto passed = wait_for_source(*mark); !passed || is_stopped_) return passed;
+        if (auto passed = wait_for_sink(); !passed) return passed;
+        const auto loading =
+            servers_.read_state("sinks", "SELECT FROM own WHERE $2 = ANY (loading)", {topic});
+        if (!loading) return std::unexpected(loading.error());
+        if (loading->empty()) break;
+        if (auto paused = pause("the table is still loading"); !paused) return paused;
+    }
+    has_timed_out_ = false;
+    return {};
+}
+
+database_result<void> catch_up::pause(const std::string& reason) {
+    using std::chrono::milliseconds;
+    if (clock::now() >= deadline_) {
+        has_timed_out_ = true;
+        return std::unexpected(database_error{.text = "the copy differs, but " + reason +
+                                                      "; see `weir top`, or raise --wait"});
+    }
+    pause_ = base::next_backoff(pause_, milliseconds(20), milliseconds(200));
+    std::this_thread::sleep_for(pause_);
+    return {};
+}
+
+// A watermark makes the source commit its position at once. Without one, as on a standby, an idle
+// source takes a few seconds.
+database_result<lsn> catch_up::mark_source() {
+    auto mark =
+        servers_.source.query_row("SELECT pg_logical_emit_message(true, $1, 'verify') AS at",
+                                  {std::string(backfill::message_prefix)});
+    if (mark) return mark->log_position("at");
+    const auto server = read_server_facts(servers_.source);
+    if (!server) return std::unexpected(server.error());
+    return server->now;
+}
+
+database_result<void> catch_up::wait_for_source(lsn mark) {
+    const auto& options = servers_.source_options;
+    auto active_at = clock::now();
+    std::string offsets;
+    for (pause_ = {};;) {
+        // During a snapshot, the slot is inactive or does not exist yet.
+        const auto now = servers_.source.query_row(
+            "SELECT max(confirmed_flush_lsn) AS at, bool_or(active) OR EXISTS (SELECT FROM "
+            "pg_stat_activity WHERE application_name = $2::name AND datname = current_database()) "
+            "AS runs FROM pg_replication_slots WHERE slot_name = $1",
+            {options.slot.name, "weir " + options.component});
+        if (!now) return std::unexpected(now.error());
+        if (now->log_position("at") >= mark) return {};
+        const auto sum = servers_.read_state("offsets", "SELECT sum(next_offset) FROM own");
+        if (!sum) return std::unexpected(sum.error());
+        const auto before = std::exchange(offsets, sum->empty() ? "" : sum->front().string("sum"));
+        if (now->is_true("runs") || offsets != before) active_at = clock::now();
+        is_stopped_ = clock::now() - active_at >= absence_max;
+        if (is_stopped_) return {};
+        if (auto paused = pause("the source has not caught up"); !paused) return paused;
+    }
+}
+
+database_result<void> catch_up::wait_for_sink() {
+    auto state = servers_.host.mark_input();
+    for (pause_ = {}; state.status != WEIR_FATAL;) {
+        const auto stored = servers_.read_state("offsets", "TABLE own");
+        if (!stored) return std::unexpected(stored.error());
+        std::vector<weir_partition> next;
+        for (const auto& row : *stored) {
+            next.push_back({.topic = sdk::text(row.text("topic")),
+                            .partition = row.number<std::int32_t>("partition"),
+                            .offset = row.number<std::int64_t>("next_offset")});
+        }
+        state = servers_.host.reached_mark(next);
+        if (state.is_ok()) return {};
+        if (auto paused = pause("the sink has not caught up"); !paused) return paused;
+    }
+    return std::unexpected(
+        database_error{.text = "the copy differs, but its lag is unknown: " + state.reason});
+}
+
+}  // namespace weir::connectors::postgres::verify

@@ -1,0 +1,58 @@
+// source_tables: the captured tables of a source that a sink reads. Blocks.
+#pragma once
+
+#include <expected>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/source/options.hpp"
+
+namespace weir::connectors::postgres {
+
+struct typed_column {
+    std::string name;
+    std::string type;  // format_type with its modifier; `text` for a hidden column
+    // The typname and typcategory of a value or array element, with domains resolved.
+    std::string element = {};
+    char category = 'S';
+    bool is_array = false;
+    bool is_hidden = false;  // records have it masked, hashed or truncated, or only in their key
+};
+
+struct sourced_table {
+    std::string topic;
+    std::string schema;
+    std::string name;
+    std::vector<typed_column> columns;  // that rows or keys carry
+    std::vector<std::string> key;       // of the records; empty: none
+    bool is_partitioned = false;
+    bool is_published = false;
+    std::string filter;  // the publication's row filter; empty: none
+};
+
+struct sourced_tables {
+    source_settings settings;
+    std::unique_ptr<sql_session> session;  // null if the sink cannot read any topic of this source
+    std::vector<sourced_table> tables;
+};
+
+struct source_and_sink {
+    const sdk::settings& source;  // one of sink.sources()
+    const sdk::settings& sink;
+    // The source's, if known. With them, column rules follow renamed columns.
+    std::span<const weir_position> positions = {};
+};
+
+// Connects to the source's server and changes nothing there. The error is a sentence.
+std::expected<sourced_tables, std::string> read_source_tables(const source_and_sink& pair);
+
+// Judges by the options alone.
+bool may_read_source(const source_and_sink& pair);
+
+// All columns of a table of any server.
+database_result<std::vector<typed_column>> read_typed_columns(sql_session& on, oid table);
+
+}  // namespace weir::connectors::postgres

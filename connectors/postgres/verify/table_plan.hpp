@@ -1,0 +1,30 @@
+// table_plan: which columns and rows of a table are compared, and how. Pure.
+#pragma once
+
+#include "connectors/postgres/verify/side_queries.hpp"
+#include "connectors/postgres/verify/source_tables.hpp"
+
+namespace weir::connectors::postgres::verify {
+
+struct copied_table {
+    std::string from;  // as table_side::from; empty: there is no such table
+    std::vector<typed_column> columns;
+    // Names and types in the last definition that the sink has applied; empty: it has none.
+    std::vector<typed_column> defined;
+    bool allows_extra_rows = false;
+};
+
+struct table_plan {
+    table_side source;
+    table_side copy;
+    std::vector<std::string> columns;  // the names of the sides' values
+    std::vector<std::string> key;
+    bool can_look_up = true;   // an index of either side finds a key of the other
+    bool may_be_late = false;  // the sink may be about to alter the copy
+    std::vector<std::string> notes;
+};
+
+table_plan plan_table(const sourced_table& table, const copied_table& copy,
+                      const source_settings& settings);
+
+}  // namespace weir::connectors::postgres::verify
