@@ -43,7 +43,7 @@ read_result cut_input::open() {
     cluster_ = std::move(*cluster);
     // A partition that is resumed waits for the fetch that is under way.
     auto options = reader_options_of(setup_, {{"fetch.wait.max.ms", "25"},
-                                              {"queued.max.messages.kbytes", "8192"},
+                                              {"queued.max.messages.kbytes", "4096"},
                                               {"fetch.message.max.bytes", "2097152"}});
     const auto on_reset = [this](const kafka::assignment& at) {
         failed_ = may_heal(fmt::format("{}-{}: the next offset to read is no longer in the topic",

@@ -15,6 +15,9 @@ namespace {
 
 // A longer wait for input that is known to exist is reported as a problem.
 constexpr std::int64_t stall_ms_max = 10'000;
+// Under a backlog, a step takes about one fetch of each partition. With smaller steps, the rest of
+// the fetches would not fit into memory, and would be fetched again.
+constexpr std::size_t records_per_fetch = 2000;
 
 // The life of one task of the connector. What it has not committed when it ends is rolled back.
 class sink_session {
@@ -114,7 +117,7 @@ class sink_session {
 
     bool is_divisible() const { return !steps_.empty() && steps_.back().is_divisible; }
 
-    // Begins about a batch of steps together, so that its records are grouped by topic.
+    // Begins several steps together, so that their records are grouped by topic.
     read_result begin_steps() {
         auto& cuts = input_.cuts();
         begun_count_ = 0;
@@ -122,7 +125,8 @@ class sink_session {
             if (auto begun = begin_step(cuts.take_step()); !begun) return begun;
             const auto* next = cuts.next_step();
             if (next == nullptr || next->is_divisible || is_divisible()) return {};
-            if (begun_count_ >= batch_.count_max) return {};
+            const auto fetched_count = input_.queues().unfinished_count() * records_per_fetch;
+            if (begun_count_ >= std::max(batch_.count_max, fetched_count)) return {};
         }
     }
 

@@ -23,8 +23,8 @@ inline constexpr std::chrono::milliseconds idle_poll{100};
 struct run_end {
     core::end_kind how = core::end_kind::asked;
     std::string reason;
-    bool restarts_soon = false;  // see core::event::ended
-    bool is_denied = false;      // by the cluster's access rules or policies
+    std::optional<core::time_ms> backoff_ms = {};  // see core::event::ended
+    bool is_denied = false;                        // by the cluster's access rules or policies
 };
 inline run_end asked() {
     return {};

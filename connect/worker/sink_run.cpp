@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/backoff.hpp"
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/worker/cut_sink_run.hpp"
@@ -334,6 +335,19 @@ class sink_run {
     std::string last_trouble_;
 };
 
+// A sink that follows cuts retries by restarting. A copy must recover soon after its target does.
+run_end with_backoff(const task_setup& setup, run_end ended) {
+    constexpr milliseconds backoff_max{4000};
+    const auto& policy = setup.component->errors;
+    const auto shortest = policy.retry_backoff_min;
+    const auto longest = std::max(shortest, std::min(policy.retry_backoff_max, backoff_max));
+    auto& history = *setup.history;
+    if (std::exchange(history.trouble, ended.reason).empty()) history.backoff_ms = 0;
+    history.backoff_ms = base::next_backoff(history.backoff_ms, shortest.count(), longest.count());
+    ended.backoff_ms = history.backoff_ms;
+    return ended;
+}
+
 }  // namespace
 
 run_end run_sink(const task_setup& setup) {
@@ -353,9 +367,7 @@ run_end run_sink(const task_setup& setup) {
     if (ended.how != core::end_kind::may_heal) return ended;
     // A request to stop makes the connector's running call fail.
     if (setup.control->is_ending()) return asked();
-    setup.history->trouble = ended.reason;
-    ended.restarts_soon = true;
-    return ended;
+    return with_backoff(setup, std::move(ended));
 }
 
 }  // namespace weir::connect::worker

@@ -151,16 +151,21 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         run->on_began = [tell] { tell(core::event::began{base::steady_ms()}); };
         const auto body = [from, setup, tell] {
             const auto began = std::chrono::steady_clock::now();
+            const auto known_trouble = setup.history->trouble;
             auto ended = run_task(from, setup);
             add(setup.metrics->running_us, microseconds_since(began));
             if (ended.how == core::end_kind::may_heal) setup.metrics->count_retry(base::wall_ms());
-            if (ended.how != core::end_kind::asked) {
+            // log_problems() reports trouble that lasts.
+            const bool is_repeated =
+                ended.backoff_ms && ended.reason == known_trouble &&
+                ended.backoff_ms > setup.component->errors.retry_backoff_min.count();
+            if (ended.how != core::end_kind::asked && !is_repeated) {
                 base::log_error("{}: {}", task_name(setup), ended.reason);
             }
             tell(core::event::ended{.now = base::steady_ms(),
                                     .how = ended.how,
                                     .reason = std::move(ended.reason),
-                                    .restarts_soon = ended.restarts_soon});
+                                    .backoff_ms = ended.backoff_ms});
         };
         task->thread = std::thread(body);
     }

@@ -36,7 +36,7 @@ def read_all(address, topics):
 def look(address):
     admin = AdminClient({"bootstrap.servers": address})
     topics = {name: len(of.partitions) for name, of in admin.list_topics(timeout=10).topics.items()
-              if not name.startswith(("__", "connect-"))}
+              if not name.startswith(("__", "connect-", "weir-cuts"))}
     resource = ConfigResource("topic", "latest")
     configs = admin.describe_configs([resource])[resource].result()
     group = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "readers"})

@@ -65,6 +65,7 @@ class step_queues {
     void take(record_batch& into);
     // As of the last take().
     bool is_step_done() const { return unfinished_.empty(); }
+    std::size_t unfinished_count() const { return unfinished_.size(); }
 
   private:
     std::size_t share_of(const queue& of, std::int64_t offset) const;

@@ -122,8 +122,7 @@ void supervision::rest(time_ms now, const event::ended& what) {
     const bool lasted = began_at_ && now - *began_at_ >= options_.backoff_max_ms;
     if (lasted) backoff_ms_ = 0;
     backoff_ms_ = base::next_backoff(backoff_ms_, options_.backoff_min_ms, options_.backoff_max_ms);
-    if (what.restarts_soon) backoff_ms_ = std::min(backoff_ms_, 4 * options_.backoff_min_ms);
-    launch_at_ = now + backoff_ms_;
+    launch_at_ = now + what.backoff_ms.value_or(backoff_ms_);
     state_ = task_state::restarting;
     reason_ = what.reason;
 }

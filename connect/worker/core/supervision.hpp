@@ -50,8 +50,8 @@ struct ended {
     time_ms now = 0;
     end_kind how = end_kind::asked;
     std::string reason;
-    // The task retries by restarting, so its backoff stops growing at four times the minimum.
-    bool restarts_soon = false;
+    // Set by a task that retries by restarting, and so knows better when to try again.
+    std::optional<time_ms> backoff_ms = {};
 };
 struct tick {
     time_ms now = 0;

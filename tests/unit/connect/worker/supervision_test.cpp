@@ -47,12 +47,12 @@ TEST(supervision, starts_again_after_pauses_that_double_up_to_a_minute) {
     EXPECT_EQ(task.deadline(), now + 1000);
 }
 
-TEST(supervision, keeps_the_pauses_short_for_a_task_that_retries_by_restarting) {
+TEST(supervision, lets_a_task_that_retries_by_restarting_choose_its_pauses) {
     supervision task({});
     task.step(event::run_asked{0});
     time_ms now = 0;
-    for (const time_ms pause : {1000, 2000, 4000, 4000}) {
-        task.step(event::ended{.now = now, .how = end_kind::may_heal, .restarts_soon = true});
+    for (const time_ms pause : {200, 400, 200}) {
+        task.step(event::ended{.now = now, .how = end_kind::may_heal, .backoff_ms = pause});
         now += pause;
         EXPECT_EQ(task.deadline(), now);
         task.step(event::tick{now});
