@@ -37,7 +37,8 @@ std::size_t nullable_size(const std::optional<base::bytes_view>& value) {
 
 std::byte* write_nullable(std::byte* to, const std::optional<base::bytes_view>& value) {
     to = write_varint(to, value ? static_cast<std::int64_t>(value->size()) : -1);
-    return value ? std::ranges::copy(*value, to).out : to;
+    // std::ranges::copy of a span compiles to a loop, which is slower than memmove.
+    return value ? std::copy_n(value->data(), value->size(), to) : to;
 }
 
 }  // namespace

@@ -40,6 +40,12 @@ bool has_string_keys(const data::schema* with, const value& of) {
     return true;
 }
 
+// The same numbers, and views of the same memory. Both have the same size.
+bool are_identical(std::span<const value> left, std::span<const value> right) {
+    const auto bytes = std::as_bytes(left);
+    return std::memcmp(bytes.data(), std::as_bytes(right).data(), bytes.size()) == 0;
+}
+
 }  // namespace
 
 void json_writer::grow(std::size_t size) {
@@ -173,22 +179,40 @@ bool json_writer::write_known(const value& of, known_struct& as) {
     const bool came_before = batch_ != 0 && as.batch == batch_ && as.last == of.of.items;
     if (came_before && !as.text.empty()) {
         append(as.text);
+        repeated_ = &of;
         return true;
     }
     as.last = of.of.items;
+    if (as.batch != batch_) as.tail.clear();
     as.batch = batch_;
     as.text.clear();
     const auto begin = size_;
-    if (!write_fields(of, as.names)) return false;
+    if (!write_fields(of, as)) return false;
     if (came_before && size_ - begin <= text_kept_max) as.text = view().substr(begin);
     return true;
 }
 
-bool json_writer::write_fields(const value& of, std::span<const std::string> names) {
-    for (std::size_t index = 0; index < of.count; ++index) {
-        append(names[index]);
+bool json_writer::write_fields(const value& of, known_struct& as) {
+    const auto fields = data::items(of);
+    const bool has_tail = !as.tail.empty() && are_identical(fields.last(as.tail.size()), as.tail);
+    const auto count = fields.size() - (has_tail ? as.tail.size() : 0);
+    std::span<const value> tail;
+    std::size_t tail_begin = 0;
+    repeated_ = nullptr;
+    for (std::size_t index = 0; index < count; ++index) {
+        const auto begin = size_;
+        append(as.names[index]);
         const auto* const schema = of.schema->fields[index].schema;
-        if (!put(schema, of.of.items[index])) return false;
+        if (!put(schema, fields[index])) return false;
+        if (repeated_ != &fields[index]) continue;
+        tail = fields.subspan(index);
+        tail_begin = begin;
+    }
+    if (has_tail) {
+        append(as.tail_text);
+    } else if (!tail.empty() && size_ - tail_begin <= text_kept_max) {
+        as.tail.assign(tail.begin(), tail.end());
+        as.tail_text = view().substr(tail_begin);
     }
     append(of.count == 0 ? "{}" : "}");
     return true;

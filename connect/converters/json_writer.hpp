@@ -63,7 +63,6 @@ class json_writer {
     bool write_array(const data::schema* with, const data::value& of);
     bool write_map(const data::schema* with, const data::value& of);
     bool write_struct(const data::value& of);
-    bool write_fields(const data::value& of, std::span<const std::string> names);
 
     // What is kept of a schema.
     struct known_struct {
@@ -73,13 +72,19 @@ class json_writer {
         const data::value* last = nullptr;
         std::uint64_t batch = 0;
         std::string text;
+        // The fields from such a repeated struct to the end, and their text. The events of a
+        // snapshot differ only before them.
+        std::vector<data::value> tail;
+        std::string tail_text;
     };
+    bool write_fields(const data::value& of, known_struct& as);
     bool write_known(const data::value& of, known_struct& as);
     known_struct& known(const data::schema& of);
 
     json_rules rules_;
     std::unordered_map<const data::schema*, known_struct> structs_;
-    std::uint64_t batch_ = 0;  // none was started
+    std::uint64_t batch_ = 0;                // none was started
+    const data::value* repeated_ = nullptr;  // the struct whose kept text was used last
     std::unique_ptr<char[]> buffer_;
     std::size_t capacity_ = 0;
     std::size_t size_ = 0;

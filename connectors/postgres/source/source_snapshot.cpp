@@ -73,8 +73,9 @@ sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_ba
     bool ends = false;
     while (writer_->records().size() < records_max() && writer_->bytes() < snapshot_bytes) {
         const bool has_some = !writer_->records().empty();
-        const auto left = std::chrono::ceil<milliseconds>(until - clock::now());
-        const auto step = next_row(has_some ? milliseconds(0) : std::max(left, milliseconds(0)));
+        const auto left =
+            has_some ? milliseconds(0) : std::chrono::ceil<milliseconds>(until - clock::now());
+        const auto step = next_row(std::max(left, milliseconds(0)));
         if (step == snapshot_step::ended) return end_snapshot(into);
         if (step == snapshot_step::failed) {
             const auto why = fail(failure_from(snapshot_->error(), "the snapshot failed"));

@@ -156,6 +156,24 @@ TEST_F(converters, what_comes_again_within_a_batch_is_written_alike) {
     }
 }
 
+TEST_F(converters, fields_after_a_repeated_struct_may_differ) {
+    const auto number = sdk::plain_schema(WEIR_INT64);
+    const std::array names = {weir_field{sdk::text("id"), &number}};
+    const auto from = sdk::struct_schema(names);
+    const std::array parts = {weir_field{sdk::text("from"), &from}, names[0]};
+    const auto event = sdk::struct_schema(parts);
+    const std::array shared = {sdk::integer_value(WEIR_INT64, 7, &number)};
+    std::array<std::array<weir_value, 2>, 12> fields = {};
+    const auto by = make("auto");
+    by->start_batch();
+    for (int index = 0; index < 12; ++index) {
+        fields[index] = {sdk::struct_value(shared, &from),
+                         sdk::integer_value(WEIR_INT64, index / 5, &number)};
+        EXPECT_EQ(to_text(*by, sdk::struct_value(fields[index], &event)),
+                  fmt::format(R"({{"from":{{"id":7}},"id":{}}})", index / 5));
+    }
+}
+
 // Who does not say where batches begin may give anything anywhere.
 TEST_F(converters, values_may_change_when_no_batch_was_started) {
     const auto number = sdk::plain_schema(WEIR_INT64);
