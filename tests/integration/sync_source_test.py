@@ -52,15 +52,23 @@ def definitions_precede_rows(sync):
                               '2024-01-31 12:00+00', '1 mon', 'abc')""")
     status, text = sync.check(sync.components(source={"converter": "json_schema"}))
     assert status != 0 and 'needs converter = "auto"' in text, text
-    sync.start(EVOLVING)
+    sync.start(EVOLVING, more="""[transform.view]
+        sql = 'select id, days, ratio from "shop.public.t"'
+        to = "view"\n""")
     events(sync, "empty", "s")
     assert events(sync, "t", "sr")[0]["definition"]["columns"][1] == {
         "name": "m", "attnum": 2, "type": "public.moods", "base": "public.mood[]",
         "enum": "public.mood", "labels": ["a"]}
     selected = """select concat_ws('|', m[1], n * 2, price::numeric, days[1] + 1, grid, ratio * 3,
                                    at + span, length(raw)) as v from """
-    shown = command("sql", selected + '"shop.public.t"', "--broker", sync.weir.address, "--json")
+    shown = command("sql", selected + '"shop.public.t"', "--json",
+                    "--bootstrap", sync.weir.address)
     assert json.loads(shown) == {"v": sync.source.value(selected + "t")}, shown
+    assert json.loads(sync.records("view", 1)[0].value()) == {
+        "id": 1, "days": ["2024-02-28", None], "ratio": 0.5}
+    shown = command("tap", "shop.public.t", "--from-beginning", "--count", "1",
+                    "--bootstrap", sync.weir.address)
+    assert '"n":"1.500"' in shown, shown
     sync.source("alter type mood add value 'b'")
     sync.source("insert into t values (2, '{b}')")
     assert events(sync, "t", "srsc")[2]["definition"]["columns"][1]["labels"] == ["a", "b"]
@@ -77,19 +85,19 @@ def definitions_precede_rows(sync):
     assert cut["loading"] == ["shop.public.t"], cuts
 
 
-@scenario
+@full_scenario
 def busy_tables_are_back_filled(sync):
     sync.source(LARGE + """create table bag (n int); alter table bag replica identity full;
         insert into bag select g % 500 from generate_series(1, 4000) g; analyze bag;
         create table moving (id int primary key, n int, body text);
-        insert into moving select g, g, large(g) from generate_series(1, 200) g;
+        insert into moving select g, g, large(g) from generate_series(1, 500) g;
         create table first (id int primary key)""")
     sync.start(source={"tables": ["public.first"]}).streaming()
     with writing(sync, """insert into bag values ({n} % 7); delete from bag where n = {n} * 3 % 500;
             update bag set n = n + 1 where n = {n} * 11 % 500;
             update moving set id = -id where n % 37 = {n} % 37"""):
-        sync.reload(sync.components(source={"snapshot.chunk_rows": 50}))
-        sync.expect("select count(*) from moving", 200)
+        sync.reload(sync.components(source={"snapshot.chunk_rows": 100}))
+        sync.expect("select count(*) from moving", 500)
         sync.streaming()
     sync.equal("bag", "moving")
 

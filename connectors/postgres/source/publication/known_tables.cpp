@@ -98,9 +98,9 @@ class comparison {
         if (!each.table->can_select && !each.named->can_select)
             return out_.forbidden.push_back(now.name);
         if (history_.can_read) {
-            const bool is_new = history_.known && !history_.known->has(now.name);
+            const bool is_unknown = history_.known && !history_.known->has(now.name);
             const bool is_stale =
-                history_.truncates && (drift ? leaves_rows(*each.table, *drift) : is_new);
+                history_.truncates && (drift ? leaves_rows(*each.table, *drift) : is_unknown);
             if (is_stale) out_.stale.insert(now.name);
             read(each, is_stale || is_listed);
             return keep(now);
