@@ -85,19 +85,20 @@ class Document:
         assert "ERROR" not in said, said
         assert output is None or said == output, f"printed {said!r}"
 
-    def environment(self, listens):
+    def environment(self, listens, http_port):
         """A broker that is started without a file takes its ports from here."""
         environment = dict(os.environ)
         if listens:
             environment["KAFKA_LISTENERS"] = f"PLAINTEXT://127.0.0.1:{self.port}"
-        environment["KAFKA_WEIR_METRICS_LISTENER"] = f"127.0.0.1:{self.metrics_port}"
+        environment["KAFKA_WEIR_METRICS_LISTENER"] = f"127.0.0.1:{http_port}"
         return environment
 
-    def start(self, command, listens=True):
+    def start(self, command, listens=True, http_port=None):
         self.stop()
+        environment = self.environment(listens, http_port or self.metrics_port)
         with open(os.path.join(self.directory, "server.log"), "wb") as log:
             self.server = subprocess.Popen(command, cwd=self.directory, stderr=log,
-                                           env=self.environment(listens), start_new_session=True)
+                                           env=environment, start_new_session=True)
         wait_for(self.answers, 30, f"{self.path}: {command} listens")
 
     def answers(self):
@@ -139,7 +140,7 @@ class Document:
         if re.search(r"\bweir broker\b", commands[-1]):
             return self.start(["bash", "-euc", content])
         if re.search(r"\bweir run\b", commands[-1]):
-            return self.start(["bash", "-euc", content], listens=False)
+            return self.start(["bash", "-euc", content], listens=False, http_port=self.pages_port)
         if self.server is None and re.search(r"127\.0\.0\.1:(9092|9644)", content):
             self.start([os.path.abspath(WEIR), "broker"])
         result = subprocess.run(["bash", "-euo", "pipefail", "-c", self.replaced(content)],
