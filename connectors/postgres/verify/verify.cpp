@@ -158,7 +158,8 @@ sdk::outcome postgres_sink::verify(const sdk::settings& given, const sdk::verifi
     }
     options.connection.application_name = "weir";
     const auto copy = sql_session::open(options.connection);
-    const auto prepared = copy ? prepare_session(**copy, false) : std::unexpected(copy.error());
+    const auto prepared =
+        copy ? verify::prepare_session(**copy, false) : std::unexpected(copy.error());
     if (!prepared) return sdk::fatal("sink " + options.name + ": " + explain(prepared.error()));
     for (const auto& each : sources) {
         const verify::compared_servers servers = {.host = host,
