@@ -5,6 +5,7 @@ import contextlib
 import re
 
 from cut_proxy import CutProxy
+from node import wait_for
 from sync_pair import full_scenario, main, scenario
 
 EVENTS = "create table events(n int);"
@@ -165,13 +166,13 @@ def commit_with_a_lost_response(sync):
 
 @full_scenario
 def stop_cancels_a_blocked_write(sync):
-    start_events(sync)
+    start_events(sync, {"dsn": sync.target.dsn + " options=-clock_timeout=0"})
     with contextlib.closing(sync.target.connect()) as session, session.cursor() as blocker:
         blocker.execute("begin; lock events")
         sync.produce({"n": 1})
         sync.expect(WAITING, 1)
         sync.weir.stop()
-        assert sync.target.value(WAITING) == 0, "the statement was not cancelled"
+        wait_for(lambda: sync.target.value(WAITING) == 0, 60, "the statement is cancelled")
     sync.weir.start()
     deliver(sync, 2)
 

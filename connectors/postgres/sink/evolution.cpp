@@ -144,6 +144,11 @@ database_result<bool> evolve(target_database& database, evolution_input input,
         if (input.table != nullptr && !input.table->is_owned &&
             each.statements[0].starts_with("ALTER"))
             return obstacle(ownership_obstacle(*input.table));
+        if (input.table != nullptr && !input.table->missing_grants.empty() &&
+            each.statements[0].starts_with("UPDATE")) {
+            const auto denial = "permission denied for table " + input.name.table;
+            return obstacle(denial + input.table->grant_for(denial));
+        }
         if (done) done = run_step(database.session(), each, host);
     }
     if (!done) return std::unexpected(done.error());

@@ -123,8 +123,8 @@ bool has_unchanged(sink_row row) {
     return std::ranges::find(row, cell_state::unchanged, &sink_cell::is) != row.end();
 }
 
-reduced_batch reduce(std::span<const row_write> writes, const reduction_rules& rules,
-                     connect::data::arena& memory) {
+reduced_batch reduce_writes(std::span<const row_write> writes, const reduction_rules& rules,
+                            connect::data::arena& memory) {
     return batch_reducer(writes, rules, memory).run();
 }
 

@@ -71,7 +71,7 @@ struct reduction_rules {
     bool updates_only = false;
 };
 
-reduced_batch reduce(std::span<const row_write> writes, const reduction_rules& rules,
-                     connect::data::arena& memory);
+reduced_batch reduce_writes(std::span<const row_write> writes, const reduction_rules& rules,
+                            connect::data::arena& memory);
 
 }  // namespace weir::connectors::postgres

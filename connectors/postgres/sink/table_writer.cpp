@@ -125,7 +125,7 @@ void table_writer::attempt(std::span<const row_write> writes, method how) {
             rows.push_back({.values = each.after});
         send(row_action::insert, rows);
     } else {
-        batch_ = reduce(writes, {run_->key, run_->updates_only}, memory_);
+        batch_ = reduce_writes(writes, {run_->key, run_->updates_only}, memory_);
         found_.assign(batch_.changes.size(), false);
         if (run_->key.empty())
             write_keyless();

@@ -66,6 +66,9 @@ database_result<std::unique_ptr<sql_session>> open_target(const sink_options& op
     auto& session = **opened;
     if (session.server_version() < 130000) return obstacle("the target needs Postgres 13 or newer");
     auto done = session.execute(target_settings);
+    // The server then cancels a statement when the task stops or dies. Some platforms cannot do so.
+    if (done && session.server_version() >= 140000)
+        (void)session.execute("SET client_connection_check_interval = '200ms'");
     if (done && options.skips_triggers) done = skip_triggers(session);
     if (!done) return std::unexpected(done.error());
     return opened;
@@ -204,7 +207,8 @@ database_result<void> target_database::verify_offsets() {
 database_result<void> target_database::begin() {
     if (is_in_transaction_) return {};
     is_in_transaction_ = true;
-    if (auto begun = main_->begin(transaction_mode::read_write); !begun) return begun;
+    // A check at the commit could not name the record that fails it.
+    if (auto begun = main_->execute("BEGIN; SET CONSTRAINTS ALL IMMEDIATE"); !begun) return begun;
     return verify_offsets();
 }
 
@@ -266,7 +270,12 @@ database_result<void> target_database::commit(const stored_offsets& offsets,
     if (stored->front().number<std::size_t>("count") != added) return offsets_changed();
     is_in_transaction_ = false;
     defers_ = false;
-    return main_->commit();
+    auto done = main_->commit();
+    if (!done && done.error().sqlstate.starts_with("23"))
+        done.error().text +=
+            "; this deferred constraint does not hold for the source's rows: correct them, drop "
+            "it, or set triggers = \"skip\"";
+    return done;
 }
 
 database_result<std::vector<stored_table>> target_database::read_tables() {

@@ -10,7 +10,7 @@ namespace {
 // TimescaleDB stores the rows of a table in inheriting tables.
 constexpr auto target_query = R"(
 SELECT c.oid, c.relkind IN ('r', 'p') AS is_table, c.relhasrules, quote_ident(current_user) AS role,
-  quote_ident(current_database()) AS database,
+  quote_ident(current_database()) AS database, has_schema_privilege(n.oid, 'USAGE') AS uses_schema,
   pg_has_role(c.relowner, 'USAGE') AS is_owned, row_security_active(c.oid) AS hides_rows,
   c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid
     AND inhrelid::regclass::text NOT LIKE '\_timescaledb%') AS has_children,
@@ -20,7 +20,8 @@ SELECT c.oid, c.relkind IN ('r', 'p') AS is_table, c.relhasrules, quote_ident(cu
         AND NOT (condeferrable AND confdeltype = 'a' AND confupdtype = 'a')) AS strict,
   ARRAY(SELECT conname FROM pg_constraint WHERE confrelid = c.oid
         AND confdeltype NOT IN ('a', 'r')) AS cascading
-FROM pg_class c WHERE c.oid = to_regclass($1) AND c.relkind IN ('r', 'p', 'v', 'f'))";
+FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+WHERE nspname = $1 AND relname = $2 AND c.relkind IN ('r', 'p', 'v', 'f'))";
 
 constexpr auto target_columns_query = R"(
 SELECT a.attname, a.attnotnull, a.attgenerated <> '' AS is_generated, a.attidentity, b.modifier,
@@ -30,7 +31,8 @@ SELECT a.attname, a.attnotnull, a.attgenerated <> '' AS is_generated, a.attident
   (SELECT 'OPERATOR(' || oprnamespace::regnamespace::text || '.=)' FROM pg_operator
    WHERE oprname = '=' AND oprleft = t.oid AND oprright = t.oid AND oprnamespace = t.typnamespace
   ) AS equals,
-  s.oid::regclass AS sequence, has_sequence_privilege(s.oid, 'UPDATE')
+  (pg_identify_object('pg_class'::regclass, s.oid, 0)).identity AS sequence,
+  has_sequence_privilege(s.oid, 'UPDATE')
     AND has_sequence_privilege(s.oid, 'SELECT, USAGE') AS can_move
 FROM pg_attribute a
 CROSS JOIN LATERAL (
@@ -97,6 +99,7 @@ target_column target_column_of(const named_row& row) {
             .cast_type = row.string("bare"),
             .equals = std::string(row.at("equals").value_or("OPERATOR(pg_catalog.=)")),
             .family = family_named(row.text("element")),
+            // Debezium writes money as a numeric with a scale of 2.
             .modifier = row.text("element") == "money" ? 4 + 2 : row.number("modifier", -1),
             .is_array = row.is_true("is_array"),
             .is_required = row.is_true("attnotnull"),
@@ -160,6 +163,10 @@ std::vector<std::string> target_table::obstacles(const table_use& use,
         if (each == "INSERT") return options.inserts == insert_mode::update;
         return each == "DELETE" ? !deletes : !updates && !(deletes && each == "SELECT");
     });
+    if (!uses_schema)
+        out.push_back("permission denied for schema " + name.schema +
+                      "; run: GRANT USAGE ON SCHEMA " + connection::identifier(name.schema) +
+                      " TO " + role + ";");
     if (!grants.empty())
         out.push_back("permission denied for table " + name.text() + "; run: GRANT " +
                       base::join(finds_rows ? missing_grants : grants, ", ") + " ON " +
@@ -182,8 +189,10 @@ std::vector<std::string> target_table::obstacles(const table_use& use,
 
 database_result<std::string> read_table_version(sql_session& on, const target_name& name) {
     const auto found = on.query_prepared(
-        "SELECT sum(xmin::text::int8) FROM pg_attribute WHERE attrelid = to_regclass($1)",
-        {name.quoted()});
+        "SELECT sum(a.xmin::text::int8 + c.xmin::text::int8) FROM pg_class c JOIN pg_attribute a "
+        "ON attrelid = c.oid WHERE relname = $2 AND relnamespace = (SELECT oid FROM pg_namespace "
+        "WHERE nspname = $1)",
+        {name.schema, name.table});
     if (!found) return std::unexpected(found.error());
     return found->front().string("sum");
 }
@@ -213,11 +222,9 @@ database_result<void> check_schema_right(sql_session& on, const std::string& sch
 
 database_result<std::optional<target_table>> read_target_table(sql_session& on,
                                                                const target_name& name) {
-    if (auto may = check_schema_right(on, name.schema, schema_right::use); !may)
-        return std::unexpected(may.error());
     auto version = read_table_version(on, name);
     if (!version) return std::unexpected(version.error());
-    const auto found = on.query_prepared(target_query, {name.quoted()});
+    const auto found = on.query_prepared(target_query, {name.schema, name.table});
     if (!found) return std::unexpected(found.error());
     if (found->empty()) return std::nullopt;
     const auto& row = found->front();
@@ -231,6 +238,7 @@ database_result<std::optional<target_table>> read_target_table(sql_session& on,
                      .cascading_foreign_keys = row.array("cascading"),
                      .is_table = row.is_true("is_table"),
                      .is_owned = row.is_true("is_owned"),
+                     .uses_schema = row.is_true("uses_schema"),
                      .has_rules = row.is_true("relhasrules"),
                      .hides_rows = row.is_true("hides_rows")};
     const auto columns = on.query_prepared(target_columns_query, {row.string("oid")});

@@ -71,6 +71,7 @@ struct target_table {
     std::vector<std::string> cascading_foreign_keys;
     bool is_table = true;  // not a view or a foreign table
     bool is_owned = true;
+    bool uses_schema = true;
     bool has_rules = false;
     bool hides_rows = false;
 
@@ -91,7 +92,7 @@ std::string quoted_list(const std::vector<std::string>& names);
 // Nothing if there is no such table.
 database_result<std::optional<target_table>> read_target_table(sql_session& on,
                                                                const target_name& name);
-// A text that changes when the table is replaced or its columns change.
+// A text that changes when the table is replaced, or its columns, owner or grants change.
 database_result<std::string> read_table_version(sql_session& on, const target_name& name);
 // Fails with the GRANT that the role needs to use the schema, or to create it and tables in it.
 enum class schema_right : std::uint8_t { use, create };

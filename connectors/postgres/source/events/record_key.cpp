@@ -50,11 +50,18 @@ std::vector<std::uint16_t> record_key(const relation& of, const event_options& b
         }
     }
     if (!out.empty()) return out;
+    const bool is_exact = by.format == event_format::exact;
+    // Deletes have only the columns of the replica identity, so a copy needs those as its key.
+    const auto is_sent = [&](auto place) { return of.columns[place].in_identity; };
+    if (is_exact && of.identity == replica_identity::index &&
+        !std::ranges::all_of(of.key, is_sent)) {
+        add_columns(of, [](const column& each) { return each.in_identity; }, out);
+        if (!out.empty()) return out;
+    }
     // A unique index allows many rows with null, which a copy could not tell apart.
     const auto may_be_null = [&](auto place) {
         return !of.columns[place].in_key && !of.columns[place].not_null;
     };
-    const bool is_exact = by.format == event_format::exact;
     return is_exact && std::ranges::any_of(of.key, may_be_null) ? out : of.key;
 }
 

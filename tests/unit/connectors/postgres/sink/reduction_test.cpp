@@ -58,7 +58,7 @@ TEST(reduction, keyed_changes_equal_their_writes) {
             expected[next] = written_over(write.after, stored);
         }
         const std::size_t key[] = {0};
-        const auto batch = reduce(writes, {key}, memory);
+        const auto batch = reduce_writes(writes, {key}, memory);
         auto table = first;
         std::set<char> seen;
         for (const auto& each : batch.changes) {
@@ -88,7 +88,7 @@ TEST(reduction, keyless_changes_equal_their_writes) {
             if (write.before.empty() || random.below(2) == 0)
                 write.after = cells_of(*expected.emplace(1, "abc"[random.below(3)]), memory);
         }
-        const auto batch = reduce(writes, {}, memory);
+        const auto batch = reduce_writes(writes, {}, memory);
         for (const auto& each : batch.changes)
             ASSERT_TRUE(each.origin.empty() || table.extract(written_over(each.origin, "0")))
                 << seed;
@@ -104,7 +104,7 @@ TEST(reduction, an_unchanged_cell_of_a_deleted_row_is_an_orphan) {
     const row_write writes[] = {{.before = cells_of("a-", memory)},
                                 {.after = cells_of("a?", memory)}};
     const std::size_t key[] = {0};
-    const auto batch = reduce(writes, {key}, memory);
+    const auto batch = reduce_writes(writes, {key}, memory);
     EXPECT_EQ(batch.orphans, std::vector<std::size_t>{1});
     ASSERT_EQ(batch.changes.size(), 1U);
     EXPECT_TRUE(batch.changes[0].after.empty());
