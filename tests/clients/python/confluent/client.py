@@ -86,11 +86,12 @@ def member(address, group, topic, **more):
 
 def group_continues(address, topic, records):
     """Commit, close, open again: the group goes on where it was."""
-    first = member(address, f"{topic}-group", topic)
+    manual = {"enable.auto.commit": False}  # commit() fails if a periodic commit came first
+    first = member(address, f"{topic}-group", topic, **manual)
     begun = next_records(first, 200)
     first.commit(asynchronous=False)
     first.close()
-    second = member(address, f"{topic}-group", topic)
+    second = member(address, f"{topic}-group", topic, **manual)
     rest = next_records(second, len(records) - 200)
     assert next_records(second, 1, 1) == []
     places = [each[:2] for each in begun + rest]

@@ -159,15 +159,18 @@ def migration(bench):
     owners = {}
     classic = {"group_protocol": "classic", "partition_assignment_strategy": "range",
                "session_timeout_ms": 10000, "heartbeat_interval_ms": 500}
-    one = bench.member("moving", ["moving"], owners, **classic)
+    # A periodic commit could leave nothing for commit() below, which fails then. These members
+    # still commit when they give up a partition.
+    untimed = {"auto_commit_interval_ms": 0}
+    one = bench.member("moving", ["moving"], owners, **classic, **untimed)
     two = bench.member("moving", ["moving"], owners, **classic)
     bench.until(lambda: len(one.owned) == len(two.owned) == 3, "two classic members", one, two)
-    three = bench.member("moving", ["moving"], owners)
+    three = bench.member("moving", ["moving"], owners, **untimed)
     bench.until(lambda: len(one.owned) == len(two.owned) == len(three.owned) == 2,
                 "and one of the new protocol", one, two, three)
     bench.write("moving", 6, 300)
     members = [one, two, three]
-    bench.until(lambda: sum(len(each.read) for each in members) >= 600, "all is read", *members)
+    bench.until(lambda: len({*one.read, *two.read, *three.read}) == 600, "all is read", *members)
     one.consumer.commit(asynchronous=False)
     three.consumer.commit(asynchronous=False)
     two.close()
