@@ -9,7 +9,7 @@ packages=(
   libbenchmark-dev librdkafka-dev libre2-dev libsimdjson-dev zlib1g-dev libpg-query-dev tzdata
   libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev libisal-dev libsodium-dev
   libssl-dev libcurl4-openssl-dev libfmt-dev libspdlog-dev libcli11-dev libpq-dev libpqxx-dev
-  openssl kcat curl postgresql-15 postgresql-client-15
+  nlohmann-json3-dev openssl kcat curl postgresql-15 postgresql-client-15
 )
 tests=(
   clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy groff-base zsh iproute2
