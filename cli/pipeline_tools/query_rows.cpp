@@ -159,6 +159,7 @@ void query_rows::begin() {
     has_begun_ = true;
     if (shown_.empty()) {
         std::vector<cell> names;
+        names.reserve(columns_.size());
         for (const auto& each : columns_)
             names.push_back({.column = names.size(), .name = each.name});
         place(std::move(names));

@@ -55,6 +55,7 @@ TEST_F(odd_files, holes_are_not_read_and_the_lines_after_them_are) {
 
 TEST_F(odd_files, a_file_with_a_backlog_gives_the_others_their_turn) {
     for (const auto letter : {'\n', 'x'}) {
+        // NOLINTNEXTLINE(bugprone-string-constructor): the backlog is meant to be this long
         write_file(rig.path("a.log"), std::string(12'000'000, letter));
         write_file(rig.path("b.log"), "quiet\n");
         ASSERT_TRUE(rig.start());
