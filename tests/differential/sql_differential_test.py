@@ -54,7 +54,7 @@ def query_of(expression):
     return f"SELECT ({text})::text FROM (SELECT {columns} OFFSET 0) AS t"
 
 
-def theirs(expressions):
+def postgres_results(queries):
     server = Postgres().start()
     try:
         server.sql(ATTEMPT)
@@ -62,7 +62,7 @@ def theirs(expressions):
         session = server.connect()
         with session.cursor() as cursor:
             cursor.execute("SELECT attempt(e) FROM unnest(%s) WITH ORDINALITY AS t(e, n) "
-                           "ORDER BY n", ([query_of(each) for each in expressions],))
+                           "ORDER BY n", (queries,))
             rows = [row[0].replace("\n", " ") for row in cursor.fetchall()]
         session.close()
         return rows
@@ -96,7 +96,7 @@ def main():
         maker.all = [row for row in maker.all if row[0] == only]
     expressions = [maker.next() for _ in range(count)]
     found = ours(["\t".join(with_columns(each)) for each in expressions])
-    expected = theirs(expressions)
+    expected = postgres_results([query_of(each) for each in expressions])
     expressions = [with_constants(each) for each in expressions]
     different = []
     for expression, left, folded, right in zip(expressions, found, ours(expressions), expected,
@@ -122,4 +122,5 @@ def main():
     assert not different
 
 
-main()
+if __name__ == "__main__":
+    main()
