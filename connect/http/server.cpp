@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <exception>
+#include <functional>
 #include <optional>
 #include <set>
 #include <thread>
@@ -26,6 +29,8 @@ namespace beast = boost::beast;
 using asio::ip::tcp;
 using error_code = boost::system::error_code;
 using clock = std::chrono::steady_clock;
+// Asio and Beast compile an operation again for each type of handler, so handlers share this one.
+using completion = std::function<void(error_code, std::size_t)>;
 
 // A connection that was told to go may send this much and this long, so that it reads why.
 constexpr std::size_t farewell_bytes_max = 1024 * 1024;
@@ -42,6 +47,15 @@ bool is_of_other_site(const request& asked) {
     if (!origin || asked.method == "GET") return false;
     const auto host = asked.header("host").value_or("");
     return *origin != fmt::format("http://{}", host) && *origin != fmt::format("https://{}", host);
+}
+
+// Beast's serializer compiles to several hundred kilobytes, mostly for chunks, which we never send.
+std::string head_of(const beast::http::response_header<>& header) {
+    auto out =
+        fmt::format("HTTP/1.1 {} {}\r\n", header.result_int(), std::string_view(header.reason()));
+    for (const auto& each : header)
+        out.append(each.name_string()).append(": ").append(each.value()).append("\r\n");
+    return out + "\r\n";
 }
 
 }  // namespace
@@ -88,6 +102,15 @@ class server::connection : public std::enable_shared_from_this<server::connectio
     clock::time_point idle_since() const { return idle_since_; }
 
   private:
+    void read_some(std::size_t bytes_max, completion done) {
+        stream_.async_read_some(buffer_.prepare(bytes_max), std::move(done));
+    }
+    // The texts must live until `done` is called.
+    void write(std::array<std::string_view, 2> texts, completion done) {
+        const std::array<asio::const_buffer, 2> buffers = {asio::buffer(texts[0]),
+                                                           asio::buffer(texts[1])};
+        asio::async_write(stream_, buffers, std::move(done));
+    }
     void read_header();
     void read_body();
     void on_bad_read(error_code error);
@@ -102,7 +125,7 @@ class server::connection : public std::enable_shared_from_this<server::connectio
     beast::flat_buffer buffer_;
     std::optional<beast::http::request_parser<beast::http::string_body>> parser_;
     beast::http::response<beast::http::string_body> response_;
-    beast::http::response<beast::http::empty_body> bare_response_;
+    std::string response_head_;
     bool is_idle_ = false;
     clock::time_point idle_since_;
 };
@@ -114,13 +137,12 @@ void server::connection::wait() {
     idle_since_ = clock::now();
     stream_.expires_after(owner_.options.idle_timeout);
     constexpr std::size_t first_piece = 4096;
-    stream_.async_read_some(buffer_.prepare(first_piece),
-                            [self = shared_from_this()](error_code error, std::size_t size) {
-                                self->is_idle_ = false;
-                                if (error) return;
-                                self->buffer_.commit(size);
-                                self->read_header();
-                            });
+    read_some(first_piece, [self = shared_from_this()](error_code error, std::size_t size) {
+        self->is_idle_ = false;
+        if (error) return;
+        self->buffer_.commit(size);
+        self->read_header();
+    });
 }
 
 void server::connection::read_header() {
@@ -138,12 +160,11 @@ void server::connection::read_header() {
 void server::connection::read_body() {
     const auto expectation = parser_->get()[beast::http::field::expect];
     if (beast::iequals(expectation, "100-continue") && !parser_->is_done()) {
-        bare_response_ = {beast::http::status::continue_, 11};
-        beast::http::async_write(stream_, bare_response_,
-                                 [self = shared_from_this()](error_code error, std::size_t) {
-                                     self->parser_->get().erase(beast::http::field::expect);
-                                     if (!error) self->read_body();
-                                 });
+        write({"HTTP/1.1 100 Continue\r\n\r\n", ""},
+              [self = shared_from_this()](error_code error, std::size_t) {
+                  self->parser_->get().erase(beast::http::field::expect);
+                  if (!error) self->read_body();
+              });
         return;
     }
     beast::http::async_read(stream_, buffer_, *parser_,
@@ -223,9 +244,9 @@ void server::connection::send(response what, bool with_body, bool keep_alive) {
         if (!keep_alive) return self->say_goodbye();
         self->wait();
     };
-    if (with_body) return beast::http::async_write(stream_, response_, std::move(sent));
-    bare_response_ = beast::http::response<beast::http::empty_body>(response_.base());
-    beast::http::async_write(stream_, bare_response_, std::move(sent));
+    response_head_ = head_of(response_.base());
+    if (!with_body) response_.body().clear();
+    write({response_head_, response_.body()}, std::move(sent));
 }
 
 void server::connection::refuse() {
@@ -244,8 +265,7 @@ void server::connection::say_goodbye() {
 void server::connection::drain(std::size_t bytes_left) {
     buffer_.clear();
     constexpr std::size_t piece = 16 * 1024;
-    stream_.async_read_some(buffer_.prepare(piece), [self = shared_from_this(), bytes_left](
-                                                        error_code error, std::size_t size) {
+    read_some(piece, [self = shared_from_this(), bytes_left](error_code error, std::size_t size) {
         if (error || size >= bytes_left) return self->close();
         self->drain(bytes_left - size);
     });
