@@ -356,6 +356,13 @@ void running_pipeline::apply(const connect::pipeline::difference& changes,
             remove_component(*was);
             if (placed_here != nullptr) placed_here->erase(key);
         }
+        if (was != nullptr && now != nullptr && was->stream.sql != now->stream.sql &&
+            was->stream.to == now->stream.to) {
+            base::log_warn(
+                "{}: results of the previous SQL stay in the output. To rebuild a view of a "
+                "table, give it a new output topic and a new group",
+                name_of(*now));
+        }
         // The placer starts what is new.
         if ((each.kind == change_kind::added || another) && placed_here == nullptr)
             start_component(*now);

@@ -138,14 +138,15 @@ def runs(pipeline):
     # Without a dlq a bad record stops the task behind the good ones; mended SQL resumes there.
     strict = BODY.replace('dlq = "bad"', "")
     pipeline.write(strict)
-    assert "~ transform.errors" in pipeline.reload()
+    logged = pipeline.reload()
+    assert "~ transform.errors" in logged and "previous SQL" not in logged, logged
     for ms in "1000", "slow", "2000":
         send(ms=ms)
     wait_for(lambda: status()["tasks"][0]["state"] == "FAILED", 30, "the task fails")
     assert "logs.raw-0@7" in status()["tasks"][0]["trace"], status()
     records("logs.errors", 3)
     pipeline.write(strict.replace("(resp->>'ms')", "nullif(resp->>'ms', 'slow')"))
-    pipeline.reload()
+    assert "results of the previous SQL stay in the output" in pipeline.reload()
     assert [json.loads(each.value())["secs"] for each in records("logs.errors", 5)] == [
         0.25, 0.25, 1, None, 2]
     pipeline.write("")
