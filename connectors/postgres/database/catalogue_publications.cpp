@@ -8,9 +8,15 @@ using std::string;
 
 database_result<void> read_lists(sql_session& on, publication_facts& into) {
     const bool has_lists = on.server_version() >= 150000;
+    // Postgres 15 lists generated columns although it does not publish them.
+    const string columns = on.server_version() >= 160000
+                               ? "t.attnames"
+                               : "ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid "
+                                 "AND attname = ANY (t.attnames) AND attgenerated = '' "
+                                 "ORDER BY attnum) AS attnames";
     const auto got = on.query(
         string("SELECT c.oid, t.schemaname, t.tablename, ") +
-            (has_lists ? "t.attnames, t.rowfilter " : "NULL AS attnames, NULL AS rowfilter ") +
+            (has_lists ? columns + ", t.rowfilter " : "NULL AS attnames, NULL AS rowfilter ") +
             "FROM pg_publication_tables t "
             "JOIN pg_namespace n ON n.nspname = t.schemaname "
             "JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename "
