@@ -21,6 +21,7 @@ struct table_shape {
     std::uint32_t label_count = 0;
     std::uint32_t labels = 0;  // checksum of the transactions that wrote its enum labels
     std::uint32_t key = 0;     // checksum of the names of its key columns; 0: not known
+    std::uint32_t names = 0;   // checksum of the names of all its columns; 0: not known
     bool has_identity = false;
     bool had_key_collision = false;  // two rows shared a deferrable key
 

@@ -22,13 +22,25 @@ std::uint32_t label_checksum(std::span<const std::uint32_t> writers) {
     return writers.empty() ? 0 : short_checksum(sum);
 }
 
+std::uint64_t with_name(std::uint64_t sum, const std::string& name) {
+    for (const char each : name + ",")
+        sum = sum * 131 + static_cast<unsigned char>(each);
+    return sum;
+}
+
+std::uint32_t name_checksum(const table_facts& table, std::uint32_t last_column) {
+    std::uint64_t sum = 0;
+    for (const auto& each : table.versions) {
+        if (std::cmp_less_equal(each.number, last_column)) sum = with_name(sum, each.name);
+    }
+    return short_checksum(sum);
+}
+
 // Record keys contain the names of their columns, so a rename changes them too.
 std::uint32_t key_checksum(const relation& table) {
     std::uint64_t sum = 0;
-    for (const auto place : table.key) {
-        for (const char each : table.columns[place].name + ",")
-            sum = sum * 131 + static_cast<unsigned char>(each);
-    }
+    for (const auto place : table.key)
+        sum = with_name(sum, table.columns[place].name);
     return short_checksum(sum);
 }
 
@@ -92,7 +104,13 @@ std::optional<table_drift> drift_of_rows(const table_facts& table, const known_t
     if (now.label_count >= was.label_count &&
         label_checksum(std::span(table.label_writers).first(was.label_count)) != was.labels)
         return table_drift{.cause = "has an enum column with a renamed label"};
-    return now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
+    auto out = now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
+    if (out || was.names == 0 || was.names == name_checksum(table, was.last_column)) return out;
+    return table_drift{
+        .cause =
+            "has a dropped or renamed column. Earlier records keep its values under the old name; "
+            "back-fill the table if another column takes that name",
+        .needs_read = false};
 }
 
 }  // namespace
@@ -109,6 +127,7 @@ table_shape shape_of(const table_facts& table) {
             .label_count = static_cast<std::uint32_t>(table.label_writers.size()),
             .labels = label_checksum(table.label_writers),
             .key = key_checksum(table.of),
+            .names = name_checksum(table, UINT32_MAX),
             .has_identity = has_identity(table)};
 }
 

@@ -151,7 +151,7 @@ std::string numbers_text(const number_list& numbers) {
 std::string shape_text(const table_shape& shape) {
     const auto flags = (shape.has_identity ? 1U : 0U) | (shape.had_key_collision ? 2U : 0U);
     return numbers_text({shape.file, shape.last_column, shape.columns, shape.toast,
-                         shape.label_count, shape.labels, flags, shape.key});
+                         shape.label_count, shape.labels, flags, shape.key, shape.names});
 }
 
 // The tables are still in their stored order.
@@ -165,8 +165,8 @@ bool take_shapes(const json::value& from, known_tables& into) {
     if (!shapes) return true;
     if (shapes->size() != into.tables.size()) return false;
     for (std::size_t index = 0; index < shapes->size(); ++index) {
-        auto parsed = numbers_from((*shapes)[index], 8);
-        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0", 8);  // without the key
+        auto parsed = numbers_from((*shapes)[index], 9);
+        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0:0", 9);  // without the names
         if (!parsed) return false;
         const auto& parts = *parsed;
         into.tables[index].shape = {.file = parts[0],
@@ -176,6 +176,7 @@ bool take_shapes(const json::value& from, known_tables& into) {
                                     .label_count = parts[4],
                                     .labels = parts[5],
                                     .key = parts[7],
+                                    .names = parts[8],
                                     .has_identity = (parts[6] & 1U) != 0,
                                     .had_key_collision = (parts[6] & 2U) != 0};
     }

@@ -152,6 +152,24 @@ TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
     }
 }
 
+TEST_F(owed_rows, are_none_after_a_column_lost_its_name_but_there_is_one_warning) {
+    all_.resize(1);
+    a().versions_file = 50;
+    const std::vector<table_facts::column_version> dropped = {{"x", 1, 600}};
+    const std::vector<table_facts::column_version> replaced = {{"x", 1, 600}, {"y", 3, 850}};
+    const std::vector<table_facts::column_version> swapped = {{"y", 1, 850}, {"x", 2, 850}};
+    for (const auto& columns : {dropped, replaced, swapped}) {
+        a().versions = {{"x", 1, 600}, {"y", 2, 600}};
+        history_.known->tables = list_tables(all_, false).tables;
+        a().versions = columns;
+        const auto got = find();
+        EXPECT_TRUE(got.to_read.empty());
+        EXPECT_THAT(got.warnings, ElementsAre(testing::HasSubstr("dropped or renamed column")));
+        history_.known = got.known;
+        EXPECT_THAT(find().warnings, IsEmpty());
+    }
+}
+
 TEST_F(owed_rows, are_none_after_a_change_of_a_key_that_records_do_not_use) {
     history_.known->tables[0].shape.key = 77;
     EXPECT_THAT(owed_of_a(), ElementsAre("a"));

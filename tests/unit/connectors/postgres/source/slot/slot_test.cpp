@@ -49,8 +49,9 @@ TEST(position, what_is_written_is_read_again) {
 
 TEST(position, keeps_a_shape_with_or_without_its_key) {
     stored_position got;
-    const known_tables tables = {
-        .tables = {{"public.a", 1, 2, {.file = 3, .key = 4}}}, .filter = "", .added = {}};
+    const known_tables tables = {.tables = {{"public.a", 1, 2, {.file = 3, .key = 4, .names = 5}}},
+                                 .filter = "",
+                                 .added = {}};
     EXPECT_TRUE(take_position(tables_partition, offset_of(tables), got).value());
     EXPECT_EQ(got.tables, tables);
     const auto* older = R"({"version":2,"tables":["public.a"],"shapes":["3:0:0:0:0:0:0"]})";
