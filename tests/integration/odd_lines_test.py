@@ -70,8 +70,10 @@ CASES = {
     "longer": (lines(b"b" * 5 * MIB + b"\n", LONG), 'max_line_bytes = "64MiB"',
                lambda got: exactly(b"before", b"b" * 10, b"a" * 10, b"after")(
                    [Shortened(each) for each in got])),
-    "zeros": (lines(bytes(3 * MIB), b"\n"), "", cut(bytes(10))),
-    "zeros_fields": (lines(bytes(3 * MIB), b"\n"), FIELDS, cut_objects("\0\0", 160_000)),
+    "hole": (lines(bytes(3 * MIB), b"\n"), "", exactly(b"before", b"after")),
+    "hole_fields": (lines(bytes(3 * MIB), b"\n"), FIELDS, messages("before", "after")),
+    "zeros": (lines(b"a", bytes(3 * MIB), b"\n"), "", cut(b"a" + bytes(10))),
+    "zeros_fields": (lines(b"a", bytes(3 * MIB), b"\n"), FIELDS, cut_objects("a\0\0", 160_000)),
     "quotes_fields": (lines(QUOTES), FIELDS, cut_objects('""', 490_000)),
     "quotes_json": (lines(QUOTES), 'converter = "json"',
                     lambda got: json.loads(texts(got)[1])[:2] == '""' or 1 / 0),
