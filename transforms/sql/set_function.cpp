@@ -277,6 +277,7 @@ result<from_table> bind_function(from_scope& names, const select_origin& origin)
 // As in Postgres, calls side by side advance together, and a nested call is an outer loop.
 result<void> bind_selected_sets(from_scope& names, select_statement& select) {
     std::vector<syntax_node*> expressions;
+    expressions.reserve(select.outputs.size() + select.group_by.size());
     for (auto& each : select.outputs)
         expressions.push_back(&each.value);
     for (auto& each : select.group_by)

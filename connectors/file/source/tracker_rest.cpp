@@ -60,7 +60,8 @@ tracker::generations tracker::open_successors(const tracked& file, steady_time n
     generations out;
     const auto& all = logs_[file.at.log];
     auto next = std::ranges::find(all, &file);
-    while (next != all.end() && ++next != all.end() && out.size() < successors_max) {
+    if (next == all.end()) return {};
+    for (++next; next != all.end() && out.size() < successors_max; ++next) {
         auto& each = **next;
         if (!each.here || each.cut_off || each.at.offset > 0 || !open(each)) break;
         out.push_back(&each);

@@ -18,7 +18,7 @@ void add_alias(column& field, const column_name& name) {
 
 }  // namespace
 
-column_memory::column_memory(const column_rules& rules, ruled_columns stored)
+column_memory::column_memory(const column_rules& rules, const ruled_columns& stored)
     : patterns_(rules.hiding()), has_included_(!rules.included.empty()) {
     // An include pattern with a wildcard can match every column of the database, which is too much
     // to store. A renamed column that it no longer matches is left out, so nothing is revealed.

@@ -14,7 +14,7 @@ namespace weir::connectors::postgres {
 
 class column_memory {
   public:
-    column_memory(const column_rules& rules, ruled_columns stored);
+    column_memory(const column_rules& rules, const ruled_columns& stored);
 
     // Remembers the names that rules match now, and sets the aliases of the table's columns.
     void follow(table_facts& table);

@@ -36,9 +36,11 @@ class machine_disk : public testing::Test {
     // Puts lines of so many bytes until there are `count`.
     static put_answer take(file_sink& task, std::int64_t count, std::size_t size) {
         std::vector<sample> samples;
+        samples.reserve(count);
         for (std::int64_t offset = 0; offset < count; ++offset)
             samples.push_back({.offset = offset, .json = line(offset, size)});
         std::vector<weir_record> records;
+        records.reserve(count);
         for (const auto& each : samples)
             records.push_back(each.record());
         return put(task, records);
