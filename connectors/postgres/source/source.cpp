@@ -52,7 +52,7 @@ postgres_source::postgres_source(const sdk::host& host, source_settings settings
     : host_(host),
       settings_(std::move(settings)),
       stored_(std::move(stored)),
-      columns_(settings_.events.columns, std::move(stored_.columns)),
+      columns_(settings_.events.columns, stored_.columns),
       distinct_keys_(settings_.distinct_keys.value_or(!stored_.log || stored_.log->distinct_keys)),
       metrics_(host, settings_.events.prefix),
       watch_(host, settings_),
@@ -518,7 +518,8 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
         has_records || tables_are_due_ || columns_.has_changed() ||
         (is_behind && (watch_.server_ends() || clock::now() - position_given_at_ >= idle_position));
     if (!into.open && is_due) give(events_->reached());
-    if (failed && !has_records) return fail(*failed);
+    // The host discards the batch of a failed poll, and tables and columns are given only once.
+    if (failed && !has_records && positions_.empty()) return fail(*failed);
     if (failed) deferred_ = fail(*failed);
     return sdk::ok();
 }

@@ -41,6 +41,8 @@ stream_events::stream_events(const tools& with)
 void stream_events::start(const position& from) {
     reached_ = from;
     if (backfill_) reached_.backfill = backfill_->state().to_text();
+    // It may wait for a watermark that the stream now skips. A new one continues from its state.
+    backfill_.reset();
     const bool after_commit = from.transaction != 0;
     assembler_.start(from.at, after_commit ? std::optional(from.at) : std::nullopt);
 }

@@ -294,7 +294,9 @@ TEST_F(source_of_tables, are_read_again_for_a_new_key_but_not_after_vacuum_full)
     run("CREATE TABLE d (id int PRIMARY KEY, t text); ALTER TABLE d ADD n int DEFAULT 1");
     run("ALTER TABLE d ALTER n DROP DEFAULT");
     run("CREATE TABLE e (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)");
+    run("INSERT INTO e VALUES (3)");
     begin();
+    EXPECT_TRUE(comes("r e 3"));  // with the columns that its changes have
     EXPECT_TRUE(rig_->has_logged("public.e has generated columns that Postgres does not publish"));
     rig_->crash();
     run("VACUUM FULL b, d");
@@ -344,6 +346,12 @@ TEST_F(source_of_tables, treats_a_publication_that_had_another_name_as_a_gap) {
     EXPECT_THAT(rig_->error(), HasSubstr("had another name"));
     rig_->set("on_gap", "accept");
     ASSERT_TRUE(rig_->start());
+    // The stream fails once more. The back-fill that began with it writes a watermark into the gap.
+    EXPECT_TRUE(soon([&] { return !rig_->poll(); }));
+    EXPECT_TRUE(soon([&] {
+        return run("SELECT count(*) FROM pg_stat_activity WHERE state = 'idle' "
+                   "AND query LIKE '%pg_logical_emit_message%'") != "0";
+    }));
     EXPECT_TRUE(comes("r a 2")) << rig_->error();
 }
 
