@@ -15,7 +15,7 @@
 namespace weir::connect::worker {
 namespace {
 
-constexpr std::size_t queued_bytes_max = std::size_t{8} << 20;
+constexpr std::size_t queued_bytes_max = std::size_t{6} << 20;
 constexpr std::size_t poll_count_max = 512;
 // The end of a partition does not interrupt a poll.
 constexpr milliseconds busy_poll{5};
@@ -41,10 +41,11 @@ read_result cut_input::open() {
     auto cluster = make_offsets_client(setup_);
     if (!cluster) return std::unexpected(cannot_heal(cluster.error().text));
     cluster_ = std::move(*cluster);
-    // A partition that is resumed waits for the fetch that is under way.
+    // A partition that is resumed waits for the fetch that is under way. The size of librdkafka's
+    // queue also limits its responses, of which it holds many while partitions are suspended.
     auto options = reader_options_of(setup_, {{"fetch.wait.max.ms", "25"},
-                                              {"queued.max.messages.kbytes", "4096"},
-                                              {"fetch.message.max.bytes", "2097152"}});
+                                              {"queued.max.messages.kbytes", "1024"},
+                                              {"fetch.message.max.bytes", "1048576"}});
     const auto on_reset = [this](const kafka::assignment& at) {
         failed_ = may_heal(fmt::format("{}-{}: the next offset to read is no longer in the topic",
                                        at.topic, at.partition));

@@ -49,8 +49,8 @@ void cut_writer::warn_without_cuts(const std::string& reason) const {
 write_result cut_writer::open() {
     order_.n = static_cast<std::uint64_t>(base::wall_us());
     if (out_.transactional_id().empty()) return {};
-    if (const auto refusal = std::exchange(setup_.history->cut_refusal, {}); !refusal.empty()) {
-        warn_without_cuts(refusal);
+    if (std::exchange(setup_.history->is_cut_denied, false)) {
+        warn_without_cuts("access is denied");
         return {};
     }
     auto made =
@@ -102,8 +102,10 @@ write_result cut_writer::commit() {
     if (done) done = out_.commit();
     is_collected_ = false;
     // The transaction is lost, so the next run repeats it without a cut.
-    if (has_cut && !done && done.error().is_denied)
-        setup_.history->cut_refusal = done.error().reason;
+    if (has_cut && !done && done.error().is_denied) {
+        setup_.history->is_cut_denied = true;
+        done.error().reason.insert(0, "cannot write to weir-cuts: ");
+    }
     return done;
 }
 

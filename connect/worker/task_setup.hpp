@@ -22,7 +22,7 @@ struct sink_origin {
 
 // What a run leaves for the next run of its task.
 struct task_history {
-    std::string cut_refusal;      // why a source may not write its cut
+    bool is_cut_denied = false;   // of a source
     std::string trouble;          // of a sink that follows cuts, until it has committed again
     std::int64_t backoff_ms = 0;  // the last one of that trouble
     // Where such a sink with `start` at the end found its partitions to end when it first ran.

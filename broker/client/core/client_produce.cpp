@@ -50,8 +50,10 @@ append_result client_core::append(const outgoing& what, time_us now, std::option
         const bool never_there = topic.error == error_code::topic_authorization_failed ||
                                  topic.error == error_code::invalid_topic_exception;
         if (never_there || now >= topic.asked_at + settings_.topic_wait) {
-            return refuse(failure_kind::unknown_topic,
-                          fmt::format("topic {}: {}", topic.name, error_name(topic.error)));
+            why = failure{.kind = failure_kind::unknown_topic,
+                          .code = topic.error,
+                          .text = fmt::format("topic {}: {}", topic.name, error_name(topic.error))};
+            return append_result::failed;
         }
         want_metadata();
         return append_result::waits_for_topic;

@@ -38,9 +38,17 @@ queue* step_queues::find(const partition_name& partition) {
     return found == queues_.end() ? nullptr : &found->second;
 }
 
+// Merging all topics at once would leave each partition room for only a fraction of a fetch.
+// Returns the number of partitions that are merged with this one; 0 if its topic must wait.
+std::size_t step_queues::merge_width(const queue& of) const {
+    const auto siblings = std::ranges::equal_range(unfinished_, of.topic, {}, &queue::topic);
+    return siblings.size() == 1 || siblings.begin() == unfinished_.begin() ? siblings.size() : 0;
+}
+
 // What a partition may hold when the common room is used up.
 std::size_t step_queues::share_of(const queue& of, std::int64_t offset) const {
-    return bytes_max_ / (offset < of.limit ? unfinished_.size() : queues_.size());
+    const auto width = offset < of.limit && bytes_ < 3 * bytes_max_ ? merge_width(of) : 0;
+    return bytes_max_ / (width > 0 ? width : queues_.size());
 }
 
 void step_queues::push(queue& into, queued_record record) {
@@ -64,6 +72,7 @@ partition_offsets step_queues::resume() {
     partition_offsets out;
     for (auto& [name, each] : queues_) {
         if (!each.is_suspended || each.bytes > share_of(each, each.fetched) / 2) continue;
+        if (each.fetched < each.limit && merge_width(each) == 0) continue;
         each.is_suspended = false;
         raise_offset(out, name, each.fetched);
     }

@@ -1,7 +1,7 @@
 // step_queues: holds fetched records until a step covers them, and merges the partitions of each
 // topic by their order headers. Pure.
 //
-// Invariant: it holds at most three times `bytes_max`, plus two records per partition. A partition
+// Invariant: it holds at most four times `bytes_max`, plus two records per partition. A partition
 // without records always has room, so a step never waits for memory.
 #pragma once
 
@@ -68,6 +68,7 @@ class step_queues {
     std::size_t unfinished_count() const { return unfinished_.size(); }
 
   private:
+    std::size_t merge_width(const queue& of) const;
     std::size_t share_of(const queue& of, std::int64_t offset) const;
 
     std::size_t bytes_max_;

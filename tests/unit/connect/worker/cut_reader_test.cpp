@@ -161,7 +161,7 @@ class cut_world {
             queues_.push(queue, {offset, order, 1, std::move(content)});
         }
         queues_.reach(name, end);
-        require(queues_.bytes() <= 3 * bytes_max + 2 * logs_.size(), "too much memory");
+        require(queues_.bytes() <= 4 * bytes_max + 2 * logs_.size(), "too much memory");
         if (queue.records.empty() || queue.records.back().offset < reader_.covered(name)) return;
         cut_reader::unnamed_records found;
         const auto& last = queue.records.back();
