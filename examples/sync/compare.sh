@@ -7,7 +7,7 @@ orders() {
     SELECT format('order %-4s %s %7s', id, state, sum(quantity * price))
     FROM orders JOIN order_items ON order_id = id GROUP BY id ORDER BY id DESC LIMIT 5"
 }
-original=$(orders "$WEIR_DSN")
 copy=$(orders "$WEIR_COPY_DSN")
+original=$(orders "$WEIR_DSN")
 [ -n "$copy" ]
 paste <(echo "original"; echo "$original") <(echo "copy"; echo "$copy") | expand -t 32

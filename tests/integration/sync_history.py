@@ -91,6 +91,12 @@ class History:
         for _ in range(count):
             self.commit([self.statement() for _ in range(self.chance.randint(1, 6))])
 
+    def catch_up(self, reader):
+        """Lets the reader see single transactions, and the next fault hit a working sink."""
+        for count in (5, 1, 1):
+            self.write(count)
+            reader.until(lambda: reader.step == self.step, "the target catches up")
+
     def hold_back(self, reader, fault):
         """The target must not pass a transaction of which one partition is hidden."""
         with self.sync.holding("shop.public.accounts", self.chance.randrange(PARTITIONS)):
@@ -113,9 +119,9 @@ class History:
                 for fault in self.chance.sample(faults, len(faults)):
                     self.write(self.chance.randint(5, 25))
                     fault()
+                    self.catch_up(reader)
                 self.hold_back(reader, self.chance.choice(faults) if number % 2 else lambda: None)
-                self.write(10)
-                reader.until(lambda: reader.step == self.step, "the target catches up")
+                self.catch_up(reader)
             sync.identical(*self.tables)
             sync.streaming()
         print(f"{self.step} transactions; {reader.reads} reads saw {len(reader.steps)} of them")

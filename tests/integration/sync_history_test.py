@@ -28,18 +28,21 @@ def stop_between_cuts_rolls_back(sync):
 
 
 @scenario
-def load_commits_and_shows_its_state(sync):
+def commits_while_a_table_is_back_filled(sync):
     sync.source("""create table a(id int primary key); create table b(id int primary key);
-        insert into a values (1); insert into b values (1);
-        create function gate() returns boolean language sql as
-            $$ select pg_advisory_xact_lock_shared(1); select true $$;
+        insert into b select generate_series(1, 1000);
+        create function gate(id int) returns boolean language plpgsql as $$ begin
+            if id > 900 then perform pg_advisory_xact_lock_shared(1); end if; return true; end $$;
         select pg_advisory_lock(1)""")
-    sync.start(source={"snapshot.filter": {"public.b": "public.gate()"}}).equal("a")
-    sync.expect("select state, 'shop.public.b' = any(loading) from weir.sinks", ("loading", True))
+    sync.start(source={"tables": ["public.a"]}).streaming()
+    sync.reload(sync.components(source={"snapshot.filter": {"public.b": "public.gate(id)"},
+                                        "snapshot.chunk_rows": 100}))
+    sync.expect("select state, loading::text from weir.sinks, b where id = 1",
+                ("loading", "{shop.public.b}"))
     sync.source("select pg_advisory_unlock(1)")
     sync.streaming()
-    assert sync.target("select id, loading, updated_at <= now() from b, weir.sinks") == [
-        (1, [], True)]
+    assert sync.target("select (select count(*) from b), loading, updated_at is null "
+                       "from weir.sinks") == [(1000, [], False)]
 
 
 def create_accounts(sync, count):
@@ -95,11 +98,19 @@ def huge_transaction_in_bounded_memory(sync):
         from generate_series(1, {count}) g""")
     sync.expect("select id from items where id = 1", 1, seconds=400)
     assert sync.target.value("select count(*) from items") == count
-    # Rows have the id of their subtransaction. More than 64 of them slow down all readers.
-    assert sync.target.value("select count(distinct xmin::text) from items") <= 64
     peak = sync.weir.rss_mib("VmHWM")
     print(f"peak memory: {peak:.0f} MiB")
     assert peak < MEMORY_MIB, f"{peak:.0f} MiB"
+
+
+@full_scenario
+def many_batches_use_few_subtransactions(sync):
+    """More than 64 in a transaction slow down all readers."""
+    sync.source("create table items(id int primary key)")
+    sync.start({"batch.size": 10}).streaming()
+    sync.apply("items", "insert into items select generate_series(1, 2000)")
+    count = sync.target.value("select count(distinct xmin::text) from items")
+    assert count <= 64, f"{count} subtransactions"
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ from pipeline_process import weir
 from postgres_capture import Capture, component
 from postgres_server import BIN, PASSWORD, Postgres, needs_postgres
 from raw_client import RawClient
+from sync_values import identifier
 from tier import FULL
 
 SECONDS = int(os.environ.get("WEIR_SYNC_SECONDS", "60"))
@@ -65,8 +66,8 @@ class Database:
         return self(text)[0][0]
 
     def columns(self, table):
-        """The type of each column, by its quoted name."""
-        return dict(self(f"""select quote_ident(attname), format_type(atttypid, atttypmod)
+        """The type of each column, by its name."""
+        return dict(self(f"""select attname, format_type(atttypid, atttypmod)
             from pg_attribute where attrelid = to_regclass($name${table}$name$) and attnum > 0
             and not attisdropped order by attnum"""))
 
@@ -198,7 +199,8 @@ class Sync:
     def equal(self, *tables):
         """Waits until the source's columns have the same text in the target."""
         for table in tables:
-            cells = ", ".join(f"format('%L', {name})" for name in self.source.columns(table))
+            names = map(identifier, self.source.columns(table))
+            cells = ", ".join(f"format('%L', {name})" for name in names)
             self.expect_same(f"select {cells} from {table}")
 
     def identical(self, *tables):

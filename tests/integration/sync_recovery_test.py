@@ -166,7 +166,7 @@ def commit_with_a_lost_response(sync):
 
 @full_scenario
 def stop_cancels_a_blocked_write(sync):
-    start_events(sync, {"dsn": sync.target.dsn + " options=-clock_timeout=0"})
+    start_events(sync, {"dsn": sync.target.dsn + "?options=-clock_timeout%3D0"})
     with contextlib.closing(sync.target.connect()) as session, session.cursor() as blocker:
         blocker.execute("begin; lock events")
         sync.produce({"n": 1})

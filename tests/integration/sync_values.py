@@ -67,6 +67,10 @@ EXACT = {
 }
 
 
+def identifier(name):
+    return '"' + name.replace('"', '""') + '"'
+
+
 class Samples:
     """A table with a column for each type, named like the type."""
 
@@ -75,7 +79,7 @@ class Samples:
         for group in groups:
             for kind, values in group.items():
                 self.values.setdefault(kind, ["null"]).extend(map(quoted, values))
-        self.names = {kind: '"' + kind.replace('"', '""') + '"' for kind in self.values}
+        self.names = {kind: identifier(kind) for kind in self.values}
 
     def create(self, key="primary key"):
         columns = ", ".join(f"{name} {kind}" for kind, name in self.names.items())
@@ -106,7 +110,7 @@ class Samples:
     def exercise(self, sync):
         """Covers the first load, a small batch and a large one, which are written differently."""
         self.compare(sync)
-        for changes in (self.insert(10) + self.update(2, "id < 8"),
+        for changes in (self.update(2, "id < 8") + self.insert(10),
                         self.insert(100, 600) + f"delete from {self.name} where id < 18"):
             sync.source(changes)
             self.compare(sync)
