@@ -337,6 +337,7 @@ write_result topic_writer::commit() {
         }
         auto error = done.error();
         if (failed_) error.text = failed_->text;
+        if (failed_ && error.code == 0) error.code = failed_->code;
         if (error.retriable && !error.needs_abort && !is_out_of_time()) {
             tell_trouble(error.text);
             continue;

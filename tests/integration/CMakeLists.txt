@@ -42,11 +42,10 @@ weir_integration_tests(postgres
   postgres_golden postgres_differential postgres_crash postgres_interrupted postgres_slot
   postgres_tables postgres_guide postgres_large postgres_watch)
 weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync_recovery
-  sync_verbs
-  sync_source)
+  sync_verbs sync_source sync_dump)
 weir_integration_tests("sync;full_only" sync_versions)
 weir_integration_tests("sync;cluster;full_only" sync_cluster)
-weir_integration_tests("sync;kafka;full_only" sync_kafka)
+weir_integration_tests("sync;kafka;full_only" sync_kafka sync_cuts)
 weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
