@@ -103,7 +103,15 @@ database_result<void> catch_up::wait_for_sink() {
         }
         state = servers_.host.reached_mark(next);
         if (state.is_ok()) return {};
-        if (auto paused = pause("the sink has not caught up"); !paused) return paused;
+        const auto sessions = servers_.copy.query(
+            "SELECT FROM pg_stat_activity WHERE application_name = $1::name "
+            "AND datname = current_database()",
+            {"weir sink " + servers_.sink.name});
+        if (!sessions) return std::unexpected(sessions.error());
+        std::string reason = "the sink has not caught up";
+        if (sessions->empty())
+            reason += " and has no session in the target: it may have failed or be paused";
+        if (auto paused = pause(reason); !paused) return paused;
     }
     return std::unexpected(
         database_error{.text = "the copy differs, but its lag is unknown: " + state.reason});

@@ -46,8 +46,8 @@ sourced_table as_sourced(const table_facts& table, std::vector<typed_column> all
     return out;
 }
 
-database_result<void> list_sourced(const std::vector<std::string>& inputs, ruled_columns ruled,
-                                   sourced_tables& into) {
+database_result<void> list_sourced(const std::vector<std::string>& inputs,
+                                   const ruled_columns& ruled, sourced_tables& into) {
     auto& settings = into.settings;
     auto server = server_of(settings, {});
     // The task's own name would make the source look as if it were running.
@@ -55,7 +55,7 @@ database_result<void> list_sourced(const std::vector<std::string>& inputs, ruled
     auto session = sql_session::open(server);
     if (!session) return std::unexpected(session.error());
     into.session = std::move(*session);
-    column_memory columns(settings.events.columns, std::move(ruled));
+    column_memory columns(settings.events.columns, ruled);
     const auto found = read_survey(settings, *into.session, columns);
     if (!found) return std::unexpected(found.error());
     settings.events.database = found->server.database;
@@ -120,7 +120,7 @@ std::expected<sourced_tables, std::string> read_source_tables(const source_and_s
         static_cast<record_form>(stored.log ? stored.log->records : newest_records));
     const auto inputs = pair.sink.inputs();
     if (!may_write_input(out.settings.events, inputs)) return out;
-    if (const auto listed = list_sourced(inputs, std::move(stored.columns), out); !listed)
+    if (const auto listed = list_sourced(inputs, stored.columns, out); !listed)
         return failure(explain(listed.error()));
     return out;
 }

@@ -1,5 +1,6 @@
 // The sink's verify(): finds the copy of each captured table, and compares the two. Blocks.
 #include <algorithm>
+#include <set>
 
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/sink/sink.hpp"
@@ -34,8 +35,9 @@ class source_comparison {
 
     void run(const std::vector<sourced_table>& tables) {
         for (const auto& each : tables) {
-            if (const auto done = compare(each); !done)
-                report(each, "incomplete", done.error().text);
+            auto done = compare(each);
+            if (done) done = find_extra_partitions(each);
+            if (!done) report(each, "incomplete", done.error().text);
         }
         if (!sink_.is_stopped()) return;
         const auto message = "source " + servers_.source_options.component +
@@ -98,6 +100,64 @@ class source_comparison {
         return compare_rows(servers_, sink_, table, *planned);
     }
 
+    // Whether the source has a partition of this name.
+    database_result<bool> is_source_partition(const target_name& name) const {
+        const auto found = servers_.source.query(
+            "SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
+            "WHERE relispartition AND nspname = $1 AND relname = $2",
+            {name.schema, name.table});
+        if (!found) return std::unexpected(found.error());
+        return !found->empty();
+    }
+
+    // Partitions are compared one by one, which misses those that only the copy has.
+    database_result<void> find_extra_partitions(const sourced_table& table) {
+        const auto& source = servers_.source_options;
+        if (!servers_.sink.deletes || source.events.skipped.contains('d')) return {};
+        const auto own = copy_name_of(table, source, servers_.sink);
+        if (std::ranges::count(seen_partitions_, own) > 0) return {};
+        const auto is_partition = is_source_partition({table.schema, table.name});
+        if (!is_partition) return std::unexpected(is_partition.error());
+        if (!*is_partition) return {};
+        const auto tree = servers_.copy.query(
+            "SELECT nspname, relname, isleaf, relid, parentrelid "
+            "FROM pg_partition_tree(pg_partition_root(to_regclass($1))) JOIN pg_class c "
+            "ON c.oid = relid JOIN pg_namespace n ON n.oid = relnamespace ORDER BY level",
+            {own.quoted()});
+        if (!tree) return std::unexpected(tree.error());
+        std::set<std::string> compared;
+        for (const auto& row : *tree) {
+            const target_name name = {row.string("nspname"), row.string("relname")};
+            const auto parent = row.string("parentrelid");
+            seen_partitions_.push_back(name);
+            if (compared.contains(parent) || std::ranges::count(copies_, name) > 0) {
+                compared.insert(row.string("relid"));
+            } else if (row.is_true("isleaf")) {
+                const auto& schema = name.schema == own.schema ? table.schema : name.schema;
+                if (auto done =
+                        report_partition({.schema = schema, .name = name.table}, name, parent);
+                    !done)
+                    return done;
+            }
+        }
+        return {};
+    }
+
+    database_result<void> report_partition(const sourced_table& table, const target_name& name,
+                                           const std::string& parent) const {
+        // One that both have is merely not captured.
+        const auto exists = is_source_partition({table.schema, table.name});
+        if (!exists) return std::unexpected(exists.error());
+        if (*exists) return {};
+        const auto any = servers_.copy.query("SELECT FROM " + name.quoted() + " LIMIT 1");
+        if (!any) return std::unexpected(any.error());
+        if (!any->empty())
+            report(table, "extra",
+                   "only the target has this partition of " + parent +
+                       ", and it has rows; detach or drop it");
+        return {};
+    }
+
     database_result<void> report_absent(const sourced_table& table, const target_name& name,
                                         bool has_rows) const {
         const auto text = "the target has no table " + name.text();
@@ -110,6 +170,7 @@ class source_comparison {
     const compared_servers& servers_;
     const std::vector<target_name>& copies_;
     catch_up sink_;
+    std::vector<target_name> seen_partitions_;
 };
 
 std::expected<sourced_tables, std::string> read_compared(source_and_sink pair,
