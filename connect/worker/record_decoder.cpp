@@ -15,6 +15,10 @@ std::optional<std::string_view> text_or_none(const weir_value& bytes) {
     return data::is_null(bytes) ? std::nullopt : std::optional(data::text(bytes));
 }
 
+bool is_definition_event(const kafka::message& message) {
+    return message.key && base::as_text(*message.key).starts_with(data::definition_key_prefix);
+}
+
 // Rows are made from bytes, so that numbers keep their digits.
 bool needs_bytes(std::uint32_t form) {
     return form == WEIR_FORM_BYTES || form == WEIR_FORM_ROWS;
@@ -98,7 +102,8 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::trans
         return failed_at(stage::value_converter, component_.value_converter.name, value.error());
     record.key = *key;
     record.value = *value;
-    auto kept = tools_.transform->apply(record, memory_);
+    auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
+                                          : tools_.transform->apply(record, memory_);
     if (!kept) return failed_at(stage::transformation, kept.error().transform, kept.error().reason);
     if (!*kept) return std::nullopt;
     key = formed(record.key, *tools_.key, key_form_);
@@ -121,17 +126,8 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::decod
     record.offset = from.offset;
     record.timestamp_ms = from.timestamp_ms;
     set_headers(from, record);
-    const bool is_definition =
-        from.key && base::as_text(*from.key).starts_with(data::definition_key_prefix);
-    if (is_definition && value_form_ != WEIR_FORM_ROWS) return std::nullopt;
-    if (tools_.transform) {
-        auto result = transformed(from, record);
-        // Transforms that take events apart leave no use for a definition.
-        const bool is_event =
-            is_definition && result && *result && data::row_form((*result)->value).is_event();
-        if (is_definition && !is_event) return std::nullopt;
-        return result;
-    }
+    if (value_form_ != WEIR_FORM_ROWS && is_definition_event(from)) return std::nullopt;
+    if (tools_.transform) return transformed(from, record);
     const auto key = value_of(from.key, *tools_.key, key_form_);
     if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
     const auto value = value_of(from.value, *tools_.value, value_form_);

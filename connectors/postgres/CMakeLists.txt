@@ -44,7 +44,7 @@ weir_connector(postgres
   verify/suspect.cpp verify/table_comparison.cpp verify/table_plan.cpp verify/verify.cpp
   sink/check.cpp sink/evolution.cpp sink/evolution_plan.cpp sink/options.cpp sink/outline.cpp
   sink/record_shape.cpp sink/row_statement.cpp sink/sink.cpp sink/table_set.cpp
-  sink/table_writer.cpp sink/target_database.cpp sink/target_table.cpp
+  sink/table_writer.cpp sink/target_database.cpp sink/target_table.cpp sink/cautions.cpp
   LINK weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp

@@ -2,6 +2,7 @@
 // constraint that is in the way. It changes nothing in the target.
 #include <algorithm>
 
+#include "connectors/postgres/sink/cautions.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
 #include "connectors/postgres/sink/sink.hpp"
 #include "connectors/postgres/verify/source_tables.hpp"
@@ -32,10 +33,19 @@ class target_check {
             if (is_same && name == target_name{each.schema, each.name})
                 report("the sink would write to " + name.text() +
                        ", the table that it reads; change dsn or table");
-            table_outline outline{.key = each.key};
+            table_outline outline{.is_exact = true, .key = each.key};
             for (const auto& column : each.columns) {
                 outline.columns.push_back({column.name, column.type});
                 fields_.insert(fields_.end(), {column.name, each.topic + ":" + column.name});
+            }
+            const auto table = read_target_table(session_, name).value_or(std::nullopt);
+            for (const auto& text : cautions_of(table ? &*table : nullptr, &outline, options_))
+                report("warning: " + text);
+            for (const auto& column : each.columns) {
+                const bool is_unique = table && table->index_for({column.name}) != nullptr;
+                if (column.is_hidden && is_unique && std::ranges::count(each.key, column.name) == 0)
+                    report("warning: column " + column.name + " of table " + name.text() +
+                           " is unique, but masked or truncated values are not; use columns.hash");
             }
             outline = as_configured(std::move(outline), options_, each.topic);
             check_table(name, &outline);

@@ -94,11 +94,12 @@ database_result<void> run_step(sql_session& on, const evolution_step& step, cons
         auto done = on.execute(is_last ? sql : "SAVEPOINT step; " + sql + "; RELEASE step");
         if (done) {
             host.info("changed the target: " + sql);
-            if (is_last && !step.loss.empty()) host.warn(step.loss);
+            if (sql.ends_with(" NULL") && !step.loss.empty()) host.warn(step.loss);
             break;
         }
         const auto& state = done.error().sqlstate;
-        if (is_last || !(state.starts_with("22") || state.starts_with("23") || state == "42846"))
+        if (is_last || !(state.starts_with("22") || state.starts_with("23") || state == "42846" ||
+                         state == "42804"))
             return obstacle(done.error().text + "; the sink tried: " + sql + ";");
         if (auto undone = on.execute("ROLLBACK TO step; RELEASE step"); !undone) return undone;
     }

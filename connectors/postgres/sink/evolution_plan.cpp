@@ -20,7 +20,8 @@ class evolution_planner {
   public:
     explicit evolution_planner(const evolution_input& input)
         : in_(input),
-          alter_("ALTER TABLE " + input.name.quoted() + " "),
+          is_partition_(input.table != nullptr && !input.table->root.empty()),
+          alter_("ALTER TABLE " + (is_partition_ ? input.table->root : input.name.quoted()) + " "),
           is_full_(input.mode == evolution_mode::full),
           is_exact_(input.before != nullptr && input.before->is_exact && input.now.is_exact) {}
 
@@ -70,6 +71,9 @@ class evolution_planner {
                    base::join(in_.now.columns, ", ",
                               [&](const outline_column& each) { return declaration(each); }) +
                    (in_.now.key.empty() ? "" : ", " + key_constraint()) + ")";
+        if (!in_.parent.empty())
+            sql = "CREATE TABLE " + in_.name.quoted() + " PARTITION OF " + in_.parent + " " +
+                  in_.now.bound;
         if (in_.mode != evolution_mode::none) return add(std::move(sql));
         out_.obstacle = "table " + in_.name.text() +
                         " does not exist, and schema.evolution is \"none\"; run: " + sql + ";";
@@ -91,8 +95,11 @@ class evolution_planner {
     void alter() {
         columns_ = in_.table->columns;
         const auto* old_key = outdated_key();
-        if (old_key != nullptr) add(alter_ + "DROP CONSTRAINT " + quote(old_key->constraint));
-        if (is_exact_ && is_full_) {
+        if (old_key != nullptr)
+            add("ALTER TABLE " + in_.name.quoted() + " DROP CONSTRAINT " +
+                quote(old_key->constraint));
+        // Other partitions may still have rows with the old names to write.
+        if (is_exact_ && is_full_ && !is_partition_) {
             drop_columns();
             rename_columns();
         } else if (is_exact_) {
@@ -100,18 +107,25 @@ class evolution_planner {
         }
         for (const auto& each : in_.now.columns) {
             const auto* earlier = counterpart(each, in_.before);
-            if (stored(each.name) == nullptr)
+            if (stored(each.name) == nullptr && earlier != nullptr && !is_partition_)
+                report_lost(each);
+            else if (stored(each.name) == nullptr)
                 add_column(each);
             else if (earlier == nullptr && is_exact_)
                 reset_column(each);
             else if (earlier != nullptr && earlier->type != each.type)
                 retype(*earlier, each);
+            const bool is_key = std::ranges::count(in_.now.key, each.name) > 0;
+            if (is_exact_ && earlier != nullptr && earlier->is_required && !each.is_required &&
+                !is_key)
+                allow_null(each.name);
         }
         if (in_.before != nullptr) release_columns();
         const bool gets_key = old_key != nullptr || (is_exact_ && in_.before->key.empty());
         if (gets_key && !in_.now.key.empty()) {
             const auto* index = in_.table->index_for(in_.now.key);
-            if (index == nullptr || index == old_key) add(alter_ + "ADD " + key_constraint());
+            if (index == nullptr || index == old_key)
+                add("ALTER TABLE " + in_.name.quoted() + " ADD " + key_constraint());
         }
         if (old_key == nullptr) return;
         for (const auto& name : old_key->columns) {
@@ -201,6 +215,14 @@ class evolution_planner {
             add("UPDATE " + in_.table->reference + " SET " + base::join(copies, ", "));
     }
 
+    // Adding it again would leave the old rows without their values.
+    void report_lost(const outline_column& column) {
+        out_.obstacle = described(column) +
+                        " is missing in the target. Rename it back, list it in field.exclude.list, "
+                        "or add it and then fill it with weir snapshot: " +
+                        alter_ + "ADD COLUMN " + declaration(column) + ";";
+    }
+
     // A default that is not volatile fills the old rows without a rewrite.
     void add_column(const outline_column& column) {
         const auto type = in_.type_of(column);
@@ -240,13 +262,17 @@ class evolution_planner {
                 ";");
             return;
         }
+        if (!existing.sequence.empty() && type == "bigint")
+            add("ALTER SEQUENCE " + existing.sequence + " AS bigint");
         if (!is_exact_) return add(cast);
-        // The source needed USING too, and so reads the table again.
-        const auto clear = existing.is_required ? "DELETE FROM " + in_.table->reference + "; " : "";
+        // If no cast works, the source needed USING too, and so reads the table again.
+        const auto drop = alter_ + "ALTER COLUMN " + name + " DROP ";
+        const auto bare = drop + "IDENTITY IF EXISTS; " + drop + "DEFAULT; " + change;
         out_.steps.push_back(
-            {.statements = {cast, change + name + "::text::" + type, clear + change + "NULL"},
+            {.statements = {cast, bare + name + "::" + type, bare + name + "::text::" + type,
+                            bare + "NULL", drop + "NOT NULL; " + bare + "NULL"},
              .loss = described(column) + " cannot be converted to " + type +
-                     "; its values are missing until the source has read the table again"});
+                     "; it is null until the source has read the table again"});
     }
 
     void allow_null(const std::string& name) {
@@ -271,6 +297,7 @@ class evolution_planner {
     }
 
     const evolution_input& in_;
+    bool is_partition_;
     std::string alter_;
     bool is_full_;
     bool is_exact_;                       // both outlines are

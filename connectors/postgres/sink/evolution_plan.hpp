@@ -12,7 +12,7 @@ struct evolution_step {
     // Alternatives: each is tried if the one before cannot convert the stored values.
     std::vector<std::string> statements;
     std::optional<std::string> missing = {};  // what current_setting('weir.missing') must return
-    std::string loss = {};                    // a warning, if the last alternative is needed
+    std::string loss = {};  // a warning, if an alternative that ends in NULL is needed
 };
 
 struct evolution_plan {
@@ -28,6 +28,7 @@ struct evolution_input {
     const table_outline& now;
     evolution_mode mode;
     std::function<std::string(const outline_column&)> type_of;  // in the target
+    std::string parent = {};  // quoted: the target's partitioned table that a new one belongs to
 };
 
 evolution_plan plan_evolution(const evolution_input& input);

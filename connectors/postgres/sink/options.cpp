@@ -226,6 +226,7 @@ sink_options read_sink_options(const sdk::settings& given) {
         .batch_size = static_cast<std::uint32_t>(given.integer("batch.size")),
         .included = given.list("field.include.list"),
         .excluded = given.list("field.exclude.list")};
+    out.connection.application_name = "weir sink " + out.name;  // `weir verify` looks for it
     // A wait for a lock becomes a visible problem, and a waiting ALTER blocks readers no longer.
     out.connection.lock_timeout = std::chrono::seconds(10);
     read_table_option(given, read_target_address(given, out), out);

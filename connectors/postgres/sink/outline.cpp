@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "connectors/postgres/sink/options.hpp"
+#include "base/text/lists.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -37,7 +37,8 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
                               .number = each["attnum"].integer().value_or(0),
                               .base = std::string(each["base"].string()),
                               .enum_name = std::string(each["enum"].string()),
-                              .labels = strings_in(each["labels"])};
+                              .labels = strings_in(each["labels"]),
+                              .is_required = each["not_null"].is_true()};
         if (each["missing"].is_string()) column.missing = each["missing"].string();
         const bool has_types = !column.type.empty() && is_type_name(column.type) &&
                                is_type_name(column.base) && is_type_name(column.enum_name);
@@ -49,6 +50,11 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
             return std::unexpected("the table's definition has an invalid column " + column.name);
         out.columns.push_back(std::move(column));
     }
+    const auto& parent = definition["partition_of"];
+    out.parent = {std::string(parent["schema"].string()), std::string(parent["table"].string())};
+    out.bound = parent["bound"].string();
+    if (!is_partition_bound(out.bound))
+        return std::unexpected("the table's definition has an invalid partition bound");
     for (const auto& each : out.key) {
         if (out.find(each) == nullptr)
             return std::unexpected("the table's definition lacks its key column " + each);
@@ -119,6 +125,24 @@ std::string coarse_type(const connect::data::column_type& type, bool is_exact) {
         if (letters.contains(static_cast<char>(type.is))) out = name;
     }
     return type.is_array ? out + "[]" : out;
+}
+
+bool is_partition_bound(std::string_view text) {
+    const auto words = base::split(
+        " FOR VALUES FROM TO IN WITH modulus remainder MINVALUE MAXVALUE DEFAULT NULL true false",
+        ' ');
+    std::string word;
+    bool is_quoted = false;
+    for (const char each : std::string(text) + " ") {
+        if (each == '\'') is_quoted = !is_quoted;
+        if (is_quoted || std::string_view(" (),.'").contains(each) || base::is_digit(each)) {
+            if (each == '\0' || std::ranges::count(words, word) == 0) return false;
+            word.clear();
+        } else {
+            word += each;
+        }
+    }
+    return !is_quoted;
 }
 
 bool is_type_name(std::string_view text) {

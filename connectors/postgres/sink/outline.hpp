@@ -9,6 +9,7 @@
 
 #include "base/json/value.hpp"
 #include "connect/data/column_types.hpp"
+#include "connectors/postgres/sink/options.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -20,6 +21,7 @@ struct outline_column {
     std::string enum_name = {};
     std::vector<std::string> labels = {};
     std::optional<std::string> missing = {};  // the value in rows that are older than the column
+    bool is_required = false;
 };
 
 struct table_outline {
@@ -28,6 +30,8 @@ struct table_outline {
     bool has_nullable_key = false;
     std::vector<std::string> key;
     std::vector<outline_column> columns;
+    target_name parent = {};  // of a partition
+    std::string bound = {};   // FOR VALUES ...; empty: not a partition
 
     const outline_column* find(std::string_view name) const;
 };
@@ -48,12 +52,13 @@ inline constexpr std::pair<std::string_view, std::string_view> record_columns[] 
 
 table_outline with_record_columns(table_outline outline);
 // With the key and the columns that the options select.
-struct sink_options;
 table_outline as_configured(table_outline outline, const sink_options& options,
                             std::string_view topic);
 
 // Whether the text has only names, dots, a modifier and array brackets. A type that also passes
 // to_regtype() is safe in SQL.
 bool is_type_name(std::string_view text);
+// Whether the text has only the key words and literals of a partition's bound.
+bool is_partition_bound(std::string_view text);
 
 }  // namespace weir::connectors::postgres

@@ -17,14 +17,6 @@ bool has_header(const weir_record& record, std::string_view name) {
         [&](const weir_header& each) { return data::view(each.key) == name; });
 }
 
-std::string_view source_member(const weir_record& record, std::string_view name) {
-    const auto* source = data::find_field(row_form(record.value).event(), "source");
-    const auto* found = source == nullptr ? nullptr : data::find_field(*source, name);
-    const bool has_text =
-        found != nullptr && (found->kind == WEIR_STRING || found->kind == WEIR_JSON);
-    return has_text ? data::text(*found) : "";
-}
-
 bool lacks_value(sink_row row, const std::vector<std::size_t>& columns) {
     return std::ranges::any_of(columns,
                                [&](std::size_t each) { return row[each].is != cell_state::text; });
@@ -91,7 +83,7 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     const routed input{record, index, **feed};
     if (op == 's') return tables_.define(input.feed, record);
     if (op == 't')
-        return options_.truncates ? tables_.truncate(input.feed) : database_result<void>();
+        return options_.truncates ? tables_.truncate(input.feed, record) : database_result<void>();
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
         return add_delete(input);
@@ -161,6 +153,9 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
     const auto row = mapping.row_of(input.record, is_update, tools_);
     if (!row) return bad_record(row.error());
+    if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
+        return bad_record(
+            "the value is not a JSON object, and the table has no column message or _value");
     if (!mapping.has_content() && !std::exchange(input.feed.has_warned, true))
         host_.warn("no member of a record in topic " + input.feed.stored.topic +
                    " matches a column of table " + input.feed.table->name.text() +
@@ -225,6 +220,7 @@ database_result<void> record_router::queue(const routed& input, row_write write,
         return bad_record(
             "the record lacks an unchanged TOAST value, so it cannot be inserted; use a key, or "
             "capture with toast = \"fill\"");
+    run.has_events = input.feed.has_events;
     run.updates_only = options_.inserts == insert_mode::update;
     if (run.updates_only && key.empty() && write.before.empty()) return {};
     if (run.appends != appends || run.key != key) {

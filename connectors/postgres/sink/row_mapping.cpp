@@ -10,6 +10,14 @@ namespace weir::connectors::postgres {
 
 namespace data = connect::data;
 
+std::string_view source_member(const weir_record& record, std::string_view name) {
+    const auto* source = data::find_field(data::row_form(record.value).event(), "source");
+    const auto* found = source == nullptr ? nullptr : data::find_field(*source, name);
+    const bool has_text =
+        found != nullptr && (found->kind == WEIR_STRING || found->kind == WEIR_JSON);
+    return has_text ? data::text(*found) : "";
+}
+
 bool has_key_of(const record_shape& shape, const weir_record& record, const sink_options& options) {
     if (shape.keys != key_mode::record_key) return true;
     const data::row_form key(record.key);

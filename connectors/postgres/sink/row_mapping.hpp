@@ -18,6 +18,8 @@ struct record_shape {
     bool is_event = false;
 };
 
+// A member of an event's `source`, as text; empty if there is none.
+std::string_view source_member(const weir_record& record, std::string_view name);
 // Whether the record's key has the members that `shape` expects.
 bool has_key_of(const record_shape& shape, const weir_record& record, const sink_options& options);
 std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys,
@@ -42,6 +44,7 @@ class row_mapping {
     const std::vector<std::size_t>& key() const { return key_; }
     // Whether any column has received a member or the whole value.
     bool has_content() const { return has_content_; }
+    bool takes_text() const { return table_->index_of("message") || table_->index_of("_value"); }
 
     // `is_update`: the record may lack unchanged values.
     mapped<std::span<sink_cell>> row_of(const weir_record& record, bool is_update,

@@ -186,6 +186,7 @@ database_result<void> postgres_sink::commit_cut() {
         if (!hold) return std::unexpected(hold.error());
         if (!*hold) return {};
     }
+    if (loading_.empty()) tables_.check_field_lists();
     if (auto ended = tables_.end_transaction(); !ended) return ended;
     auto offsets = cut_;
     router_.hold_back(offsets);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/sink/cautions.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
 
 namespace weir::connectors::postgres {
@@ -28,10 +29,11 @@ database_result<void> table_set::load() {
             host_.warn("topic " + each.topic + " was written to table " + each.target.text() +
                        " so far; " + target.text() +
                        " will lack its earlier rows unless you run weir snapshot");
-        each.target = target;
         auto outline =
             read_outline(base::json::value::parse(each.definition).value_or(base::json::value()));
         if (!outline) return obstacle(options_.state_schema + ".tables: " + outline.error());
+        if (std::exchange(each.target, target) != target)
+            each.definition.clear();  // store it again
         add_feed(std::move(each), true).outline = std::move(*outline);
     }
     return {};
@@ -96,8 +98,55 @@ database_result<void> table_set::reload(sink_table& table) {
     if (!found) return std::unexpected(found.error());
     if (*found)
         table.writer.emplace(database_.session(), std::move(**found),
-                             writer_options{options_.skips_triggers, tolerates_});
+                             writer_options{savepoints_, options_.skips_triggers, tolerates_});
     return {};
+}
+
+void table_set::warn_once(const std::string& text) {
+    if (std::ranges::count(warnings_, text) == 0) host_.warn(warnings_.emplace_back(text));
+}
+
+// The sessions of a source carry its name.
+database_result<void> table_set::refuse_loop(const table_feed& feed, const weir_record& record) {
+    const auto& name = feed.table->name;
+    if (!feed.table->writer || name != feed.stored.source) return {};
+    const std::string source(source_member(record, "name"));
+    const auto found = database_.session().query_prepared(
+        "SELECT FROM pg_stat_activity WHERE datname = current_database() AND datname = $1 AND "
+        "application_name = 'weir ' || $2",
+        {std::string(source_member(record, "db")), source});
+    if (!found) return std::unexpected(found.error());
+    if (found->empty()) return {};
+    return obstacle(
+        "the sink would write to " + name.text() + ", the table that the source " + source +
+        " reads; change dsn or table, or in a chain of copies give the sources different names");
+}
+
+// Empty unless the outline is of a partition whose parent is partitioned in the target too.
+database_result<std::string> table_set::parent_for(const table_outline& outline) {
+    if (outline.bound.empty()) return "";
+    const auto name = options_.target_of({"", outline.parent.schema, outline.parent.table});
+    const auto found = read_target_table(database_.session(), name);
+    if (!found) return std::unexpected(found.error());
+    return *found && (*found)->is_partitioned ? name.quoted() : "";
+}
+
+void table_set::check_field_lists() {
+    if (feeds_.empty() || !std::exchange(has_new_outline_, false)) return;
+    auto unused = options_.included.empty() ? options_.excluded : options_.included;
+    for (const auto& [topic, feeds] : feeds_) {
+        for (const auto& feed : feeds) {
+            std::erase_if(unused, [&](std::string_view entry) {
+                if (entry.starts_with(topic + ":")) entry.remove_prefix(topic.size() + 1);
+                return (feed.outline && feed.outline->find(entry) != nullptr) ||
+                       (feed.table->writer && feed.table->writer->table().index_of(entry));
+            });
+        }
+    }
+    const std::string option =
+        options_.included.empty() ? "field.exclude.list" : "field.include.list";
+    if (!unused.empty())
+        warn_once(option + ": " + base::join(unused, ", ") + " matches no column so far");
 }
 
 database_result<void> table_set::fit(table_feed& feed, const table_outline& outline) {
@@ -108,11 +157,16 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
             return bad_record("the column name \"" + each.name +
                               "\" is not valid, because a name in Postgres has 1 to 63 bytes");
     }
+    const auto exposure =
+        feed.outline ? exposure_of({*feed.outline, outline}, options_, feed.stored.topic) : "";
+    if (!exposure.empty()) return obstacle(exposure);
+    const auto parent = table.writer ? "" : parent_for(outline);
+    if (!parent) return std::unexpected(parent.error());
     if (auto flushed = flush(table); !flushed) return flushed;
     const auto before =
         as_configured(feed.outline.value_or(table_outline()), options_, feed.stored.topic);
     const bool knows_before = feed.outline && !is_shared(feed);
-    if (!table.writer && feed.outline && feed.has_events)
+    if (!table.writer && !feed.stored.definition.empty())
         host_.warn("table " + table.name.text() +
                    " is gone with its rows; to get them again, run weir snapshot");
     const auto changed = evolve(database_,
@@ -121,7 +175,8 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                                  knows_before ? &before : nullptr,
                                  now,
                                  options_.evolution,
-                                 {}},
+                                 {},
+                                 *parent},
                                 host_);
     if (!changed) return std::unexpected(changed.error());
     return *changed ? reload(table) : database_result<void>();
@@ -139,6 +194,7 @@ database_result<void> table_set::fit_untyped(table_feed& feed, table_outline key
 database_result<void> table_set::remember(table_feed& feed, table_outline outline,
                                           std::string definition) {
     feed.outline = std::move(outline);
+    has_new_outline_ = true;
     if (!feed.has_events || definition == feed.stored.definition) return {};
     feed.stored.definition = std::move(definition);
     return database_.store_table(feed.stored);
@@ -171,6 +227,7 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
         if (done && is_readable && (shape.schema != nullptr || !feed.outline))
             done = remember(feed, std::move(outline), std::move(definition));
     }
+    if (done && feed.mappings.empty()) done = refuse_loop(feed, record);
     if (!done) return std::unexpected(done.error());
     const auto& table = feed.table->writer->table();
     // If the table has served other records, an unusual key is the fault of this one.
@@ -187,8 +244,10 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));
     const bool may_fail =
         feed.has_events && !options_.skips_triggers && !table.strict_foreign_keys.empty();
-    if (may_fail && !std::exchange(feed.has_warned, true))
-        host_.warn(table.foreign_key_obstacle(table.strict_foreign_keys));
+    if (may_fail) warn_once(table.foreign_key_obstacle(table.strict_foreign_keys));
+    for (const auto& each :
+         cautions_of(&table, feed.has_events && feed.outline ? &*feed.outline : nullptr, options_))
+        warn_once(each);
     if (feed.mappings.size() == mappings_max) feed.mappings.pop_back();
     return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
 }
@@ -199,11 +258,12 @@ database_result<void> table_set::define(table_feed& feed, const weir_record& rec
     if (!event) return bad_record("the table's definition is not valid JSON");
     auto outline = read_outline((*event)["definition"]);
     if (!outline) return bad_record(outline.error());
+    if (auto checked = refuse_loop(feed, record); !checked) return checked;
     if (auto fitted = fit(feed, *outline); !fitted) return fitted;
     return remember(feed, std::move(*outline), (*event)["definition"].dump());
 }
 
-database_result<void> table_set::truncate(table_feed& feed) {
+database_result<void> table_set::truncate(table_feed& feed, const weir_record& record) {
     auto& table = *feed.table;
     if (!table.writer) return {};
     if (is_shared(feed))
@@ -214,6 +274,7 @@ database_result<void> table_set::truncate(table_feed& feed) {
                         options_.state_schema + ".tables");
     const auto obstacles = table.writer->table().obstacles({.has_events = true}, options_);
     if (!obstacles.empty()) return obstacle(base::join(obstacles, " "));
+    if (auto checked = refuse_loop(feed, record); !checked) return checked;
     table.waiting.writes.clear();
     return table.writer->delete_all();
 }
@@ -235,6 +296,8 @@ database_result<void> table_set::flush_all() {
 }
 
 database_result<void> table_set::end_transaction() {
+    savepoints_.used = 0;
+    savepoints_.has_committed = savepoints_.has_committed || !current_.empty();
     for (auto* each : std::exchange(current_, {}))
         each->is_current = false;
     for (const auto& [sequence, largest] : std::exchange(report_.sequences, {})) {

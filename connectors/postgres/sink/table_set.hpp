@@ -53,16 +53,22 @@ class table_set {
     database_result<row_mapping*> add_mapping(table_feed& feed, record_shape shape,
                                               const weir_record& record);
     database_result<void> define(table_feed& feed, const weir_record& record);
-    database_result<void> truncate(table_feed& feed);
+    database_result<void> truncate(table_feed& feed, const weir_record& record);
 
     database_result<void> flush(sink_table& table);
     database_result<void> flush_all();
+    bool tolerates() const { return tolerates_; }
+    // Reports entries of the field lists that match no column of any record so far.
+    void check_field_lists();
     write_report& report() { return report_; }
     // Advances the sequences; call it before the commit.
     database_result<void> end_transaction();
 
   private:
     table_feed& add_feed(stored_table stored, bool has_events);
+    void warn_once(const std::string& text);
+    database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
+    database_result<std::string> parent_for(const table_outline& outline);
     database_result<void> reload(sink_table& table);
     database_result<void> fit(table_feed& feed, const table_outline& outline);
     database_result<void> fit_untyped(table_feed& feed, table_outline keys);
@@ -76,6 +82,9 @@ class table_set {
     std::map<std::string, std::list<table_feed>, std::less<>> feeds_;  // by topic
     std::vector<sink_table*> current_;  // in the order of their first use in this transaction
     write_report report_;
+    savepoint_budget savepoints_;
+    std::vector<std::string> warnings_;  // that were logged
+    bool has_new_outline_ = true;
 };
 
 }  // namespace weir::connectors::postgres

@@ -61,7 +61,10 @@ database_result<void> table_writer::write_part(std::span<const row_write> writes
     while (true) {
         attempt(writes, how);
         if (!error_) break;
-        if (!is_fault_of_row(*error_)) return std::unexpected(*error_);
+        if (run_->has_events && error_->text.starts_with("no partition of relation"))
+            return obstacle(error_->text + " Create the partition in the target");
+        if (!has_savepoint_ || !is_fault_of_row(*error_)) return std::unexpected(*error_);
+        options_.savepoints.has_failed = true;
         if (auto undone = session_.execute("ROLLBACK TO batch; RELEASE batch"); !undone)
             return undone;
         if (how == method::replace_all) break;
@@ -77,7 +80,10 @@ database_result<void> table_writer::write_part(std::span<const row_write> writes
     if (writes.size() == 1) {
         if (first.sqlstate == "23503")
             first.text += "; to ignore foreign keys, set triggers = \"skip\"";
-        report.rejected.emplace_back(writes[0].record, std::move(first.text));
+        if (first.sqlstate.starts_with("22") && run_->has_events)
+            first.text += "; if a type has changed in the source, change it in the target too";
+        report.rejected.emplace_back(writes[0].record,
+                                     "table " + table_.name.text() + ": " + first.text);
         return {};
     }
     const auto half = writes.size() / 2;
@@ -113,7 +119,8 @@ void table_writer::attempt(std::span<const row_write> writes, method how) {
     unmatched_ = 0;
     batch_ = {};
     memory_.clear();
-    execute("SAVEPOINT batch");
+    has_savepoint_ = options_.savepoints.take();
+    if (has_savepoint_) execute("SAVEPOINT batch");
     const auto is_insert = [](const row_write& each) {
         return each.is_new && each.before.empty() && !has_unchanged(each.after);
     };
@@ -132,7 +139,7 @@ void table_writer::attempt(std::span<const row_write> writes, method how) {
         else
             write_keyed(how);
     }
-    execute("RELEASE batch");
+    if (has_savepoint_) execute("RELEASE batch");
 }
 
 // Deletes come first and inserts last, so that a unique value can pass from one row to another.

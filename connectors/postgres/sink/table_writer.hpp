@@ -15,6 +15,7 @@ struct write_run {
     std::vector<std::size_t> key;
     bool appends = false;  // all writes are inserts, even those with the same key
     bool updates_only = false;
+    bool has_events = false;
 };
 
 struct write_report {
@@ -24,7 +25,17 @@ struct write_report {
     std::map<std::string, std::int64_t> sequences;  // the largest value written for each
 };
 
+// Limits the subtransactions of a task (README.md).
+struct savepoint_budget {
+    std::size_t used = 0;  // in this transaction
+    bool has_committed = false;
+    bool has_failed = false;
+
+    bool take() { return ++used <= 60 || !has_committed || has_failed; }
+};
+
 struct writer_options {
+    savepoint_budget& savepoints;
     bool skips_triggers = false;
     bool tolerates = false;  // otherwise the first rejected write ends the run
 };
@@ -67,6 +78,7 @@ class table_writer {
     connect::data::arena memory_;
     reduced_batch batch_;
     std::vector<bool> found_;  // by change
+    bool has_savepoint_ = false;
     std::size_t unmatched_ = 0;
     std::optional<database_error> error_;
 };

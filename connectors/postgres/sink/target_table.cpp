@@ -19,7 +19,10 @@ SELECT c.oid, c.relkind IN ('r', 'p') AS is_table, c.relhasrules, quote_ident(cu
   ARRAY(SELECT conname FROM pg_constraint WHERE contype = 'f' AND c.oid IN (conrelid, confrelid)
         AND NOT (condeferrable AND confdeltype = 'a' AND confupdtype = 'a')) AS strict,
   ARRAY(SELECT conname FROM pg_constraint WHERE confrelid = c.oid
-        AND confdeltype NOT IN ('a', 'r')) AS cascading
+        AND confdeltype NOT IN ('a', 'r')) AS cascading,
+  ARRAY(SELECT tgname FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal
+        AND tgenabled = 'O') AS triggers, c.relkind, c.relpersistence,
+  CASE WHEN c.relispartition THEN pg_partition_root(c.oid) END AS root
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE nspname = $1 AND relname = $2 AND c.relkind IN ('r', 'p', 'v', 'f'))";
 
@@ -174,7 +177,15 @@ std::vector<std::string> target_table::obstacles(const table_use& use,
     if (finds_rows && hides_rows)
         out.push_back("row security hides rows of table " + name.text() +
                       " from the sink; run: ALTER ROLE " + role + " BYPASSRLS;");
-    if (updates && is_table && !use.key.empty() && index_for(use.key) == nullptr)
+    // A unique index of a partitioned table must include the partition key, so it may be wider.
+    const bool has_wider_index =
+        is_partitioned && std::ranges::any_of(unique_indexes, [&](const unique_index& index) {
+            return std::ranges::all_of(use.key, [&](const std::string& each) {
+                return std::ranges::count(index.columns, each) > 0;
+            });
+        });
+    if (updates && is_table && !use.key.empty() && index_for(use.key) == nullptr &&
+        !has_wider_index)
         out.push_back("table " + name.text() +
                       " has no unique constraint on the key of its records; "
                       "set primary.key.fields, or run: ALTER TABLE " +
@@ -236,6 +247,10 @@ database_result<std::optional<target_table>> read_target_table(sql_session& on,
                      .missing_grants = row.array("missing"),
                      .strict_foreign_keys = row.array("strict"),
                      .cascading_foreign_keys = row.array("cascading"),
+                     .triggers = row.array("triggers"),
+                     .root = row.string("root"),
+                     .is_partitioned = row.text("relkind") == "p",
+                     .is_unlogged = row.text("relpersistence") == "u",
                      .is_table = row.is_true("is_table"),
                      .is_owned = row.is_true("is_owned"),
                      .uses_schema = row.is_true("uses_schema"),

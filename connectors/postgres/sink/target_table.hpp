@@ -69,6 +69,10 @@ struct target_table {
     // change other tables when a row is deleted.
     std::vector<std::string> strict_foreign_keys;
     std::vector<std::string> cascading_foreign_keys;
+    std::vector<std::string> triggers;  // of the user, enabled
+    std::string root;                   // quoted, if the table is a partition
+    bool is_partitioned = false;
+    bool is_unlogged = false;
     bool is_table = true;  // not a view or a foreign table
     bool is_owned = true;
     bool uses_schema = true;

@@ -52,6 +52,15 @@ TEST(value_text, debeziums_encodings_become_the_text_of_postgres) {
               R"({{"NULL",NULL},{"a\"","\\"}})");
 }
 
+TEST(outline, a_partition_bound_cannot_carry_sql) {
+    for (const auto* each : {"DEFAULT", "FOR VALUES FROM ('-1', MINVALUE) TO (2.5, 'it''s;')",
+                             "FOR VALUES WITH (modulus 4, remainder 0)"})
+        EXPECT_TRUE(is_partition_bound(each)) << each;
+    for (const auto* each : {"DEFAULT;", "FOR VALUES IN (f(1))", "FOR VALUES IN (E'a')",
+                             "FOR VALUES IN ('a)", "DEFAULT --"})
+        EXPECT_FALSE(is_partition_bound(each)) << each;
+}
+
 TEST(outline, a_type_from_a_record_cannot_carry_sql) {
     for (const auto* each : {"numeric(5,-2)[]", "timestamp(3) with time zone", R"(s."a"";--")"})
         EXPECT_TRUE(is_type_name(each)) << each;

@@ -1,0 +1,82 @@
+#include "connectors/postgres/sink/cautions.hpp"
+
+#include <algorithm>
+
+#include "base/text/lists.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// These types round or cut a value instead of rejecting it.
+bool may_round(const target_column& column) {
+    using enum type_family;
+    const auto family = column.family;
+    return family == date || family == time || family == timestamp || column.cast_type == "real" ||
+           column.cast_type == "double precision" ||
+           ((family == decimal || family == interval) && column.modifier >= 0);
+}
+
+std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
+    if (column.is_generated) return "is generated, so the source's values are not written";
+    const auto& type = is_exact ? column.declared_type : column.cast_type;
+    if (!may_round(column) || source.type.ends_with(type) || source.base == type) return {};
+    return "has the type " + column.declared_type + ", which may round the source's " + source.type;
+}
+
+}  // namespace
+
+std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
+                                     const sink_options& options) {
+    std::vector<std::string> out;
+    const auto is_of_key = [&](const std::string& name) {
+        return source->is_exact && std::ranges::count(source->key, name) > 0;
+    };
+    const bool has_other_key =
+        source != nullptr && options.inserts != insert_mode::insert &&
+        (options.keys == key_mode::none || (options.keys == key_mode::record_value &&
+                                            !std::ranges::all_of(options.key_fields, is_of_key)));
+    if (has_other_key)
+        out.emplace_back(
+            "if primary.key.mode selects another key than the source's, deletes and key changes "
+            "need REPLICA IDENTITY FULL in the source");
+    if (table == nullptr) return out;
+    const auto name = "table " + table->name.text();
+    if (table->is_unlogged)
+        out.push_back(name +
+                      " is UNLOGGED: a crash empties it, and the sink does not fill it again");
+    if (source == nullptr) return out;
+    if (!options.skips_triggers && !table->triggers.empty())
+        out.push_back(
+            name + " has the trigger " + base::join(table->triggers, ", ") +
+            "; if the source has it too, it runs twice unless you set triggers = \"skip\"");
+    for (const auto& each : source->columns) {
+        const auto index = table->index_of(each.name);
+        const auto text = index ? caution_of(table->columns[*index], each, source->is_exact) : "";
+        if (!text.empty())
+            out.push_back(("column " + each.name + " of ").append(name).append(" ").append(text));
+    }
+    return out;
+}
+
+std::string exposure_of(const outline_change& change, const sink_options& options,
+                        std::string_view topic) {
+    if (options.excluded.empty()) return {};
+    for (const auto& hidden : change.before.columns) {
+        if (options.writes(topic, hidden.name)) continue;
+        for (const auto& each : change.now.columns) {
+            const bool has_numbers =
+                change.before.id == change.now.id && hidden.number != 0 && each.number != 0;
+            const bool may_be_same = has_numbers ? each.number == hidden.number
+                                                 : change.now.find(hidden.name) == nullptr &&
+                                                       change.before.find(each.name) == nullptr;
+            if (may_be_same && options.writes(topic, each.name))
+                return "column " + each.name + " of topic " + std::string(topic) +
+                       " may be the excluded column " + hidden.name +
+                       " under a new name; in field.exclude.list, add the new name or remove the "
+                       "old one";
+        }
+    }
+    return {};
+}
+
+}  // namespace weir::connectors::postgres

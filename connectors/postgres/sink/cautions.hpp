@@ -1,0 +1,22 @@
+// cautions: what in a target table or in the options can make the copy differ without an error.
+// Pure.
+#pragma once
+
+#include "connectors/postgres/sink/outline.hpp"
+#include "connectors/postgres/sink/target_table.hpp"
+
+namespace weir::connectors::postgres {
+
+// Warnings. `table` is null if it does not exist; `source` is null for records that are no events.
+std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
+                                     const sink_options& options);
+
+struct outline_change {
+    const table_outline& before;
+    const table_outline& now;
+};
+// Why writing the new columns may reveal an excluded one; empty if it cannot.
+std::string exposure_of(const outline_change& change, const sink_options& options,
+                        std::string_view topic);
+
+}  // namespace weir::connectors::postgres
