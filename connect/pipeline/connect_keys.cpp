@@ -168,9 +168,8 @@ class refuser {
     std::string why_not(const document_value& step) const {
         const auto* type = config::find_entry(step, "type");
         if (type == nullptr) return "each transform requires a type";
-        for (const auto& [name, instead] : debeziums) {
-            if (type->value.text == name) return std::string(instead);
-        }
+        if (const auto instead = instead_of_transform(type->value.text); !instead.empty())
+            return std::string(instead);
         reading scratch;
         document_value alone{.kind = value_kind::list};
         alone.items.push_back(step);
@@ -210,6 +209,13 @@ bool is_of_listed(const std::vector<flat_entry>& keys, std::string_view name) {
         }
     }
     return false;
+}
+
+std::string_view instead_of_transform(std::string_view type) {
+    for (const auto& [name, instead] : debeziums) {
+        if (name == type) return instead;
+    }
+    return {};
 }
 
 bool is_transform_key(std::string_view name) {

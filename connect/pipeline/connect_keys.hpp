@@ -23,6 +23,9 @@ const connect_key* find_connect_key(std::string_view name);
 // converters = "isbn", isbn.type = "...".
 bool is_of_listed(const std::vector<config::flat_entry>& keys, std::string_view name);
 
+// What replaces this transform of Debezium; empty for any other type.
+std::string_view instead_of_transform(std::string_view type);
+
 // transforms, transforms.route.type, predicates, predicates.is_a.pattern.
 bool is_transform_key(std::string_view name);
 // What to write for the transforms among a component's keys: smt = [...]. Keys of the problems are

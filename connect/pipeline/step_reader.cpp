@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "config/units.hpp"
+#include "connect/pipeline/connect_keys.hpp"
 #include "connect/pipeline/reader.hpp"
 
 namespace weir::connect::pipeline {
@@ -148,6 +149,9 @@ std::vector<data::transform_step> read_steps(const document_value& from, const s
         errors.push_back({.place = place_in(from.items[step], each.option),
                           .key = std::move(option_key),
                           .reason = each.reason});
+        const auto instead = instead_of_transform(out[step].type);
+        if (each.option == "type" && !instead.empty())
+            errors.back().reason.append("; ").append(instead);
     }
     return out;
 }

@@ -7,7 +7,7 @@ import json
 import threading
 
 from pipeline_process import weir
-from sync_pair import EVOLVING, LARGE, full_scenario, main, scenario
+from sync_pair import DEBEZIUM, EVOLVING, LARGE, full_scenario, main, scenario
 
 
 def events(sync, table, operations):
@@ -118,6 +118,89 @@ def changes_that_no_row_follows(sync):
                "alter table t replica identity full, drop constraint t_pkey; insert into t table t")
     sync.streaming()
     sync.identical("t", "p")
+
+
+PARTS = """create table p (id int primary key, a text not null) partition by list (id);
+    create table p1 partition of p for values in (1, 11); insert into p values (1, 'x');"""
+VIA_ROOT = {"publish.via.partition.root": True}
+
+
+def filled(name, number, kind=""):
+    return f"""create {kind} table {name} (id int primary key, a text not null);
+        insert into {name} values ({number}, 'x');"""
+
+
+@full_scenario
+def definitions_have_bounds_and_not_null(sync):
+    sync.source(PARTS + "create table p2 partition of p default")
+    sync.start(EVOLVING, {"columns.mask": ["public.p2.a"]}).streaming()
+    first = events(sync, "p1", "sr")[0]["definition"]
+    assert first["partition_of"] == {
+        "schema": "public", "table": "p", "bound": "FOR VALUES IN (1, 11)"}, first
+    assert first["columns"][1]["not_null"], first
+    assert "partition_of" not in events(sync, "p2", "s")[0]["definition"]
+    sync.source("""alter table p alter a drop not null; insert into p values (11);
+                   update p set a = '' where id = 11; alter table p alter a set not null""")
+    assert "not_null" not in events(sync, "p1", "srscu")[2]["definition"]["columns"][1]
+
+
+@full_scenario
+def filled_and_attached_in_one_transaction(sync):
+    sync.source(PARTS)
+    sync.start(EVOLVING, VIA_ROOT | {"tables": ["public.p"]}).streaming()
+    sync.apply("p", "create table p4 partition of p for values in (4); insert into p values (4,'')",
+               filled("p2", 2) + """alter table p attach partition p2 for values in (2);
+        create table mid (like p including all) partition by list (id);
+        create table p3 partition of mid default; insert into mid values (3, 'x');
+        alter table p attach partition mid for values in (3)""")
+    sync.streaming()
+    sync.source("update p set a = '' where id = 1")
+    events(sync, "p", "srcrru")
+
+
+@full_scenario
+def filled_and_published_in_one_transaction(sync):
+    sync.source(PARTS + "create schema stage; create publication own for table p")
+    has_schemas = int(sync.source.value("show server_version_num")) >= 150000
+    if has_schemas:
+        sync.source("create schema s; alter publication own add tables in schema s")
+    sync.start(EVOLVING, {"publication.name": "own", "tables": ["public.*", "s.t*"]}).streaming()
+    sync.apply("p2 added", filled("p2", 2) + filled("added", 1) + """
+        alter table p attach partition p2 default; alter publication own add table added""")
+    if has_schemas:
+        sync.apply("s.t1 s.t2 s.t3", filled("stage.t1", 1) + filled("s.other", 2) +
+                   filled("s.t3", 3, "unlogged") + """alter table stage.t1 set schema s;
+                   alter table s.other rename to t2; alter table s.t3 set logged""")
+
+
+def under_another_name(table, number):
+    return f"""alter table {table} rename to away; update away set id = {number};
+        alter table away rename to {table};"""
+
+
+@full_scenario
+def renamed_and_back(sync):
+    sync.source(PARTS + filled("t", 1))
+    sync.start(EVOLVING, VIA_ROOT | {"tables": ["public.p", "public.t"]}).streaming()
+    sync.apply("t p", under_another_name("t", 11) + under_another_name("p", 11))
+    sync.weir.stop()
+    sync.source(under_another_name("t", 3))
+    sync.weir.start()
+    sync.equal("t")
+
+
+@full_scenario
+def options_change(sync):
+    sync.source("""create table t (id text primary key, span interval, a text);
+                   insert into t values ('k', '1 mon', 'clear')""")
+    masked = {"columns.mask": ["public.t.a"]}
+    sync.start(EVOLVING, DEBEZIUM).streaming()
+    sync.reload(sync.components(EVOLVING, DEBEZIUM | masked))
+    sync.until(lambda: "different column rules" in sync.weir.log(), "the warning")
+    sync.reload(sync.components(EVOLVING, masked))
+    sync.expect("select span::text, a from t", ("1 mon", "****"))
+    sync.reload(sync.components(EVOLVING, {"columns.mask": ["public.t.id"]}))
+    sync.expect("select id = 'k', a from t", (False, "clear"))
 
 
 @full_scenario

@@ -162,6 +162,25 @@ def compare_samples(sync, table, source=None, creates=True):
     expect_differences(sync, "samples: different id=1: " + ", ".join(compared))
 
 
+@full_scenario
+def dropped_partition_and_failed_sink(sync):
+    sync.both("""create table p (id int primary key) partition by list (id);
+        create table p1 partition of p default; create table p2 partition of p for values in (2)""")
+    sync.source("insert into p values (1), (2)")
+    sync.start().streaming()
+    expect_differences(sync)
+    sync.source("drop table p2")
+    assert "only the target has this partition" in verb(sync, "verify", "copy", code=1)
+    sync.target("drop table p2; alter table p add check (id < 9)")
+    expect_differences(sync)
+    with sync.holding("shop.public.p1"):
+        sync.source("insert into p values (3)")
+        assert "may have failed" not in verb(sync, "verify", "copy", "--wait", "2s", code=2)
+    sync.source("insert into p values (9)")
+    sync.failure()
+    assert "may have failed" in verb(sync, "verify", "copy", "--wait", "5s", code=2)
+
+
 LOSSY = {kind: EXACT[kind] for kind in ("interval", "timetz", "numeric", "char(4)")} | {
     "integer[]": ["[0:1]={1,2}"], "varbit(9)": ["0001"]}
 

@@ -164,6 +164,7 @@ struct table_facts {
         std::string schema;
         std::string table;
         std::vector<std::pair<std::string, std::int16_t>> columns;  // name and attnum
+        std::string bound = {};  // the partition bound, if this is the direct parent
     };
     relation of;                            // without generated columns
     std::vector<std::string> generated;     // names of generated columns
@@ -205,6 +206,10 @@ struct table_facts {
     oid toast = 0;
 
     std::vector<std::uint32_t> label_writers;  // transactions, oldest enum label first
+    // A survey sets these from the source's options; see table_shape.
+    std::uint32_t rules = 0;
+    std::uint32_t key_rules = 0;
+    bool is_exact = false;
 
     bool defers_key() const {
         if (!primary_key.empty()) return is_key_deferrable;

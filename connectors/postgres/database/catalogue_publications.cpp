@@ -44,17 +44,38 @@ constexpr std::string_view definition_columns =
     "AND a.attnum > 0), (SELECT sum(i.xmin::text::int8) FROM pg_index i "
     "WHERE i.indrelid = c.oid)) AS stamp, ";
 
+// Whether this catalog row was written after the table l was created, also in the same transaction.
+string is_after_creation(const string& row) {
+    return "(age(" + row + ".xmin) BETWEEN 0 AND age(l.made) - 1 OR " + row +
+           ".xmin = l.made AND " + row + ".cmin::text::int8 > l.command)";
+}
+
+// Tables that may have had rows before they or their ancestors got their names or parents. RENAME
+// and SET SCHEMA write the row type. ATTACH writes every column together with the link, whereas
+// PARTITION OF writes the columns first.
+string moved_tables_query() {
+    return "SELECT up.id FROM up JOIN listed l ON l.oid = up.id JOIN pg_class c ON c.oid = "
+           "up.above "
+           "JOIN pg_type t ON t.oid = c.reltype JOIN pg_namespace n ON n.oid = c.relnamespace "
+           "LEFT JOIN pg_inherits i ON i.inhrelid = c.oid AND c.relispartition WHERE " +
+           is_after_creation("t") + " OR " + is_after_creation("n") + " OR " +
+           is_after_creation("i") +
+           " AND NOT EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0 "
+           "AND NOT a.attisdropped AND a.xmin = i.xmin AND a.cmin::text::int8 < "
+           "i.cmin::text::int8)";
+}
+
 // The transaction of a row of the catalogue is that which wrote it (also when it is frozen), and
 // the row of a table's system column is never written again: it says who made the table. A
 // partition is published since the last of the links up to a member was made; of several members
 // the first counts.
 string published_query(std::int32_t version) {
     string members =
-        "SELECT prrelid AS id, xmin AS since FROM pg_publication_rel, publication "
+        "SELECT prrelid AS id, xmin AS since, true AS by_name FROM pg_publication_rel, publication "
         "WHERE prpubid = publication.oid";
     if (version >= 150000) {
         members +=
-            " UNION ALL SELECT c.oid, s.xmin FROM pg_publication_namespace s "
+            " UNION ALL SELECT c.oid, s.xmin, false FROM pg_publication_namespace s "
             "JOIN pg_class c ON c.relnamespace = s.pnnspid AND c.relkind IN ('r', 'p'), "
             "publication WHERE s.pnpubid = publication.oid";
     }
@@ -63,9 +84,11 @@ string published_query(std::int32_t version) {
            "listed AS MATERIALIZED "
            "(SELECT c.oid, c.xmin AS written, n.nspname, c.relname, c.relispartition, " +
            string(definition_columns) +
-           "c.relpersistence = 'p' AS logged, (SELECT a.xmin FROM pg_attribute a "
-           "WHERE a.attrelid = c.oid AND a.attname = 'tableoid') AS made "
-           "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
+           "c.relpersistence = 'p' AS logged, c.relfilenode IN (0, c.oid) AS has_first_file, "
+           "o.xmin AS made, o.cmin::text::int8 AS command "
+           "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, "
+           "LATERAL (SELECT xmin, cmin FROM pg_attribute WHERE attrelid = c.oid "
+           "AND attname = 'tableoid' LIMIT 1) o "
            "WHERE c.relkind IN ('r', 'p') AND c.relpersistence <> 't' AND n.nspname !~ '^pg_' "
            "AND n.nspname <> 'information_schema'), "
            "members AS MATERIALIZED (" +
@@ -74,15 +97,20 @@ string published_query(std::int32_t version) {
            "SELECT up.id, i.inhparent, CASE WHEN age(up.link) <= age(i.xmin) THEN up.link "
            "ELSE i.xmin END FROM up JOIN listed l ON l.oid = up.above AND l.relispartition "
            "JOIN pg_inherits i ON i.inhrelid = up.above), "
-           "published AS (SELECT DISTINCT ON (each.id) each.id, each.since FROM "
+           "published AS (SELECT DISTINCT ON (each.id) each.* FROM "
            "(SELECT up.id, CASE WHEN age(up.link) <= age(m.since) THEN up.link ELSE m.since END "
-           "AS since FROM up JOIN members m ON m.id = up.above) each "
+           "AS since, m.since AS added, m.by_name AND m.id = up.id AS by_name "
+           "FROM up JOIN members m ON m.id = up.above) each "
            "ORDER BY each.id, age(each.since) DESC) "
            "SELECT l.oid, l.nspname, l.relname, l.relispartition, "
            "CASE WHEN NOT l.logged THEN '0' WHEN a.puballtables THEN '1' "
            "ELSE coalesce(p.since::text, '0') END AS since, l.made, "
            "l.written = l.made AND l.logged AND "
-           "age(CASE WHEN a.puballtables THEN a.since ELSE p.since END) >= age(l.made) AS whole, "
+           "l.has_first_file AND p.by_name IS NOT TRUE AND "
+           "age(CASE WHEN a.puballtables THEN a.since ELSE p.added END) > age(l.made) "
+           "AND l.oid NOT IN (" +
+           moved_tables_query() +
+           ") AS whole, "
            "(SELECT pg_snapshot_xmin(pg_current_snapshot())::text::int8 & 4294967295) "
            "AS listed_at, has_table_privilege(l.oid, 'SELECT') AS can_select, l.logged, "
            "l.has_children, l.lacks_identity, l.stamp, concat_ws(' ', a.since, "

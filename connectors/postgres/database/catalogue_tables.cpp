@@ -169,7 +169,9 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         "WHERE inhrelid = ANY ($1::oid[]) UNION SELECT up.id, i.inhparent FROM up "
         "JOIN pg_inherits i ON i.inhrelid = up.above) "
         "SELECT up.id, c.oid, n.nspname, c.relname, ARRAY(SELECT attnum || ' ' || attname "
-        "FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns "
+        "FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,"
+        " (SELECT pg_get_expr(p.relpartbound, p.oid) FROM pg_class p JOIN pg_inherits i "
+        "ON i.inhrelid = p.oid WHERE p.oid = up.id AND i.inhparent = c.oid) AS bound "
         "FROM up JOIN pg_class c ON c.oid = up.above "
         "JOIN pg_namespace n ON n.oid = c.relnamespace ORDER BY c.oid",
         {ids});
@@ -179,6 +181,7 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         above.id = row.number<oid>("oid");
         above.schema = row.text("nspname");
         above.table = row.text("relname");
+        above.bound = row.text("bound");
         for (const auto& each : row.array("columns"))
             above.columns.emplace_back(each.substr(each.find(' ') + 1),
                                        number_from<std::int16_t>(each));

@@ -24,6 +24,8 @@ constexpr std::string_view session =
     "SET datestyle = 'ISO, YMD'; SET intervalstyle = 'postgres'; SET extra_float_digits = 3; "
     "SET bytea_output = 'hex'; SET timezone = 'UTC'; SET lc_monetary = 'C'; "
     "SET xmlbinary = 'base64'; SET standard_conforming_strings = on; SET search_path = ''; "
+    // With thousands of tables, compiling a catalog query takes far longer than running it.
+    "SET jit = off; "
     // Otherwise one invalid byte ends the stream for good. The event writer checks such text.
     "SELECT pg_catalog.set_config('client_encoding', 'SQL_ASCII', false) "
     "WHERE pg_catalog.current_setting('server_encoding') = 'SQL_ASCII'";

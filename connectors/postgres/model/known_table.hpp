@@ -24,6 +24,10 @@ struct table_shape {
     std::uint32_t names = 0;   // checksum of the names of all its columns; 0: not known
     bool has_identity = false;
     bool had_key_collision = false;  // two rows shared a deferrable key
+    bool had_other_name = false;     // some of its changes were streamed under another name
+    bool is_exact = false;           // its rows were delivered with format = "exact"
+    std::uint32_t rules = 0;         // checksum of what column rules do to its columns; 0: nothing
+    std::uint32_t key_rules = 0;     // the same for its record key
 
     auto operator<=>(const table_shape&) const = default;
 };
@@ -54,6 +58,7 @@ struct known_tables {
     std::string filter;      // what was captured then: another text is another filter
     std::vector<oid> added;  // members of the publication that Weir has added
     publication_shape publication = {};
+    std::uint32_t rules = 0;  // checksum of the source's column rules; 0: not known
 
     bool operator==(const known_tables&) const = default;
     bool has(std::string_view name) const {

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -75,6 +76,8 @@ class postgres_source : public sdk::source {
     std::expected<surveyed_tables, open_failure> survey_beside();
     void take_other_tables();
     void note_key_collisions();
+    void note_streamed_name(const relation& streamed, lsn commit);
+    void note_surveyed_names(const known_tables& now);
     void report(const std::vector<finding>& findings);
     void warn_once(const std::string& text);
     std::string current_problem() const;
@@ -160,6 +163,7 @@ class postgres_source : public sdk::source {
     std::string loading_queue_;       // the back-fill's state that loading_ reflects
     std::set<std::string> suspects_;  // topics whose tables await a survey
     std::set<std::string> waiting_;   // tables whose back-fill is owed, but not queued
+    std::map<oid, lsn> named_at_;     // the survey that found a table under its name
     std::set<std::string> known_topics_;
     std::vector<std::string> due_topics_;  // for the host to create
     std::vector<std::string> given_topics_;

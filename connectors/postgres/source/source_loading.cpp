@@ -14,8 +14,10 @@ void postgres_source::create_events() {
                                 [this](const relation& table) { suspect(table); }},
             std::exchange(stored_.layouts, {}));
     }
-    const auto on_described = [this](const table_facts& live) {
+    const auto on_described = [this](const table_facts& live, const relation& streamed,
+                                     lsn commit) {
         if (!stored_.tables) return;
+        note_streamed_name(streamed, commit);
         if (const auto* table = table_to_survey(settings_, opened_, *stored_.tables, live))
             suspect(*table);
     };

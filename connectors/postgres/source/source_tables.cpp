@@ -83,6 +83,32 @@ void postgres_source::note_key_collisions() {
     needs_survey_ = true;
 }
 
+void postgres_source::note_streamed_name(const relation& streamed, lsn commit) {
+    const auto is_read_later = [&](oid id) {
+        const auto found = named_at_.find(id);
+        return found != named_at_.end() && commit < found->second;
+    };
+    const auto& captured = opened_.captured;
+    const auto name = mark_other_name(streamed, captured.tables, captured.via_root, is_read_later,
+                                      *stored_.tables);
+    if (name.empty()) return;
+    waiting_.insert(name);
+    loading_is_stale_ = tables_are_due_ = needs_survey_ = true;
+}
+
+// The back-fill of a renamed table also covers the changes that the stream has yet to reach.
+void postgres_source::note_surveyed_names(const known_tables& now) {
+    std::erase_if(named_at_, [&](const auto& each) { return each.second < events_->reached().at; });
+    if (!stored_.tables) return;
+    for (const auto& each : now.tables) {
+        const auto named =
+            std::ranges::equal_range(stored_.tables->tables, each.name, {}, &known_table::name);
+        const auto before = std::ranges::find(named, each.id, &known_table::id);
+        if (before == named.end() || before->shape.had_other_name)
+            named_at_[each.id] = opened_.captured.server.now;
+    }
+}
+
 // Tables whose rows are owed are read beside the stream; so are those that a run before was
 // reading.
 void postgres_source::begin_backfill() {
@@ -104,6 +130,7 @@ void postgres_source::begin_backfill() {
         return;
     }
     if (exact_) exact_->queued(owed);
+    note_surveyed_names(owed.known);
     tables_are_due_ |= stored_.tables != owed.known;
     stored_.tables = std::move(owed.known);
     forbidden_ = std::move(owed.forbidden);

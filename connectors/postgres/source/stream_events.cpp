@@ -327,7 +327,9 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
     pgoutput::catalogue_view view;
     if (*live) {
         with_.columns->follow(**live);
-        with_.on_described(**live);
+        const relation name = {
+            .id = of.id, .schema = std::string(of.schema), .table = std::string(of.table)};
+        with_.on_described(**live, name, item.in != nullptr ? item.in->commit : lsn());
         add_generated(**live);
         view = {.table = &(*live)->of,
                 .primary_key = (*live)->primary_key,

@@ -39,8 +39,9 @@ class stream_events {
         metrics* counted = nullptr;
         column_memory* columns = nullptr;
         exact_events* exact = nullptr;  // null in other formats
-        // Called with the catalog's view of each table that the stream describes.
-        std::function<void(const table_facts&)> on_described = {};
+        // Called with the catalog's view of each table that the stream describes, the
+        // table's name in the stream, and the position of the commit.
+        std::function<void(const table_facts&, const relation&, lsn)> on_described = {};
     };
     explicit stream_events(const tools& with);
 

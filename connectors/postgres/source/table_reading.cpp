@@ -83,6 +83,7 @@ void keep_earlier_shapes(const opened_stream& opened, const snapshot_place& plac
     }
     const auto was_read = [&](const known_table& each) { return names.contains(each.name); };
     std::erase_if(now.tables, was_read);
+    if (!names.empty()) now.rules = earlier.rules;
     std::ranges::copy_if(earlier.tables, std::back_inserter(now.tables), was_read);
     std::ranges::sort(now.tables);
 }

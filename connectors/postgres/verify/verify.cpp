@@ -21,12 +21,6 @@ void report_note(const sdk::verifier& host, const std::string& message) {
     host.report(base::json::value::object({{"kind", "note"}, {"message", message}}).dump());
 }
 
-database_result<void> prepare_session(sql_session& session, bool with_user_path) {
-    const auto prepared = prepare_for_reading(session.underlying(), with_user_path);
-    // The time goes into md5(), so compiling the long expressions would not pay.
-    return prepared ? session.execute("SET jit = off") : prepared;
-}
-
 class source_comparison {
   public:
     // `copies`: those of all sources.
@@ -187,8 +181,8 @@ std::expected<sourced_tables, std::string> read_compared(source_and_sink pair,
         found = read_source_tables(pair);
         if (!found || found->tables.empty()) return found;
     }
-    const auto prepared =
-        prepare_session(*found->session, !found->settings.snapshot.filters.empty());
+    const auto prepared = prepare_for_reading(found->session->underlying(),
+                                              !found->settings.snapshot.filters.empty());
     if (!prepared) return std::unexpected(explain(prepared.error()));
     return found;
 }
@@ -220,7 +214,7 @@ sdk::outcome postgres_sink::verify(const sdk::settings& given, const sdk::verifi
     options.connection.application_name = "weir";
     const auto copy = sql_session::open(options.connection);
     const auto prepared =
-        copy ? verify::prepare_session(**copy, false) : std::unexpected(copy.error());
+        copy ? prepare_for_reading((*copy)->underlying(), false) : std::unexpected(copy.error());
     if (!prepared) return sdk::fatal("sink " + options.name + ": " + explain(prepared.error()));
     for (const auto& each : sources) {
         const verify::compared_servers servers = {.host = host,

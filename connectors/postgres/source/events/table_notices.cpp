@@ -79,7 +79,8 @@ void table_notices::look_at_key(const table_schema& table) {
     if (!has_deletes || unknown.empty()) return;
     const auto name = name_of(of);
     texts_.push_back("table " + name + ": its REPLICA IDENTITY does not include " + unknown +
-                     " of the record key, so that part of the key is null in delete events. To "
+                     " of the record key, so that part of the key is null in delete events, and "
+                     "an update that changes it leaves the row under its old key as well. To "
                      "include it, run ALTER TABLE " +
                      name + " REPLICA IDENTITY " + (is_primary ? "DEFAULT" : "FULL"));
 }

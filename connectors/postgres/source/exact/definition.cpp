@@ -57,6 +57,7 @@ void describe_default(const definition_input& input, bool is_hidden, defined_col
     const auto field = std::ranges::find(table.columns, out.number, &column::number);
     if (field == table.columns.end()) return;
     out.has_default = field->initial.has_value();
+    out.not_null |= field->not_null;
     // A rule may match only the name that the column has by now.
     if (is_hidden || input.options.columns.change_of(table, *field) != nullptr) return;
     for (const auto& each : input.catalogue->versions) {
@@ -102,6 +103,26 @@ numbered_columns numbered_of(const definition_input& input, table_definition& in
     return out;
 }
 
+// A bound reveals values, and hidden values would not fit it.
+void describe_parent(const definition_input& input, table_definition& out) {
+    if (input.catalogue == nullptr || input.catalogue->ancestors.empty()) return;
+    const auto& facts = *input.catalogue;
+    const auto& rules = input.options.columns;
+    for (const auto& each : facts.versions) {
+        if (column_named(facts.of, each.name) == nullptr &&
+            std::ranges::count(facts.generated, each.name) == 0)
+            return;
+    }
+    for (const auto* table : {&facts.of, &input.table.of()}) {
+        for (const auto& each : table->columns) {
+            if (!rules.captures(*table, each) || rules.change_of(*table, each) != nullptr) return;
+        }
+    }
+    for (const auto& each : facts.ancestors) {
+        if (!each.bound.empty()) out.parent = each;
+    }
+}
+
 }  // namespace
 
 table_definition make_definition(const definition_input& input) {
@@ -119,9 +140,11 @@ table_definition make_definition(const definition_input& input) {
         const bool is_hidden = plan->change != nullptr && can_truncate(plan->with);
         auto& made = out.columns.emplace_back(name, number);
         if (!is_hidden) describe_type(*field, input, made);
+        made.not_null = field->in_key;
         describe_default(input, is_hidden, made);
         out.last_number = std::max(out.last_number, number);
     }
+    describe_parent(input, out);
     return out;
 }
 
@@ -141,6 +164,7 @@ std::string definition_json(const table_definition& definition, name_adjustment 
             made.set("enum", each.enum_name);
             made.set("labels", value::array_of(each.labels));
         }
+        if (each.not_null) made.set("not_null", true);
         if (each.missing) made.set("missing", *each.missing);
         columns.push_back(std::move(made));
     }
@@ -149,6 +173,10 @@ std::string definition_json(const table_definition& definition, name_adjustment 
     out.set("oid", definition.id);
     out.set("key", std::move(key));
     if (definition.has_nullable_key) out.set("nullable_key", true);
+    if (const auto& parent = definition.parent; !parent.bound.empty())
+        out.set("partition_of",
+                value::object(
+                    {{"schema", parent.schema}, {"table", parent.table}, {"bound", parent.bound}}));
     out.set("columns", std::move(columns));
     return base::to_valid_utf8(out.dump());
 }

@@ -22,6 +22,7 @@ struct defined_column {
     int array_levels = 0;  // more than 1 for an array of a domain over an array
     std::optional<std::string> missing = {};
     bool has_default = false;
+    bool not_null = false;
 };
 
 struct table_definition {
@@ -30,7 +31,8 @@ struct table_definition {
     std::vector<defined_column> columns;
     std::int16_t last_number = 0;
     bool has_nullable_key = false;
-    bool is_certain = true;  // of the columns' numbers
+    bool is_certain = true;             // of the columns' numbers
+    table_facts::ancestor parent = {};  // without a bound: none, or not disclosed
 };
 
 struct definition_input {

@@ -32,7 +32,14 @@ void exact_events::prepare_row(const binding& bound, const row_change& row,
         }
         if (column.array_levels > 0) scratch_.clear();
     }
-    if (std::exchange(has_added_label_, false) || bound.table->written_us == 0)
+    // The catalog, from which not_null comes, may be newer than the row.
+    bool has_new_null = false;
+    for (const auto& each : bound.columns) {
+        if (!row.after.empty() && row.after[each.in_relation].is == cell::kind::null)
+            has_new_null |=
+                std::exchange(bound.table->definition.columns[each.in_definition].not_null, false);
+    }
+    if (std::exchange(has_added_label_, false) || has_new_null || bound.table->written_us == 0)
         write_definition(*row.of, place, true);
 }
 

@@ -64,7 +64,7 @@ class exact_events {
         std::uint64_t epoch = 0;      // grows when the layout changes
         std::int64_t written_us = 0;  // 0: the next row repeats the definition
     };
-    struct enum_column {
+    struct column_place {
         std::size_t in_relation = 0;
         std::size_t in_definition = 0;
     };
@@ -72,7 +72,8 @@ class exact_events {
     struct binding {
         table_state* table = nullptr;
         std::uint64_t epoch = 0;
-        std::vector<enum_column> enums;
+        std::vector<column_place> enums;
+        std::vector<column_place> columns = {};
     };
 
     // In exact_events.cpp, for each row.

@@ -175,9 +175,9 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     adopt_layout(state.layout, next);
     auto& bound = bindings_[table.version] = {.table = &state, .epoch = state.epoch, .enums = {}};
     for (std::size_t index = 0; index < next.columns.size(); ++index) {
-        if (next.columns[index].enum_id == 0) continue;
         const auto at = std::ranges::find(table.columns, next.columns[index].name, &column::name);
-        bound.enums.push_back({static_cast<std::size_t>(at - table.columns.begin()), index});
+        bound.columns.push_back({static_cast<std::size_t>(at - table.columns.begin()), index});
+        if (next.columns[index].enum_id != 0) bound.enums.push_back(bound.columns.back());
     }
     state.definition = std::move(next);
     write_definition(table, place, false);

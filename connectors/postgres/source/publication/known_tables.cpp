@@ -134,6 +134,7 @@ class comparison {
 
     // Whether the topic may have rows that no row of a back-fill replaces.
     bool leaves_rows(const table_facts& table, const table_drift& drift) const {
+        if (drift.changes_key_values) return true;
         if (drift.misses_deletes || !drift.changes_values) return drift.misses_deletes;
         if (history_.uses_table_key && !history_.uses_table_key(table.of)) return true;
         return std::ranges::any_of(table.of.key, [&](auto place) {
@@ -167,7 +168,9 @@ class comparison {
                  missed_operations({history_.known->publication, out_.known.publication}),
              .uses_table_key = !history_.uses_table_key || history_.uses_table_key(each.named->of),
              .keep = history_.keep,
-             .defines_default = history_.defines_default});
+             .defines_default = history_.defines_default,
+             .has_other_rules =
+                 history_.known->rules != 0 && history_.known->rules != out_.known.rules});
     }
 
     // Postgres publishes nothing when rows leave together with their table.
@@ -265,6 +268,28 @@ partition_roots roots_of(const std::vector<table_facts>& all) {
                         record_name{named->of.id, named->of.schema, named->of.table});
     }
     return out;
+}
+
+std::string mark_other_name(const relation& streamed, const std::vector<table_facts>& all,
+                            bool via_root, const std::function<bool(oid)>& is_read_later,
+                            known_tables& known) {
+    const auto name = streamed.schema + "." + streamed.table;
+    std::vector<oid> holders = {streamed.id};
+    for (const auto& each : all) {
+        if (!via_root || each.root == 0) continue;
+        if (each.of.id == streamed.id) return {};  // its records have the root's name
+        if (each.root == streamed.id) holders.push_back(each.of.id);
+    }
+    for (const auto id : holders) {
+        if (is_read_later(id)) continue;
+        const auto before = std::ranges::find(known.tables, id, &known_table::id);
+        if (before == known.tables.end()) continue;
+        if (before->name == name) break;
+        for (auto& part : known.tables)
+            part.shape.had_other_name |= part.name == before->name;
+        return before->name;
+    }
+    return {};
 }
 
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

@@ -19,6 +19,12 @@ known_tables list_tables(const std::vector<table_facts>& all, bool via_root);
 // Of partitions whose records have another name, with via_root.
 partition_roots roots_of(const std::vector<table_facts>& all);
 
+// Marks a known table that the stream describes under another name, so that it is repaired if it
+// gets its name back before a survey. Returns the known name, or an empty string.
+std::string mark_other_name(const relation& streamed, const std::vector<table_facts>& all,
+                            bool via_root, const std::function<bool(oid)>& is_read_later,
+                            known_tables& known);
+
 struct capture_history {
     std::optional<known_tables> known;  // none: this is the first stream
     backfill_state left;                // what a run before was reading

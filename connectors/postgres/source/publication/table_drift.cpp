@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 
 namespace weir::connectors::postgres {
@@ -34,6 +35,13 @@ std::uint32_t name_checksum(const table_facts& table, std::uint32_t last_column)
         if (std::cmp_less_equal(each.number, last_column)) sum = with_name(sum, each.name);
     }
     return short_checksum(sum);
+}
+
+std::uint64_t with_change(std::uint64_t sum, const column_change& change) {
+    for (const auto each : {static_cast<std::uint32_t>(change.is), change.characters,
+                            change.second_version ? 1U : 0U})
+        sum = with_name(sum, std::to_string(each));
+    return with_name(with_name(sum, change.algorithm), change.salt);
 }
 
 // Record keys contain the names of their columns, so a rename changes them too.
@@ -100,6 +108,9 @@ std::optional<table_drift> drift_of_rows(const table_facts& table, const known_t
                                "option of its publication was altered",
                            .misses_deletes = true};
     const auto& was = before.shape;
+    if (was.had_other_name)
+        return table_drift{.cause = "was changed while it had another name",
+                           .misses_deletes = true};
     if (was.had_key_collision)
         return table_drift{.cause = "had two rows with the same deferrable key in a transaction"};
     if (was.file == 0) return std::nullopt;
@@ -114,6 +125,7 @@ std::optional<table_drift> drift_of_rows(const table_facts& table, const known_t
         return table_drift{.cause = "has an enum column with a renamed label",
                            .changes_values = true};
     auto out = now.file == was.file ? std::nullopt : drift_of_new_file(table, was, context);
+    if (context.defines_default) return out;  // a definition event describes the columns
     if (out || was.names == 0 || was.names == name_checksum(table, was.last_column)) return out;
     return table_drift{
         .cause =
@@ -122,10 +134,56 @@ std::optional<table_drift> drift_of_rows(const table_facts& table, const known_t
         .needs_read = false};
 }
 
+// Adds the effect of changed options to `drift`.
+void add_option_drift(const table_facts& table, const table_shape& before,
+                      const drift_context& context, std::optional<table_drift>& drift) {
+    const bool has_other_rules = context.has_other_rules && table.rules != before.rules;
+    if (!has_other_rules && (!table.is_exact || before.is_exact)) return;
+    if (drift)
+        drift->cause += ". It also ";
+    else
+        drift = table_drift{.cause = {}, .needs_read = false};
+    drift->cause += has_other_rules
+                        ? "has different column rules, which its earlier records do not follow"
+                        : "has earlier records in a format that is not exact";
+    drift->needs_read |= table.is_exact;
+    if (!drift->needs_read) drift->cause += ". To read its rows again, run `weir snapshot`";
+    if (has_other_rules && table.key_rules != before.key_rules)
+        drift->changes_keys = drift->changes_key_values = true;
+}
+
 }  // namespace
 
+std::uint32_t rules_checksum(const column_rules& rules) {
+    std::uint64_t sum = rules.included.size();
+    for (const auto& each : rules.included)
+        sum = with_name(sum, each.text());
+    for (const auto& each : rules.excluded)
+        sum = with_name(sum, each.text());
+    for (const auto& each : rules.changes)
+        sum = with_change(with_name(sum, each.pattern.text()), each.change);
+    return short_checksum(sum);
+}
+
+void note_event_options(const event_options& options, table_facts& table) {
+    table.is_exact = options.format == event_format::exact;
+    table.rules = table.key_rules = 0;
+    const auto key = record_key(table.of, options);
+    for (std::size_t place = 0; place < table.of.columns.size(); ++place) {
+        const auto& field = table.of.columns[place];
+        const auto* change = options.columns.change_of(table.of, field);
+        const bool is_captured = options.columns.captures(table.of, field);
+        if (is_captured && change == nullptr) continue;
+        auto sum = with_name(is_captured ? 1 : 0, std::to_string(field.number));
+        if (change != nullptr) sum = with_change(sum, *change);
+        table.rules = short_checksum(table.rules * 131ULL + sum);
+        if (std::ranges::count(key, place) > 0)
+            table.key_rules = short_checksum(table.key_rules * 131ULL + sum);
+    }
+}
+
 table_shape shape_of(const table_facts& table) {
-    if (table.versions.empty()) return {};
+    if (table.versions.empty()) return {.is_exact = table.is_exact};
     std::uint64_t sum = 0;
     for (const auto& each : table.versions)
         sum += each.written_by;
@@ -137,7 +195,10 @@ table_shape shape_of(const table_facts& table) {
             .labels = label_checksum(table.label_writers),
             .key = key_checksum(table.of),
             .names = name_checksum(table, UINT32_MAX),
-            .has_identity = has_identity(table)};
+            .has_identity = has_identity(table),
+            .is_exact = table.is_exact,
+            .rules = table.rules,
+            .key_rules = table.key_rules};
 }
 
 publication_shape shape_of(const publication_facts& publication) {
@@ -161,9 +222,11 @@ std::optional<table_drift> find_drift(const table_facts& table, const known_tabl
     if (table.published_since == 0) return std::nullopt;  // it is read when it is published
     auto out = drift_of_rows(table, before, context);
     const bool is_comparable = context.uses_table_key && before.shape.key != 0;
-    if (!is_comparable || before.shape.key == key_checksum(table.of)) return out;
-    if (!out || !out->needs_read) out = table_drift{.cause = "has different key columns"};
-    out->changes_keys = true;
+    if (is_comparable && before.shape.key != key_checksum(table.of)) {
+        if (!out || !out->needs_read) out = table_drift{.cause = "has different key columns"};
+        out->changes_keys = true;
+    }
+    add_option_drift(table, before.shape, context, out);
     return out;
 }
 

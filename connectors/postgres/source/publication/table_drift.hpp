@@ -8,11 +8,17 @@
 
 #include "connectors/postgres/database/catalogue.hpp"
 #include "connectors/postgres/model/known_table.hpp"
+#include "connectors/postgres/source/events/event_options.hpp"
 
 namespace weir::connectors::postgres {
 
 table_shape shape_of(const table_facts& table);
 publication_shape shape_of(const publication_facts& publication);
+
+// Never 0.
+std::uint32_t rules_checksum(const column_rules& rules);
+// Notes in `table` how the options change its values. Its columns have their aliases.
+void note_event_options(const event_options& options, table_facts& table);
 
 struct table_drift {
     std::string cause;            // continues "table NAME "
@@ -20,6 +26,7 @@ struct table_drift {
     bool misses_deletes = false;  // which no back-fill corrects
     bool changes_keys = false;    // earlier records have other keys
     bool changes_values = false;  // also of key columns, if they were altered
+    bool changes_key_values = false;
 };
 
 struct drift_context {
@@ -29,6 +36,7 @@ struct drift_context {
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
     // With format = "exact": whether the definition event carries this new column's default.
     std::function<bool(const relation&, const column&)> defines_default = {};
+    bool has_other_rules = false;  // the source's column rules have changed
 };
 // `before` is the same relation as `table`.
 std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,

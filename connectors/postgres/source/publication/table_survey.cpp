@@ -37,6 +37,8 @@ void settle_tables(const source_settings& settings,
         // What its column lists and row filters leave out, no snapshot may read either.
         apply_publication(*publication, tables);
     }
+    for (auto& each : tables)
+        note_event_options(settings.events, each);
     settle_rights(settings, tables);
 }
 
@@ -134,6 +136,7 @@ class surveyor {
         out_.via_root = out_.publication.via_root;
         out_.listed.listed_at = now_.listed.listed_at;
         out_.listed.filter = short_digest(settings_.tables.text());
+        out_.listed.rules = rules_checksum(settings_.events.columns);
         out_.listed.publication = shape_of(out_.publication);
         out_.state = state_of(settings_, now_.listed);
         out_.server = std::move(now_.server);

@@ -149,9 +149,11 @@ std::string numbers_text(const number_list& numbers) {
 }
 
 std::string shape_text(const table_shape& shape) {
-    const auto flags = (shape.has_identity ? 1U : 0U) | (shape.had_key_collision ? 2U : 0U);
+    const auto flags = (shape.has_identity ? 1U : 0U) | (shape.had_key_collision ? 2U : 0U) |
+                       (shape.had_other_name ? 4U : 0U) | (shape.is_exact ? 8U : 0U);
     return numbers_text({shape.file, shape.last_column, shape.columns, shape.toast,
-                         shape.label_count, shape.labels, flags, shape.key, shape.names});
+                         shape.label_count, shape.labels, flags, shape.key, shape.names}) +
+           (shape.rules == 0 ? "" : ":" + numbers_text({shape.rules, shape.key_rules}));
 }
 
 // The tables are still in their stored order.
@@ -165,8 +167,9 @@ bool take_shapes(const json::value& from, known_tables& into) {
     if (!shapes) return true;
     if (shapes->size() != into.tables.size()) return false;
     for (std::size_t index = 0; index < shapes->size(); ++index) {
-        auto parsed = numbers_from((*shapes)[index], 9);
-        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0:0", 9);  // without the names
+        auto parsed = numbers_from((*shapes)[index], 11);
+        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0:0", 11);      // without rules
+        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0:0:0:0", 11);  // or names
         if (!parsed) return false;
         const auto& parts = *parsed;
         into.tables[index].shape = {.file = parts[0],
@@ -178,7 +181,11 @@ bool take_shapes(const json::value& from, known_tables& into) {
                                     .key = parts[7],
                                     .names = parts[8],
                                     .has_identity = (parts[6] & 1U) != 0,
-                                    .had_key_collision = (parts[6] & 2U) != 0};
+                                    .had_key_collision = (parts[6] & 2U) != 0,
+                                    .had_other_name = (parts[6] & 4U) != 0,
+                                    .is_exact = (parts[6] & 8U) != 0,
+                                    .rules = parts[9],
+                                    .key_rules = parts[10]};
     }
     return true;
 }
@@ -220,6 +227,9 @@ std::expected<known_tables, std::string> tables_from(const json::value& from) {
     const auto listed_at = small(from, "listed_at");
     if (!listed_at) return wrong("listed_at");
     out.listed_at = *listed_at;
+    const auto rules = small(from, "rules");
+    if (!rules) return wrong("rules");
+    out.rules = *rules;
     out.filter = from["filter"].string();
     for (const auto& each : texts_in(from["added"]).value_or(std::vector<std::string>())) {
         const auto id = base::parse_number<std::uint64_t>(each);
@@ -322,6 +332,7 @@ std::string offset_of(const known_tables& tables) {
     out.set("ids", std::move(ids));
     out.set("listed_at", tables.listed_at);
     out.set("filter", tables.filter);
+    if (tables.rules != 0) out.set("rules", tables.rules);
     if (!tables.added.empty()) out.set("added", std::move(added));
     const auto has_shape = [](const known_table& each) { return each.shape != table_shape(); };
     if (std::ranges::any_of(tables.tables, has_shape)) out.set("shapes", std::move(shapes));

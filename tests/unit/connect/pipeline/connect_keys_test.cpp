@@ -10,10 +10,10 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// Knows every transform but Odd.
+// Knows every transform but Odd and Debezium's.
 std::expected<std::unique_ptr<data::record_transform>, std::vector<data::transform_problem>>
 transforms(const std::vector<data::transform_step>& steps) {
-    if (steps[0].type != "Odd") return nullptr;
+    if (steps[0].type != "Odd" && !steps[0].type.starts_with("io.")) return nullptr;
     return std::unexpected(std::vector<data::transform_problem>{
         {.step = 0, .option = "type", .reason = "there is no transform \"Odd\""}});
 }
@@ -49,6 +49,11 @@ TEST(connect_keys, a_transform_that_is_none_says_so) {
             "p:5:14: source.a.transforms.o.type: is not supported: there is no transform \"Odd\"",
             "p:6:14: source.a.transforms.n.field: is not supported: each transform requires a "
             "type"));
+}
+
+TEST(connect_keys, a_step_of_debezium_names_its_replacement) {
+    const auto made = read("smt = [{ type = \"io.debezium.transforms.ExtractNewRecordState\" }]\n");
+    EXPECT_THAT(texts_of(made.errors), ElementsAre(HasSubstr("; set format = \"flat\"")));
 }
 
 TEST(connect_keys, what_changes_nothing_is_a_warning) {

@@ -91,8 +91,8 @@ TEST(exact_format, defines_a_masked_column_as_text_and_reads_its_default_again) 
     made.id = 9;
     EXPECT_EQ(definition_json(made, name_adjustment::none),
               R"({"version":1,"oid":9,"key":["id"],"columns":[)"
-              R"({"name":"id","attnum":1,"type":"23"},)"
-              R"({"name":"name","attnum":2,"type":"25","missing":"7"},)"
+              R"({"name":"id","attnum":1,"type":"23","not_null":true},)"
+              R"({"name":"name","attnum":2,"type":"25","not_null":true,"missing":"7"},)"
               R"({"name":"price","attnum":3,"type":"text"}]})");
     const table_layout before = {.id = 9, .columns = {{"id", 1}}, .key = {"id"}, .last_number = 1};
     EXPECT_EQ(reason_to_read(before, made), "has a new column with a default");
