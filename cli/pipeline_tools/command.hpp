@@ -6,10 +6,7 @@
 
 #include "cli/pipeline_tools/option_table.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
-
-namespace weir::connect::pipeline {
-struct reading;
-}
+#include "connect/pipeline/reader.hpp"
 
 namespace weir::cli::pipeline_tools {
 

@@ -218,9 +218,9 @@ bool topic_writer::is_partitioned(const kafka::record& what) {
     const std::string name(what.topic);
     const auto found = producer_->topic(name, setup_.options->request_timeout);
     // A broker may not know a topic yet that was just created.
-    const bool is_new = found && found->partitions.empty();
+    const bool is_first = found && found->partitions.empty();
     return is_partitioned_[name] =
-               is_new ? setup_.component->partitions > 1 : !found || found->partitions.size() > 1;
+               is_first ? setup_.component->partitions > 1 : !found || found->partitions.size() > 1;
 }
 
 void topic_writer::adapt(kafka::record& what, std::int64_t now_ms, data::arena& memory) {

@@ -172,12 +172,11 @@ class Bench(capture.Bench):
         self.target = Database(target, DATABASE)
 
     def wait(self, system, condition):
-        end = time.monotonic() + (60 if self.options.quick else 300)
-        while not condition():
-            if time.monotonic() > end:
-                raise RuntimeError(f"{system.label} timed out: "
-                                   f"{system.process and system.process.last_words()}")
-            time.sleep(0.02)
+        try:
+            wait_for(condition, 60 if self.options.quick else 300, system.label)
+        except AssertionError as error:
+            error.add_note(system.process.last_words() if system.process else "")
+            raise
 
     def measure_backlog(self, work, system, count):
         last = f"select abalance from pgbench_accounts where aid = {count}"

@@ -163,7 +163,7 @@ def renamed_label_is_back_filled(sync):
 
 
 @full_scenario
-def new_and_recreated_tables_are_back_filled(sync):
+def added_and_recreated_tables_are_back_filled(sync):
     sync.source(ITEMS + ROWS + "create table gone(id int primary key); insert into gone values (1)")
     sync.start(EVOLVING).identical("items", "gone")
     sync.source("""drop table gone, items; create table items(b int, id int primary key, z date);

@@ -27,9 +27,9 @@ void cut_reader::catch_up() {
 void cut_reader::on_cut(cut_record record) {
     // A cut and its transaction marker take two offsets.
     if (record.offset > 2 * cut_count_++ || !record.content) may_lack_cuts_ = true;
-    const auto [known, is_new] = writers_.try_emplace(std::move(record.writer));
+    const auto [known, is_first] = writers_.try_emplace(std::move(record.writer));
     auto& before = known->second;
-    if (is_new || !record.content || record.content->n - 1 != before.n) {
+    if (is_first || !record.content || record.content->n - 1 != before.n) {
         if (may_lack_cuts_) named_.clear();
         catch_up();
     }

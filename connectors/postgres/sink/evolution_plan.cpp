@@ -94,10 +94,10 @@ class evolution_planner {
 
     void alter() {
         columns_ = in_.table->columns;
-        const auto* old_key = outdated_key();
-        if (old_key != nullptr)
+        const auto* former_key = outdated_key();
+        if (former_key != nullptr)
             add("ALTER TABLE " + in_.name.quoted() + " DROP CONSTRAINT " +
-                quote(old_key->constraint));
+                quote(former_key->constraint));
         // Other partitions may still have rows with the old names to write.
         if (is_exact_ && is_full_ && !is_partition_) {
             drop_columns();
@@ -121,14 +121,14 @@ class evolution_planner {
                 allow_null(each.name);
         }
         if (in_.before != nullptr) release_columns();
-        const bool gets_key = old_key != nullptr || (is_exact_ && in_.before->key.empty());
+        const bool gets_key = former_key != nullptr || (is_exact_ && in_.before->key.empty());
         if (gets_key && !in_.now.key.empty()) {
             const auto* index = in_.table->index_for(in_.now.key);
-            if (index == nullptr || index == old_key)
+            if (index == nullptr || index == former_key)
                 add("ALTER TABLE " + in_.name.quoted() + " ADD " + key_constraint());
         }
-        if (old_key == nullptr) return;
-        for (const auto& name : old_key->columns) {
+        if (former_key == nullptr) return;
+        for (const auto& name : former_key->columns) {
             if (std::ranges::count(in_.now.key, name) == 0) allow_null(name);
         }
     }

@@ -160,9 +160,9 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
         host_.warn("no member of a record in topic " + input.feed.stored.topic +
                    " matches a column of table " + input.feed.table->name.text() +
                    "; names are case-sensitive");
-    row_write write{.after = *row, .is_new = !is_update && (value.op() != 0 || key.empty())};
+    row_write write{.after = *row, .is_fresh = !is_update && (value.op() != 0 || key.empty())};
     const auto keys = mapping.shape().keys;
-    if (keys == key_mode::kafka) write.is_new = true;
+    if (keys == key_mode::kafka) write.is_fresh = true;
     if (!value.is_event() || options_.inserts == insert_mode::insert || keys == key_mode::kafka)
         return queue(input, write, key);
     const auto& old = moved_from != nullptr ? *moved_from : input.record;

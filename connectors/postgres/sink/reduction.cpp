@@ -56,7 +56,7 @@ class batch_reducer {
             slot = out_.changes.size();
             out_.changes.push_back(change);
         } else {
-            change.is_new = out_.changes[slot].is_new;
+            change.is_fresh = out_.changes[slot].is_fresh;
             out_.changes[slot] = change;
         }
     }
@@ -71,7 +71,7 @@ class batch_reducer {
                           .origin = moves ? write.before : write.after,
                           .after = write.after,
                           .last_write = index,
-                          .is_new = write.is_new && !moves,
+                          .is_fresh = write.is_fresh && !moves,
                           .is_moved = moves};
         if (from != none && out_.changes[from].after.empty()) {
             if (rules_.updates_only) return;

@@ -45,7 +45,7 @@ struct row_write {
     sink_row before = {};
     sink_row after = {};
     std::size_t record = 0;
-    bool is_new = false;        // the target probably lacks the row
+    bool is_fresh = false;      // the target probably lacks the row
     bool keeps_before = false;  // a move leaves the old row in place
 };
 
@@ -54,7 +54,7 @@ struct net_change {
     sink_row origin;  // has the key of the stored row that supplies the kept cells
     sink_row after;   // empty: the row is deleted
     std::size_t last_write = 0;
-    bool is_new = false;
+    bool is_fresh = false;
     bool is_moved = false;
 };
 

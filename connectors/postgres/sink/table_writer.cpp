@@ -54,9 +54,10 @@ bool table_writer::has_immediate_key() const {
 database_result<void> table_writer::write_part(std::span<const row_write> writes,
                                                write_report& report) {
     const bool has_key = !run_->appends && !run_->key.empty();
-    const bool inserts_new = has_key && expects_new_rows_ && !run_->updates_only &&
-                             std::ranges::any_of(writes, &row_write::is_new) && has_immediate_key();
-    auto how = inserts_new ? method::insert_new : method::update_first;
+    const bool skips_lookup = has_key && expects_new_rows_ && !run_->updates_only &&
+                              std::ranges::any_of(writes, &row_write::is_fresh) &&
+                              has_immediate_key();
+    auto how = skips_lookup ? method::insert_fresh : method::update_first;
     database_error first;
     while (true) {
         attempt(writes, how);
@@ -71,10 +72,10 @@ database_result<void> table_writer::write_part(std::span<const row_write> writes
         first = *error_;
         if (!has_key || !is_conflict(first) || (how == method::update_first && !may_replace()))
             break;
-        how = how == method::insert_new ? method::update_first : method::replace_all;
+        how = how == method::insert_fresh ? method::update_first : method::replace_all;
     }
     if (!error_) {
-        if (inserts_new && how == method::update_first) expects_new_rows_ = false;
+        if (skips_lookup && how == method::update_first) expects_new_rows_ = false;
         return note_success(writes, report);
     }
     if (writes.size() == 1) {
@@ -122,9 +123,9 @@ void table_writer::attempt(std::span<const row_write> writes, method how) {
     has_savepoint_ = options_.savepoints.take();
     if (has_savepoint_) execute("SAVEPOINT batch");
     const auto is_insert = [](const row_write& each) {
-        return each.is_new && each.before.empty() && !has_unchanged(each.after);
+        return each.is_fresh && each.before.empty() && !has_unchanged(each.after);
     };
-    const bool needs_no_lookup = how == method::insert_new || run_->key.empty();
+    const bool needs_no_lookup = how == method::insert_fresh || run_->key.empty();
     if (run_->appends || (needs_no_lookup && std::ranges::all_of(writes, is_insert))) {
         row_list rows;
         rows.reserve(writes.size());
@@ -156,7 +157,7 @@ void table_writer::write_keyed(method how) {
         } else if (change.is_moved || how == method::replace_all) {
             removed.push_back({number, change.place});
             moved.push_back({number, change.origin, change.after});
-        } else if (change.is_new && how == method::insert_new && !has_unchanged(change.after)) {
+        } else if (change.is_fresh && how == method::insert_fresh && !has_unchanged(change.after)) {
             added.push_back(row);
         } else {
             updated.push_back(row);

@@ -52,7 +52,7 @@ class table_writer {
   private:
     using row_list = std::vector<statement_row>;
     // Each method is slower than the previous one, and avoids more unique violations.
-    enum class method : std::uint8_t { insert_new, update_first, replace_all };
+    enum class method : std::uint8_t { insert_fresh, update_first, replace_all };
 
     database_result<void> write_part(std::span<const row_write> writes, write_report& report);
     database_result<void> note_success(std::span<const row_write> writes, write_report& report);

@@ -262,8 +262,9 @@ database_result<void> target_database::commit(const stored_offsets& offsets,
             "updated_at = excluded.updated_at), written AS (INSERT INTO " +
             state_ + "offsets SELECT $1, * FROM " + given_offsets +
             " ON CONFLICT (sink, topic, partition) DO UPDATE SET topic_id = excluded.topic_id, "
-            "next_offset = excluded.next_offset RETURNING xmax = 0 AS is_new) SELECT count(*) FROM "
-            "written WHERE is_new",
+            "next_offset = excluded.next_offset RETURNING xmax = 0 AS is_fresh) SELECT count(*) "
+            "FROM "
+            "written WHERE is_fresh",
         parameters);
     if (!stored) return std::unexpected(stored.error());
     // A row that did not exist could not be locked, so another writer may have inserted it.

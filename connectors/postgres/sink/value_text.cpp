@@ -318,8 +318,10 @@ void value_writer::append_json(const weir_value& value) {
 }
 
 void value_writer::replace_escaped_nuls(std::size_t begin) {
+    std::string nul;
+    base::json::append_escaped(nul, {"\0", 1});
     for (auto at = out_.find('\\', begin); at != out_.npos; at = out_.find('\\', at + 2)) {
-        if (out_.compare(at, 6, "\\u0000") != 0) continue;
+        if (out_.compare(at, nul.size(), nul) != 0) continue;
         out_.replace(at + 2, 4, "fffd");
         ++replaced_nuls_;
     }

@@ -52,9 +52,9 @@ class sink_on_server : public testing::Test {
                 std::string(R"({"source":{"connector":"x","schema":"public","table":"t"},"op":")") +
                 each.op + "\",";
             if (each.op == 's')
-                value +=
-                    R"("after":null,"definition":{"version":1,"key":["id"],"columns":[{"name":"id","attnum":1,"type":"integer"},)" +
-                    each.members + "]}}";
+                value += R"("after":null,"definition":{"version":1,"key":["id"],)"
+                         R"("columns":[{"name":"id","attnum":1,"type":"integer"},)" +
+                         each.members + "]}}";
             else
                 value.append(each.op == 'd' ? "\"before\":" : "\"after\":")
                     .append(row)
@@ -128,11 +128,11 @@ TEST_F(sink_on_server, the_second_of_two_writers_is_refused) {
     EXPECT_EQ(put({{'c', 1}}), ".");
     auto first = std::move(task_);
     start();
-    EXPECT_EQ(put({{'c', 2}}), ".");
+    offset_ = 1;
     EXPECT_EQ(commit(), "");
     task_ = std::move(first);
     EXPECT_TRUE(commit().contains("offsets in the target have changed"));
-    EXPECT_EQ(table(), "(2)");
+    EXPECT_EQ(table(), "");
 }
 
 TEST_F(sink_on_server, bad_rows_are_found_beside_exchanged_values_and_in_a_copy) {
