@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "base/time/clock.hpp"
 #include "connect/worker/cut_input.hpp"
@@ -18,6 +19,16 @@ constexpr std::int64_t stall_ms_max = 10'000;
 // Under a backlog, a step takes about one fetch of each partition. With smaller steps, the rest of
 // the fetches would not fit into memory, and would be fetched again.
 constexpr std::size_t records_per_fetch = 2000;
+
+// The arguments and results of one put().
+struct put_call {
+    std::vector<core::queued_record> messages;
+    std::vector<weir_record> records;
+    std::vector<const kafka::message*> origins;
+    std::vector<std::uint8_t> is_loading;
+    std::vector<weir_result> results;
+    std::optional<call_end> end;
+};
 
 // The life of one task of the connector. What it has not committed when it ends is rolled back.
 class sink_session {
@@ -42,6 +53,7 @@ class sink_session {
         if (went && only) went = begin_step(*only);
         while (went && !control_.is_ending() && !control_.is_paused())
             went = turn();
+        if (writer_.joinable()) writer_.join();
         if (control_.is_given_up()) return asked();
         (void)plugin_.close(stored_);
         plugin_.destroy();
@@ -74,6 +86,7 @@ class sink_session {
 
   private:
     read_result resume(std::span<weir_partition> partitions) {
+        if (auto done = finish_put(); !done) return done;
         std::vector<weir_partition> opened(partitions.begin(), partitions.end());
         for (auto& each : opened)
             each.offset = -1;
@@ -148,29 +161,52 @@ class sink_session {
         return loading_ && !std::ranges::equal(input_.positions(), stored_, {}, offset, offset);
     }
 
+    // A full batch is written on another thread, while this one reads and decodes the next.
     read_result put() {
         add(metrics_.records_in, batch_.records.size());
-        std::vector<weir_record> records;
-        std::vector<std::uint8_t> is_loading;
-        std::vector<const kafka::message*> origins;
-        records.reserve(batch_.records.size());
+        put_call call;
+        call.records.reserve(batch_.records.size());
         for (const auto& each : batch_.records) {
             const auto& message = message_of(each);
             auto record = decoder_.decode(message);
             if (!record) {
+                if (auto done = finish_put(); !done) return done;
                 if (auto done = settle(message, std::move(record.error())); !done) return done;
             } else if (*record) {
-                records.push_back(**record);
-                is_loading.push_back(each.is_loading ? 1 : 0);
-                origins.push_back(&message);
+                call.records.push_back(**record);
+                call.is_loading.push_back(each.is_loading ? 1 : 0);
+                call.origins.push_back(&message);
             }
         }
-        std::vector<weir_result> results(records.size());
-        if (auto done = result_of(plugin_.put(records, results, is_loading)); !done) return done;
+        if (auto done = finish_put(); !done) return done;
+        const bool is_full = batch_.is_full();
+        call.results.resize(call.records.size());
+        call.messages.swap(batch_.records);
+        batch_.bytes = 0;
+        decoder_.hand_over(call_memory_);
+        call_ = std::move(call);
+        const auto write = [this] {
+            call_.end = plugin_.put(call_.records, call_.results, call_.is_loading);
+        };
         put_at_ms_ = base::steady_ms();
-        if (!records.empty()) advanced_at_ms_ = put_at_ms_;
-        for (std::size_t index = 0; index < results.size(); ++index) {
-            const auto& result = results[index];
+        if (is_full) {
+            writer_ = std::jthread(write);
+            return {};
+        }
+        write();
+        return finish_put();
+    }
+
+    // Must precede every other call of the connector.
+    read_result finish_put() {
+        if (writer_.joinable()) writer_.join();
+        if (!call_.end) return {};
+        const auto call = std::exchange(call_, put_call());
+        if (auto done = result_of(*call.end); !done) return done;
+        put_at_ms_ = base::steady_ms();
+        if (!call.records.empty()) advanced_at_ms_ = put_at_ms_;
+        for (std::size_t index = 0; index < call.results.size(); ++index) {
+            const auto& result = call.results[index];
             if (result.status == WEIR_OK) {
                 ++written_;
                 continue;
@@ -178,11 +214,8 @@ class sink_session {
             auto why = put_failure(setup_, result);
             // Later records have been written, so this one cannot be repeated alone.
             if (result.status == WEIR_RETRY) return std::unexpected(may_heal(why.reason));
-            if (auto done = settle(*origins[index], std::move(why)); !done) return done;
+            if (auto done = settle(*call.origins[index], std::move(why)); !done) return done;
         }
-        decoder_.clear();
-        batch_.records.clear();
-        batch_.bytes = 0;
         return {};
     }
 
@@ -209,6 +242,7 @@ class sink_session {
         if (!batch_.records.empty()) {
             if (auto done = put(); !done) return done;
         }
+        if (auto done = finish_put(); !done) return done;
         if (auto durable = letters_.flush(); !durable)
             return std::unexpected(may_heal("cannot write dead letters: " + durable.error().text));
         auto positions = input_.positions();
@@ -273,6 +307,9 @@ class sink_session {
     std::int64_t began_at_ms_ = 0;  // of the first of `steps_`
     std::int64_t committed_at_ms_ = 0;
     std::int64_t reported_at_ms_ = 0;
+    put_call call_;  // belongs to writer_ while that runs
+    data::arena call_memory_;
+    std::jthread writer_;
 };
 
 void wait_while_paused(const task_setup& setup) {

@@ -35,7 +35,7 @@ core::queued_record copy_message(const kafka::message& from, std::string_view to
     out.content = std::make_unique_for_overwrite<std::byte[]>(out.size);
     auto* next = out.content.get() + fixed_size;
     const auto copy = [&next](base::bytes_view bytes) {
-        const auto* first = std::exchange(next, std::ranges::copy(bytes, next).out);
+        const auto* first = std::exchange(next, std::copy_n(bytes.data(), bytes.size(), next));
         return base::bytes_view(first, bytes.size());
     };
     auto* message = new (out.content.get()) kafka::message(from);

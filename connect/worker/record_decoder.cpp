@@ -144,6 +144,11 @@ std::expected<std::optional<weir_record>, errors::failure> record_decoder::decod
     return record;
 }
 
+void record_decoder::hand_over(data::arena& holder) {
+    std::swap(memory_, holder);
+    memory_.clear(std::size_t{8} << 20);
+}
+
 void record_decoder::clear() {
     memory_.clear();
 }

@@ -27,6 +27,8 @@ class record_decoder {
     // Nothing when the transforms drop the record, or it is a definition that the sink cannot use.
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
     void clear();
+    // Moves the decoded values to `holder`, and frees those that it held.
+    void hand_over(data::arena& holder);
 
   private:
     using value_result = std::expected<weir_value, std::string>;

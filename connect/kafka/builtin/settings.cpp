@@ -57,6 +57,15 @@ bool take_number(std::string_view value, translated_settings& into) {
     return true;
 }
 
+// A smaller buffer could not overlap fetches, and a larger one is no faster.
+bool take_queue_size(std::string_view value, translated_settings& into) {
+    const auto kbytes = whole_of(value, 1, int_max);
+    if (!kbytes) return false;
+    into.fetch.buffer_bytes = std::clamp(static_cast<std::size_t>(*kbytes) * 1024,
+                                         std::size_t{8} << 20, fetch_settings().buffer_bytes);
+    return true;
+}
+
 bool take_linger(std::string_view value, translated_settings& into) {
     const auto number = number_of(value);
     if (!number || *number < 0 || *number > 900'000) return false;
@@ -199,6 +208,7 @@ constexpr std::array served{
     served_setting{"sticky.partitioning.linger.ms", is_harmless},
     served_setting{"statistics.interval.ms", is_harmless, used_by::all},
     served_setting{"auto.offset.reset", take_reset, used_by::readers},
+    served_setting{"queued.max.messages.kbytes", take_queue_size, used_by::readers},
     served_setting{"isolation.level", take_isolation, used_by::readers},
     served_setting{"fetch.wait.max.ms",
                    take_number<&fetch_settings::wait_max, 0, 300'000, us_per_ms>, used_by::readers},

@@ -5,7 +5,8 @@
 namespace weir::connectors::postgres {
 namespace {
 
-constexpr std::uint32_t write_bytes_max = 8 << 20;
+// Larger writes are no faster, and parsed records take three times their size.
+constexpr std::uint32_t write_bytes_max = 2 << 20;
 
 bool has_events(std::span<const weir_record> records) {
     return std::ranges::any_of(records, [](const weir_record& each) {

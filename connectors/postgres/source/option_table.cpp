@@ -126,7 +126,7 @@ constexpr option rows[] = {
              "salted hash. Default: true for a new source; an existing source keeps its keys."},
     {.name = "transaction.memory",
      .type = bytes,
-     .initial = "64MiB",
+     .initial = "32MiB",
      .valid = "1048576..",
      .text = "Memory for uncommitted transactions. The excess is kept on disk until the commit."},
     {.name = "on_gap",

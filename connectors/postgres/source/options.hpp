@@ -73,7 +73,7 @@ struct source_settings {
     std::chrono::milliseconds heartbeat{10'000};  // 0: none
     std::string heartbeat_statement;  // heartbeat.action.query; empty: a logical message
     bool heartbeat_records = false;   // heartbeat.interval.ms: a record in the heartbeat topic
-    std::int64_t transaction_memory_bytes = 64 << 20;
+    std::int64_t transaction_memory_bytes = 32 << 20;
     std::chrono::milliseconds status_interval{10'000};
     std::int64_t batch_records_max = 0;  // 0: by bytes alone
 };
