@@ -59,7 +59,7 @@ bool take_number(std::string_view value, translated_settings& into) {
 
 // A smaller buffer could not overlap fetches, and a larger one is no faster.
 bool take_queue_size(std::string_view value, translated_settings& into) {
-    const auto kbytes = whole_of(value, 1, int_max);
+    const auto kbytes = whole_of(value, 1, INT32_MAX);
     if (!kbytes) return false;
     into.fetch.buffer_bytes = std::clamp(static_cast<std::size_t>(*kbytes) * 1024,
                                          std::size_t{8} << 20, fetch_settings().buffer_bytes);
