@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 
 #include "base/time/clock.hpp"
 #include "connect/worker/cut_input.hpp"
 #include "connect/worker/queued_message.hpp"
 #include "connect/worker/record_failure.hpp"
+#include "connect/worker/side_thread.hpp"
 #include "connect/worker/sink_reader.hpp"
 
 namespace weir::connect::worker {
@@ -53,7 +53,7 @@ class sink_session {
         if (went && only) went = begin_step(*only);
         while (went && !control_.is_ending() && !control_.is_paused())
             went = turn();
-        if (writer_.joinable()) writer_.join();
+        writer_.wait();
         if (control_.is_given_up()) return asked();
         (void)plugin_.close(stored_);
         plugin_.destroy();
@@ -190,7 +190,7 @@ class sink_session {
         };
         put_at_ms_ = base::steady_ms();
         if (is_full) {
-            writer_ = std::jthread(write);
+            writer_.start(write);
             return {};
         }
         write();
@@ -199,7 +199,7 @@ class sink_session {
 
     // Must precede every other call of the connector.
     read_result finish_put() {
-        if (writer_.joinable()) writer_.join();
+        writer_.wait();
         if (!call_.end) return {};
         const auto call = std::exchange(call_, put_call());
         if (auto done = result_of(*call.end); !done) return done;
@@ -309,7 +309,7 @@ class sink_session {
     std::int64_t reported_at_ms_ = 0;
     put_call call_;  // belongs to writer_ while that runs
     data::arena call_memory_;
-    std::jthread writer_;
+    side_thread writer_;
 };
 
 void wait_while_paused(const task_setup& setup) {

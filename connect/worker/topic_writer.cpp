@@ -94,14 +94,14 @@ write_result topic_writer::open(plan wanted) {
     auto options = client_options_of(setup_, "producer");
     // The user's settings win over these, but for what the guarantees rest on.
     const std::vector<std::pair<std::string, std::string>> defaults = {
-        {"queue.buffering.max.kbytes", "32768"},
+        {"queue.buffering.max.kbytes", "16384"},
         {"queue.buffering.max.messages", "1000000"},
         {"linger.ms", is_transactional() ? "1000" : "0.2"},
         {"topic.metadata.refresh.interval.ms", "60000"},
     };
     options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
     if (const auto most = component.record_bytes_max; most > 0) {
-        constexpr std::int64_t queue_kbytes = 32768;
+        constexpr std::int64_t queue_kbytes = 16384;
         options.settings.emplace_back("message.max.bytes", fmt::to_string(most));
         // Two of them find room.
         options.settings.emplace_back("queue.buffering.max.kbytes",
@@ -270,7 +270,10 @@ write_result topic_writer::send(std::span<const kafka::record> records, std::uin
         // The queue is full: whoever is upstream waits, too.
         if (records.empty()) break;
         if (is_out_of_time()) return std::unexpected(may_heal("the cluster accepts no records"));
-        if (auto served = serve(queue_wait); !served) return served;
+        // With many partitions no batch is full, and librdkafka would wait for linger.ms.
+        const bool lingers = producer_->native() != nullptr && is_transactional();
+        if (lingers) producer_->flush(queue_wait);
+        if (auto served = serve(lingers ? milliseconds(0) : queue_wait); !served) return served;
         if (is_transactional()) watch_progress(queued_, true);
     }
     // librdkafka keeps a record until its delivery has been reported.

@@ -69,4 +69,5 @@ def denied_cuts(sync):
                 sync.weir.stop()
 
 
-main()
+if __name__ == "__main__":
+    main()
