@@ -274,6 +274,14 @@ client_result<void> group_consumer::unassign(const std::vector<assignment>& part
     return {};
 }
 
+void group_consumer::wake_fetchers(milliseconds timeout) {
+    if (state_->reader) return;
+    rd_kafka_topic_partition_list_t* assigned = nullptr;
+    (void)rd_kafka_assignment(state_->client->get(), &assigned);
+    const list_owner list(assigned);
+    if (list && list->cnt > 0) (void)begin_offsets(assignments_of(list.get()), timeout);
+}
+
 std::size_t group_consumer::poll(poll_times times, std::size_t count_max, message_batch& into) {
     if (count_max == 0) return 0;
     if (state_->reader) return state_->read(times, count_max, into);

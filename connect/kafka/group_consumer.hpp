@@ -42,6 +42,9 @@ class group_consumer {
     // group. unassign() discards what was fetched of its partitions.
     client_result<void> assign(const std::vector<assignment>& partitions);
     client_result<void> unassign(const std::vector<assignment>& partitions);
+    // After its queue was full, librdkafka fetches nothing for a second unless another request
+    // wakes it. This sends one to each leader.
+    void wake_fetchers(milliseconds timeout);
     // Waits for the first record at most `wait`, then for `count_max` of them at most `linger`;
     // adds them to `into`. Returns how many.
     struct poll_times {

@@ -16,6 +16,7 @@ namespace weir::connect::worker {
 namespace {
 
 constexpr std::size_t queued_bytes_max = std::size_t{6} << 20;
+constexpr std::size_t client_queue_kbytes = 1024;
 constexpr std::size_t poll_count_max = 512;
 // The end of a partition does not interrupt a poll.
 constexpr milliseconds busy_poll{5};
@@ -43,9 +44,10 @@ read_result cut_input::open() {
     cluster_ = std::move(*cluster);
     // A partition that is resumed waits for the fetch that is under way. The size of librdkafka's
     // queue also limits its responses, of which it holds many while partitions are suspended.
-    auto options = reader_options_of(setup_, {{"fetch.wait.max.ms", "25"},
-                                              {"queued.max.messages.kbytes", "1024"},
-                                              {"fetch.message.max.bytes", "1048576"}});
+    auto options = reader_options_of(
+        setup_, {{"fetch.wait.max.ms", "25"},
+                 {"queued.max.messages.kbytes", std::to_string(client_queue_kbytes)},
+                 {"fetch.message.max.bytes", "1048576"}});
     const auto on_reset = [this](const kafka::assignment& at) {
         failed_ = may_heal(fmt::format("{}-{}: the next offset to read is no longer in the topic",
                                        at.topic, at.partition));
@@ -93,7 +95,8 @@ read_result cut_input::read() {
         if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
     }
     if (auto resumed = assign(queues_.resume()); !resumed) return resumed;
-    const bool is_busy = cuts_.is_asking() || !queues_.is_step_done() || queues_.bytes() > 0;
+    const bool is_busy =
+        cuts_.is_asking() || !queues_.is_step_done() || queues_.bytes() > 0 || burst_bytes_ > 0;
     if (auto fetched = fetch(is_busy ? busy_poll : idle_poll); !fetched) return fetched;
     report_cuts_end();
     report_unnamed();
@@ -107,7 +110,12 @@ read_result cut_input::fetch(milliseconds wait) {
         const auto count = consumer_->poll({.wait = wait}, poll_count_max, messages_);
         if (failed_) return std::unexpected(*failed_);
         const bool has_news = count > 0 || !ends_.empty();
+        const auto bytes_before = queues_.bytes();
         if (auto taken = take_messages(); !taken) return taken;
+        burst_bytes_ += queues_.bytes() - bytes_before;
+        const bool is_dry = !has_news && wait.count() > 0;
+        if (is_dry && std::exchange(burst_bytes_, 0) >= client_queue_kbytes * 1024 / 2)
+            consumer_->wake_fetchers(milliseconds(1000));
         if (!has_news || queues_.bytes() >= queued_bytes_max / 2) break;
         wait = milliseconds(0);
     }
@@ -134,6 +142,7 @@ read_result cut_input::take_messages() {
         is_at_cuts_end_ = true;
     }
     ends_.clear();
+    if (!suspended.empty()) burst_bytes_ += queued_bytes_max;  // its records are discarded unseen
     if (const auto stopped = consumer_->unassign(suspended); !stopped)
         return std::unexpected(may_heal(stopped.error().text));
     return out;
