@@ -7,6 +7,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/log.hpp"
+#include "base/memory.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/queued_message.hpp"
@@ -142,7 +143,12 @@ read_result cut_input::take_messages() {
         is_at_cuts_end_ = true;
     }
     ends_.clear();
-    if (!suspended.empty()) burst_bytes_ += queued_bytes_max;  // its records are discarded unseen
+    if (!suspended.empty()) {
+        burst_bytes_ += queued_bytes_max;  // their records are discarded unseen
+        // The queues are at their largest, so memory that other threads have freed should go.
+        const auto second = base::steady_ms() / 1000;
+        if (std::exchange(trimmed_at_s_, second) != second) base::give_back_freed_memory();
+    }
     if (const auto stopped = consumer_->unassign(suspended); !stopped)
         return std::unexpected(may_heal(stopped.error().text));
     return out;

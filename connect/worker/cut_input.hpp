@@ -81,6 +81,7 @@ class cut_input {
     bool has_cuts_topic_ = false;
     bool is_at_cuts_end_ = true;
     std::size_t burst_bytes_ = 0;  // fetched since the client last had nothing
+    std::int64_t trimmed_at_s_ = 0;
     bool has_warned_ = false;
     std::int64_t cuts_position_ = 0;
     std::int64_t refresh_at_ms_ = 0;
