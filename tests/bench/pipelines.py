@@ -326,7 +326,8 @@ def table_of(rows):
                     continue
                 middle = f"{statistics.median(values):,.4g}" if max(values) < 1e4 else \
                     f"{statistics.median(values):,.0f}"
-                cells.append(f"**{middle}** ({values[0]:,} to {values[-1]:,})")
+                spread = f" ({values[0]:,} to {values[-1]:,})" if len(values) > 1 else ""
+                cells.append(f"**{middle}**{spread}")
             text.append(f"| {system} | " + " | ".join(cells) + " |")
         text.append("")
     return "\n".join(text)
