@@ -112,6 +112,19 @@ database_result<void> target_database::open_into(std::unique_ptr<sql_session>& s
     return {};
 }
 
+// Postgres 13 does not notice a closed connection during a statement, which would keep its locks.
+target_database::~target_database() {
+    if (!is_in_transaction_ || !stop_.stop_requested() || main_->server_version() >= 140000) return;
+    auto server = options_.connection;
+    server.at = main_->place();
+    server.connect_timeout = std::chrono::seconds(1);
+    if (const auto other = sql_session::open(server))
+        (void)(*other)->execute(
+            "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = $1 AND "
+            "application_name = current_setting('application_name')",
+            {std::to_string(main_->process())});
+}
+
 void target_database::interrupt() {
     const std::scoped_lock lock(mutex_);
     stop_.request_stop();

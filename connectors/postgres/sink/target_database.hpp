@@ -34,6 +34,7 @@ database_result<bool> check_state_rights(sql_session& on, const std::string& sch
 class target_database {
   public:
     explicit target_database(const sink_options& options);
+    ~target_database();
 
     // Creates the sink's tables if they are missing.
     database_result<void> open();
