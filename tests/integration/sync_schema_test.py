@@ -1,6 +1,8 @@
 """Goal: the Postgres sink preserves values and names, creates tables and follows ALTER.
 Method: short scenarios between two private servers (sync_pair.py)."""
+import os
 import re
+import signal
 
 from sync_pair import DEBEZIUM, EVOLVING, full_scenario, main, scenario
 from sync_values import COMMON, EXACT, MOOD, OWN_TYPES, TYPED, Samples
@@ -227,6 +229,39 @@ def partitioned_tables_and_masks(sync):
     sync.streaming()
     sync.source("update items set id = 12 where id = 1")
     sync.expect("select * from items", (11, "****"), (12, "****"))
+
+
+@full_scenario
+def asynchronous_commit_brings_no_early_definition(sync):
+    """The catalog shows the new column before the WAL has the row that precedes it."""
+    sync.source("create table items(id int primary key)")
+    sync.start(EVOLVING).streaming()
+    sync.weir.stop()
+    writer = sync.source.value("select pid from pg_stat_activity where backend_type = 'walwriter'")
+    os.kill(writer, signal.SIGSTOP)
+    try:
+        sync.source("set synchronous_commit = off; insert into items values (1);"
+                    "alter table items add n int default 7; insert into items values (2)")
+        sync.weir.start()
+        sync.until(lambda: sync.weir.metric("debezium_metrics_Connected"), "the source streams")
+    finally:
+        os.kill(writer, signal.SIGCONT)
+    sync.identical("items")
+    assert "DROP COLUMN" not in sync.weir.log()
+
+
+@scenario
+def column_added_during_a_survey_is_not_dropped(sync):
+    """A lock on pg_attrdef holds the source between the publication and the columns."""
+    sync.source("create table items(id int primary key)")
+    sync.start(EVOLVING).streaming()
+    sync.weir.stop()
+    sync.source("begin; lock pg_attrdef")
+    sync.weir.start()
+    sync.until(lambda: sync.source("select from pg_locks where not granted"), "the source waits")
+    sync.source("alter table items add n int; insert into items values (1, 1); commit")
+    sync.apply("items", "insert into items values (2, 2)")
+    assert "DROP COLUMN" not in sync.weir.log()
 
 
 if __name__ == "__main__":

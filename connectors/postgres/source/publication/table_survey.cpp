@@ -48,6 +48,48 @@ database_result<std::vector<table_facts>> read_captured(const source_settings& s
         on, [&](auto schema, auto table) { return settings.tables.captures(schema, table); });
 }
 
+// Whether each table that is published both times has the same columns.
+bool has_same_columns(const publication_facts& before, const publication_facts& after) {
+    std::unordered_map<oid, const std::vector<std::string>*> columns;
+    for (const auto& each : before.tables)
+        columns.emplace(each.id, &each.columns);
+    return std::ranges::all_of(after.tables, [&](const publication_facts::table& each) {
+        const auto found = columns.find(each.id);
+        return found == columns.end() || *found->second == each.columns;
+    });
+}
+
+// Reads the publication and the tables. A column that is added or renamed between the two would
+// look unpublished, and a copy would drop it.
+database_result<void> read_matching(const source_settings& settings, sql_session& on,
+                                    server_survey& into) {
+    constexpr int read_tries = 20;
+    for (int round = 0; round <= read_tries; ++round) {
+        auto publication = read_publication(on, settings.publication.name);
+        if (!publication) return std::unexpected(publication.error());
+        const bool differs =
+            *publication && into.publication && !has_same_columns(*into.publication, **publication);
+        if (round > 0 && !differs) return {};
+        into.publication = std::move(*publication);
+        auto tables = read_captured(settings, on);
+        if (!tables) return std::unexpected(tables.error());
+        into.tables = std::move(*tables);
+    }
+    return std::unexpected(
+        database_error{.text = "the columns of the tables keep changing", .retriable = true});
+}
+
+// With synchronous_commit = off, a commit is visible before its WAL is written, so only the insert
+// position follows it. The commit of a transaction id makes the server send the WAL up to there.
+database_result<lsn> read_visible_end(sql_session& on, const server_facts& server) {
+    const auto found = on.query_row(
+        server.in_recovery ? "SELECT pg_last_wal_replay_lsn() AS at"
+                           : "SELECT at, CASE WHEN at > pg_current_wal_flush_lsn() THEN "
+                             "txid_current() END FROM pg_current_wal_insert_lsn() at");
+    if (!found) return std::unexpected(found.error());
+    return found->log_position("at");
+}
+
 class surveyor {
   public:
     surveyor(const sdk::host& host, const source_settings& settings, sql_session& on,
@@ -170,13 +212,13 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
         return std::unexpected(error);
     if (out.server.version < oldest_version) return out;
     const auto& name = settings.publication.name;
-    const bool is_read = keep(read_slots(on), out.slots) &&
-                         keep(read_published(on, name), out.listed) &&
-                         keep(read_publication(on, name), out.publication) &&
-                         keep(read_captured(settings, on), out.tables);
+    const bool is_read =
+        keep(read_slots(on), out.slots) && keep(read_published(on, name), out.listed);
     if (!is_read) return std::unexpected(error);
+    if (auto read = read_matching(settings, on, out); !read) return std::unexpected(read.error());
     // Definition events need a WAL position that is not older than the tables.
-    if (settings.events.format == event_format::exact && !keep(read_server_facts(on), out.server))
+    if (settings.events.format == event_format::exact &&
+        !keep(read_visible_end(on, out.server), out.server.now))
         return std::unexpected(error);
     mark_published(out.listed, out.tables);
     settle_tables(settings, out.publication, columns, out.tables);
