@@ -114,7 +114,7 @@ database_result<void> target_database::open_into(std::unique_ptr<sql_session>& s
 
 // Postgres 13 does not notice a closed connection during a statement, which would keep its locks.
 target_database::~target_database() {
-    if (!is_in_transaction_ || !stop_.stop_requested() || main_->server_version() >= 140000) return;
+    if (!is_in_transaction_ || !stop_.stop_requested() || process_to_cancel_ == 0) return;
     auto server = options_.connection;
     server.at = main_->place();
     server.connect_timeout = std::chrono::seconds(1);
@@ -122,7 +122,7 @@ target_database::~target_database() {
         (void)(*other)->execute(
             "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = $1 AND "
             "application_name = current_setting('application_name')",
-            {std::to_string(main_->process())});
+            {std::to_string(process_to_cancel_)});
 }
 
 void target_database::interrupt() {
@@ -134,6 +134,7 @@ void target_database::interrupt() {
 
 database_result<void> target_database::open() {
     if (auto opened = open_into(main_); !opened) return opened;
+    if (main_->server_version() < 140000) process_to_cancel_ = main_->process();
     const auto exist = check_state_rights(*main_, options_.state_schema);
     if (!exist) return std::unexpected(exist.error());
     if (*exist) return {};

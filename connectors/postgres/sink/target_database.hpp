@@ -76,6 +76,7 @@ class target_database {
     std::unique_ptr<sql_session> main_;
     std::unique_ptr<sql_session> side_;
     stored_offsets expected_;
+    std::int32_t process_to_cancel_ = 0;  // libpq forgets it when the connection breaks
     bool is_in_transaction_ = false;
     bool defers_ = false;
 };
