@@ -2,6 +2,9 @@ add_subdirectory(text)
 add_subdirectory(time)
 add_subdirectory(json)
 
+# cmake/precompiled.cmake links this library to the targets that need it.
+weir_plugin_library(weir_std_instances std_instances.cpp)
+
 find_package(fmt REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED)
 weir_library(weir_base crc32c.cpp

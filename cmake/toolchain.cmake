@@ -16,7 +16,8 @@ endif()
 add_compile_options(-pthread -Wall -Wextra -Werror -Wno-missing-field-initializers
                     -Wno-missing-designated-field-initializers)
 add_link_options(-fuse-ld=lld-19)
-set(CMAKE_CXX_FLAGS_RELEASE "-O2")
+# The C library ignores the size that each inlined destructor would compute for operator delete.
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -fno-sized-deallocation")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 # With sanitizers a build takes longer than its tests: optimization would cost more than it gives.
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")

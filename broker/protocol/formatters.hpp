@@ -9,11 +9,25 @@
 
 namespace weir::broker {
 
-struct id_formatter : fmt::formatter<std::int64_t> {
+// Other units use fmt's parser only to check format strings at compile time.
+template <class T>
+struct compiled_formatter : fmt::formatter<T> {
+    template <class Context>
+    constexpr const char* parse(Context& context) {
+        if consteval {
+            return fmt::formatter<T>::parse(context);
+        } else {
+            return parse_at_run_time(context);
+        }
+    }
+    const char* parse_at_run_time(fmt::format_parse_context& context);
+};
+
+struct id_formatter : compiled_formatter<std::int64_t> {
     fmt::appender format_id(std::int64_t id, fmt::format_context& context) const;
 };
 
-struct text_formatter : fmt::formatter<fmt::string_view> {
+struct text_formatter : compiled_formatter<fmt::string_view> {
     fmt::appender format_text(std::string_view text, fmt::format_context& context) const;
 };
 

@@ -6,7 +6,7 @@
 namespace weir::connectors::file::sink {
 namespace {
 
-constexpr std::size_t piece_bytes = std::size_t{64} << 10;
+constexpr std::size_t growth_bytes = std::size_t{64} << 10;
 // Of zlib and zstd: what costs little time; files are compressed once and read often.
 constexpr int gzip_level = 6;
 constexpr int zstd_level = 3;
@@ -35,9 +35,9 @@ class gzip_compressor final : public compressor {
         stream_.avail_in = static_cast<uInt>(data.size());
         while (true) {
             const auto before = out.size();
-            out.resize(before + piece_bytes);
+            out.resize(before + growth_bytes);
             stream_.next_out = reinterpret_cast<Bytef*>(out.data() + before);
-            stream_.avail_out = static_cast<uInt>(piece_bytes);
+            stream_.avail_out = static_cast<uInt>(growth_bytes);
             const int code = ::deflate(&stream_, flush);
             out.resize(out.size() - stream_.avail_out);
             if (code == Z_STREAM_END) return true;
@@ -75,8 +75,8 @@ class zstd_compressor final : public compressor {
         ZSTD_inBuffer from = {data.data(), data.size(), 0};
         while (true) {
             const auto before = out.size();
-            out.resize(before + piece_bytes);
-            ZSTD_outBuffer to = {out.data() + before, piece_bytes, 0};
+            out.resize(before + growth_bytes);
+            ZSTD_outBuffer to = {out.data() + before, growth_bytes, 0};
             const auto left = ::ZSTD_compressStream2(context_, &to, &from, directive);
             out.resize(before + to.pos);
             if (::ZSTD_isError(left) != 0) return false;

@@ -1,0 +1,33 @@
+# An exception without a handler ends the process before any destructor runs. The libraries below
+# run on the broker's threads or below a tool's main function, where there is no handler. So the
+# release build omits their unwinding code.
+#
+# -fno-exceptions would not do: it turns `throw` in inline library functions into abort(), and the
+# linker may choose that copy for code that catches the exception.
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  return()
+endif()
+
+set(libraries
+  weir_api weir_controller weir_controller_core weir_coordinator weir_group_core weir_log
+  weir_network weir_raft weir_replication weir_rpc weir_transaction_core
+  weir_record_tools weir_tool_support weir_tools)
+list(TRANSFORM libraries APPEND _cold OUTPUT_VARIABLE cold_parts)
+foreach(target ${libraries} ${cold_parts})
+  if(NOT TARGET ${target})
+    continue()
+  endif()
+  target_compile_options(${target} PRIVATE -fignore-exceptions)
+  # The compiler would drop a handler without a warning.
+  get_target_property(folder ${target} SOURCE_DIR)
+  get_target_property(sources ${target} SOURCES)
+  list(FILTER sources INCLUDE REGEX "\\.cpp$")
+  foreach(source ${sources})
+    cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${folder})
+    file(STRINGS ${source} handlers REGEX "} catch \\(")
+    if(handlers)
+      message(FATAL_ERROR "${source} has a catch block, but ${target} is compiled with "
+                          "-fignore-exceptions. Move the file to another library.")
+    endif()
+  endforeach()
+endforeach()
