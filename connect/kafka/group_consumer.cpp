@@ -330,6 +330,10 @@ client_result<void> group_consumer::commit(const std::vector<group_offset>& next
     return {};
 }
 
+bool group_consumer::keeps_paused_records() const {
+    return state_->reader != nullptr;
+}
+
 void group_consumer::pause(const std::vector<assignment>& partitions) {
     if (state_->reader) return state_->reader->set_paused(partitions, true);
     (void)rd_kafka_pause_partitions(state_->client->get(), list_of(partitions).get());

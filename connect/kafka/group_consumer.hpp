@@ -58,6 +58,8 @@ class group_consumer {
                                const std::function<bool()>& gives_up = {});
     void pause(const std::vector<assignment>& partitions);
     void resume(const std::vector<assignment>& partitions);
+    // Whether pause() keeps what was fetched. librdkafka discards it.
+    bool keeps_paused_records() const;
     // The end of a partition as of the last answer of its leader; nothing before the first one.
     std::optional<std::int64_t> end_offset(const std::string& topic, std::int32_t partition) const;
     // Asks the leaders for the first offset of each partition.

@@ -64,8 +64,10 @@ std::optional<plugin::component_setting> setting_of(const json& from,
 std::optional<seen_component> component_of(const json& from) {
     seen_component out;
     const auto kind = from["kind"].string();
-    if (kind != "source" && kind != "sink") return std::nullopt;
+    if (kind != "source" && kind != "sink" && kind != "transform") return std::nullopt;
     out.kind = kind == "source" ? pipeline::component_kind::source : pipeline::component_kind::sink;
+    if (kind == "transform") out.kind = pipeline::component_kind::transform;
+    out.group = from["group"].string();
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
     out.file = from["file"].string();
@@ -115,13 +117,14 @@ std::string write_components(const seen_components& all) {
     out.set(version_key, format_version);
     for (const auto& [key, of] : all) {
         const auto settings = parse_json(of.settings, component_bounds);
-        const auto* kind = of.kind == pipeline::component_kind::source ? "source" : "sink";
-        out.set(key, json::object({{"kind", kind},
+        auto entry = json::object({{"kind", std::string(table_of(of.kind))},
                                    {"type", of.type},
                                    {"data_dir", of.data_dir},
                                    {"file", of.file},
                                    {"began_earlier", of.began_earlier},
-                                   {"settings", settings.is_array() ? settings : json::array()}}));
+                                   {"settings", settings.is_array() ? settings : json::array()}});
+        if (!of.group.empty()) entry.set("group", of.group);
+        out.set(key, std::move(entry));
     }
     return out.dump({.indent = 1}) + "\n";
 }

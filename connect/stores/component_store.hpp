@@ -30,6 +30,7 @@ struct seen_component {
     std::string data_dir;        // the component's own
     std::string file;            // the pipeline file that has it; empty: not known
     bool began_earlier = false;  // a sink that an earlier release began
+    std::string group = {};      // of a stateful transform; other transforms are not stored
 
     // What its connector was told of.
     bool tells_same_as(const seen_component& other) const {

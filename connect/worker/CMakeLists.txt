@@ -1,12 +1,17 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
   core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp
-  COLD core/cut_format.cpp core/cut_reader.cpp LINK weir_base)
+  COLD core/cut_format.cpp core/cut_reader.cpp core/step_schedule.cpp core/stream_order.cpp
+       core/silence.cpp
+  LINK weir_base)
 weir_library(weir_worker
   dead_letter_writer.cpp plugin_task.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp
   sink_reader.cpp sink_run.cpp source_run.cpp source_writer.cpp task_metrics.cpp group_reader.cpp
   record_limits.cpp topic_writer.cpp transform_output.cpp transform_run.cpp queued_message.cpp
+  event_chunk.cpp record_feed.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp
        cut_input.cpp cut_input_queries.cpp cut_sink_run.cpp snapshot_calls.cpp
+       transform_warnings.cpp view_run.cpp view_input.cpp view_output.cpp view_state.cpp
+       view_topics.cpp table_reader.cpp stream_reader.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
-       weir_base weir_converters weir_pipeline)
+       weir_base weir_converters weir_pipeline weir_state)

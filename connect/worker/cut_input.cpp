@@ -18,6 +18,8 @@ namespace {
 
 constexpr std::size_t queued_bytes_max = std::size_t{6} << 20;
 constexpr std::size_t client_queue_kbytes = 1024;
+// The owner then finds the records still in the processor's cache.
+constexpr std::size_t side_bytes_max = std::size_t{256} << 10;
 constexpr std::size_t poll_count_max = 512;
 // The end of a partition does not interrupt a poll.
 constexpr milliseconds busy_poll{5};
@@ -28,7 +30,10 @@ constexpr std::int64_t recent_ms_max = 5000;
 }  // namespace
 
 cut_input::cut_input(const task_setup& setup, resume_function resume)
-    : setup_(setup), resume_(std::move(resume)), queues_(queued_bytes_max) {}
+    : setup_(setup),
+      resume_(std::move(resume)),
+      topics_(setup.component->from),
+      queues_(queued_bytes_max) {}
 
 cut_input::~cut_input() {
     if (!setup_.control->is_given_up()) return;
@@ -36,19 +41,30 @@ cut_input::~cut_input() {
     if (consumer_) consumer_->abandon();
 }
 
-read_result cut_input::open() {
+read_result cut_input::connect() {
+    if (cluster_) return {};
     if (is_input(std::string(core::cuts_topic)))
         return std::unexpected(
-            cannot_heal("this sink cannot read weir-cuts; remove it from `from`"));
+            cannot_heal(setup_.component->is_stateful
+                            ? "a stateful transform cannot read weir-cuts"
+                            : "this sink cannot read weir-cuts; remove it from `from`"));
     auto cluster = make_offsets_client(setup_);
     if (!cluster) return std::unexpected(cannot_heal(cluster.error().text));
     cluster_ = std::move(*cluster);
+    return {};
+}
+
+read_result cut_input::open(const kafka::setting_list& defaults, side_input* side) {
+    if (auto connected = connect(); !connected) return connected;
+    side_ = side;
     // A partition that is resumed waits for the fetch that is under way. The size of librdkafka's
     // queue also limits its responses, of which it holds many while partitions are suspended.
-    auto options = reader_options_of(
-        setup_, {{"fetch.wait.max.ms", "25"},
-                 {"queued.max.messages.kbytes", std::to_string(client_queue_kbytes)},
-                 {"fetch.message.max.bytes", "1048576"}});
+    kafka::setting_list settings = {
+        {"fetch.wait.max.ms", "25"},
+        {"queued.max.messages.kbytes", std::to_string(client_queue_kbytes)},
+        {"fetch.message.max.bytes", "1048576"}};
+    settings.insert(settings.end(), defaults.begin(), defaults.end());
+    auto options = reader_options_of(setup_, settings);
     const auto on_reset = [this](const kafka::assignment& at) {
         failed_ = may_heal(fmt::format("{}-{}: the next offset to read is no longer in the topic",
                                        at.topic, at.partition));
@@ -62,8 +78,29 @@ read_result cut_input::open() {
     return {};
 }
 
+read_result cut_input::follow_tables(core::topic_list topics) {
+    partitions assigned;
+    for (const auto& [name, queue] : queues_.all()) {
+        if (!queue.is_suspended) assigned.push_back({name.first, name.second});
+    }
+    if (std::exchange(has_cuts_topic_, false)) assigned.push_back({std::string(core::cuts_topic)});
+    if (const auto stopped = consumer_->unassign(assigned); !stopped)
+        return std::unexpected(may_heal(stopped.error().text));
+    topics_ = std::move(topics);
+    cuts_ = {};
+    cuts_.expect_tables();
+    queues_ = core::step_queues(queued_bytes_max);
+    opened_.clear();
+    for (auto* each : {&topic_ids_, &backlog_ends_, &published_})
+        each->clear();
+    is_at_cuts_end_ = true;
+    cuts_position_ = 0;
+    refresh_at_ms_ = 0;
+    return {};
+}
+
 bool cut_input::is_input(const std::string& topic) const {
-    return is_subscribed(topic, setup_.component->from, setup_.component->errors.dead_letter_topic);
+    return is_subscribed(topic, topics_, setup_.component->errors.dead_letter_topic);
 }
 
 bool cut_input::is_own(const core::partition_name& partition) const {
@@ -87,18 +124,23 @@ void cut_input::on_problem(const kafka::consumer::problem& what) {
     }
 }
 
-std::string cut_input::problem() const {
-    return base::steady_ms() - problem_at_ms_ < recent_ms_max ? problem_ : std::string();
+std::string cut_input::problem(std::int64_t waited_ms) const {
+    if (!problem_.empty() && base::steady_ms() - problem_at_ms_ < recent_ms_max) return problem_;
+    if (waited_ms <= stall_ms_max) return {};
+    return fmt::format("waiting for {}: a transaction is open there, or its broker does not answer",
+                       awaited());
 }
 
-read_result cut_input::read() {
+read_result cut_input::read(milliseconds wait_max) {
+    const auto busy_wait = std::min(busy_poll, wait_max);
+    if (topics_.empty()) return fetch(burst_bytes_ > 0 ? busy_wait : wait_max);
     if (base::steady_ms() >= refresh_at_ms_) {
         if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
     }
     if (auto resumed = assign(queues_.resume()); !resumed) return resumed;
     const bool is_busy =
         cuts_.is_asking() || !queues_.is_step_done() || queues_.bytes() > 0 || burst_bytes_ > 0;
-    if (auto fetched = fetch(is_busy ? busy_poll : idle_poll); !fetched) return fetched;
+    if (auto fetched = fetch(is_busy ? busy_wait : wait_max); !fetched) return fetched;
     report_cuts_end();
     report_unnamed();
     return answer_queries();
@@ -107,17 +149,19 @@ read_result cut_input::read() {
 // Takes what has arrived, so that a backlog gives large steps.
 read_result cut_input::fetch(milliseconds wait) {
     constexpr int polls_max = 64;
+    side_bytes_ = 0;
     for (int polls = 0; polls < polls_max; ++polls) {
         const auto count = consumer_->poll({.wait = wait}, poll_count_max, messages_);
         if (failed_) return std::unexpected(*failed_);
         const bool has_news = count > 0 || !ends_.empty();
-        const auto bytes_before = queues_.bytes();
+        const auto bytes_before = queues_.bytes() + side_bytes_;
         if (auto taken = take_messages(); !taken) return taken;
-        burst_bytes_ += queues_.bytes() - bytes_before;
+        burst_bytes_ += queues_.bytes() + side_bytes_ - bytes_before;
         const bool is_dry = !has_news && wait.count() > 0;
         if (is_dry && std::exchange(burst_bytes_, 0) >= client_queue_kbytes * 1024 / 2)
             consumer_->wake_fetchers(milliseconds(1000));
         if (!has_news || queues_.bytes() >= queued_bytes_max / 2) break;
+        if (side_bytes_ >= side_bytes_max) break;
         wait = milliseconds(0);
     }
     return {};
@@ -130,6 +174,8 @@ read_result cut_input::take_messages() {
         for (auto index = begin; name.first == core::cuts_topic && index < end && out; ++index)
             out = take_cut(messages_.at(index));
         auto* queue = queues_.find(name);
+        if (queue == nullptr && side_ != nullptr)
+            side_bytes_ += side_->on_messages(name, messages_, begin, end);
         if (queue == nullptr || queue->is_suspended) return;
         for (auto index = begin; index < end && !queue->is_suspended; ++index)
             queues_.push(*queue, copy_message(messages_.at(index), queue->topic));
@@ -138,6 +184,7 @@ read_result cut_input::take_messages() {
     messages_.clear();
     for (const auto& [name, end] : ends_) {
         queues_.reach(name, end);
+        if (side_ != nullptr) side_->on_end(name, end);
         if (name.first != core::cuts_topic || end < cuts_position_) continue;
         cuts_position_ = end;
         is_at_cuts_end_ = true;
@@ -165,6 +212,7 @@ read_result cut_input::take_cut(const kafka::message& message) {
     if (cut) {
         std::erase_if(cut->ends, [this](const auto& each) { return !is_own(each.first); });
         std::erase_if(cut->loading, [this](const auto& each) { return !is_input(each); });
+        note_tables(record.writer, *cut);
         record.content = std::move(*cut);
     } else if (cut.error() == core::cut_error::later_version) {
         return std::unexpected(cannot_heal(fmt::format(
@@ -175,6 +223,18 @@ read_result cut_input::take_cut(const kafka::message& message) {
     }
     cuts_.on_cut(std::move(record));
     return {};
+}
+
+void cut_input::note_tables(const std::string& writer, const core::cut& cut) {
+    for (const auto& each : cut.tables) {
+        if (is_input(each)) core::add_topic(known_tables_, each);
+    }
+    if (cut.loading.empty()) return;
+    for (const auto& source : setup_.component->captured_by) {
+        if (writer != source_transactional_id(source)) continue;
+        for (const auto& each : cut.loading)
+            core::add_topic(known_tables_, each);
+    }
 }
 
 void cut_input::report_cuts_end() {
@@ -244,7 +304,7 @@ std::string cut_input::awaited() const {
         if (queue.records.empty() && queue.fetched < queue.limit)
             return fmt::format("offset {} of {}-{}", queue.fetched, name.first, name.second);
     }
-    if (!cuts_.is_asking()) return {};
+    if (topics_.empty() || !cuts_.is_asking()) return {};
     using enum core::cut_reader::query;
     const bool is_of_input = cuts_.wanted() == input_marks || cuts_.wanted() == stable_offsets;
     return is_of_input ? "the end of the input topics" : "the end of weir-cuts";

@@ -11,6 +11,23 @@
 
 namespace weir::connect::worker {
 
+// A longer wait for input that is known to exist is reported as a problem.
+inline constexpr std::int64_t stall_ms_max = 10'000;
+// Under a backlog, a step takes about one fetch of each partition. With smaller steps, the rest of
+// the fetches would not fit into memory, and would be fetched again.
+inline constexpr std::size_t records_per_fetch = 2000;
+
+// Receives the partitions that the owner of a cut_input has assigned to its consumer.
+class side_input {
+  public:
+    virtual ~side_input() = default;
+    // The messages from `begin` to `end` are of this partition. Returns the bytes that it kept.
+    virtual std::size_t on_messages(const core::partition_name& partition,
+                                    const kafka::message_batch& messages, std::size_t begin,
+                                    std::size_t end) = 0;
+    virtual void on_end(const core::partition_name& partition, std::int64_t end) = 0;
+};
+
 class cut_input {
   public:
     // Gets new partitions with their first offsets, and sets the stored offsets or -1.
@@ -21,9 +38,14 @@ class cut_input {
     cut_input(const cut_input&) = delete;
     cut_input& operator=(const cut_input&) = delete;
 
-    read_result open();
+    // Enough for cluster(), and for a query() of first offsets or high watermarks.
+    read_result connect();
+    read_result open(const kafka::setting_list& defaults = {}, side_input* side = nullptr);
+    bool is_open() const { return consumer_ != nullptr; }
+    // Forgets what it has read, and catches up with these topics. Without any, it reads no cuts.
+    read_result follow_tables(core::topic_list topics);
     // Fetches, waiting briefly if nothing has arrived, and asks the cluster what the cuts need.
-    read_result read();
+    read_result read(milliseconds wait_max = idle_poll);
     // Adds a step to the current one, and returns the number of offsets that this adds.
     std::expected<std::int64_t, run_end> extend(const core::partition_offsets& ends);
 
@@ -35,14 +57,23 @@ class cut_input {
     bool is_past_backlog() const;
     // What keeps the next step from ending; empty if nothing does.
     std::string awaited() const;
-    // An error that the client has recently reported, and retries.
-    std::string problem() const;
+    // An error that the client has recently reported and retries, or a long wait for awaited().
+    std::string problem(std::int64_t waited_ms) const;
     // Shows the owner's stored offsets in the lag metrics, and commits them to the group.
     void publish(std::span<const weir_partition> stored);
 
-  private:
-    using partitions = std::vector<kafka::assignment>;
+    // The inputs that cuts have shown to hold tables.
+    const core::topic_list& known_tables() const { return known_tables_; }
 
+    using partitions = std::vector<kafka::assignment>;
+    enum class bound : std::uint8_t { first, stable, high };
+    // Nothing if the cluster does not answer.
+    std::optional<core::partition_offsets> query(partitions of, bound which);
+    std::optional<std::vector<kafka::topic_info>> list_topics();
+    kafka::consumer& cluster() { return *cluster_; }
+    kafka::group_consumer& consumer() { return *consumer_; }
+
+  private:
     // cut_input.cpp
     bool is_input(const std::string& topic) const;
     bool is_own(const core::partition_name& partition) const;
@@ -50,6 +81,7 @@ class cut_input {
     read_result fetch(milliseconds wait);
     read_result take_messages();
     read_result take_cut(const kafka::message& message);
+    void note_tables(const std::string& writer, const core::cut& cut);
     void report_cuts_end();
     void report_unnamed();
 
@@ -61,13 +93,15 @@ class cut_input {
     read_result check_topic_ids();
     read_result answer_queries();
     answer answer_query();
-    enum class bound : std::uint8_t { first, stable, high };
-    std::optional<core::partition_offsets> query(partitions of, bound which);
     bool note_failure(const kafka::client_error& error);
     read_result assign(const core::partition_offsets& offsets);
 
     const task_setup& setup_;
     resume_function resume_;
+    core::topic_list topics_;  // or patterns
+    core::topic_list known_tables_;
+    side_input* side_ = nullptr;
+    std::size_t side_bytes_ = 0;  // of the current fetch
     core::cut_reader cuts_;
     core::step_queues queues_;
     partitions opened_;

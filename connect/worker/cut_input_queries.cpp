@@ -63,13 +63,20 @@ read_result cut_input::assign(const core::partition_offsets& offsets) {
     return {};
 }
 
-cut_input::answer cut_input::refresh() {
+std::optional<std::vector<kafka::topic_info>> cut_input::list_topics() {
     // Discards connection errors, which would pile up in the client's queue.
     cluster_->poll(milliseconds(0), 100, [](const auto&) {});
-    const auto topics = cluster_->all_topics(query_timeout);
+    auto topics = cluster_->all_topics(query_timeout);
+    if (topics) return std::move(*topics);
+    note_failure(topics.error());
+    return std::nullopt;
+}
+
+cut_input::answer cut_input::refresh() {
+    const auto topics = list_topics();
     refresh_at_ms_ =
         base::steady_ms() + (opened_.empty() ? idle_poll.count() : refresh_interval_ms);
-    if (!topics) return note_failure(topics.error());
+    if (!topics) return false;
     partitions added;
     std::size_t known_count = 0;
     bool lists_cuts = false;
@@ -155,7 +162,7 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
     if (opened_.empty()) cuts_.catch_up();
     opened_.insert(opened_.end(), added.begin(), added.end());
     core::raise_offsets(backlog_ends_, *stable);
-    setup_.metrics->partitions = opened_.size();
+    if (side_ == nullptr) setup_.metrics->partitions = opened_.size();
     if (auto assigned = assign(*starts); !assigned) return std::unexpected(assigned.error());
     return true;
 }

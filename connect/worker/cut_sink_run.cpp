@@ -1,7 +1,5 @@
 #include "connect/worker/cut_sink_run.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/time/clock.hpp"
@@ -13,12 +11,6 @@
 
 namespace weir::connect::worker {
 namespace {
-
-// A longer wait for input that is known to exist is reported as a problem.
-constexpr std::int64_t stall_ms_max = 10'000;
-// Under a backlog, a step takes about one fetch of each partition. With smaller steps, the rest of
-// the fetches would not fit into memory, and would be fetched again.
-constexpr std::size_t records_per_fetch = 2000;
 
 // The arguments and results of one put().
 struct put_call {
@@ -275,15 +267,8 @@ class sink_session {
     void report(std::int64_t now_ms) {
         input_.publish(stored_);
         reported_at_ms_ = base::steady_ms();
-        const auto awaited = input_.awaited();
-        if (awaited.empty()) advanced_at_ms_ = now_ms;
-        auto problem = input_.problem();
-        if (problem.empty() && now_ms - advanced_at_ms_ > stall_ms_max) {
-            problem = fmt::format(
-                "waiting for {}: a transaction is open there, or its broker does not answer",
-                awaited);
-        }
-        control_.set_write_trouble(std::move(problem));
+        if (input_.awaited().empty()) advanced_at_ms_ = now_ms;
+        control_.set_write_trouble(input_.problem(now_ms - advanced_at_ms_));
     }
 
     const task_setup& setup_;
@@ -311,13 +296,6 @@ class sink_session {
     data::arena call_memory_;
     side_thread writer_;
 };
-
-void wait_while_paused(const task_setup& setup) {
-    const auto began = std::chrono::steady_clock::now();
-    while (setup.control->is_paused() && !setup.control->is_ending())
-        setup.control->wait(idle_poll);
-    add(setup.metrics->paused_us, microseconds_since(began));
-}
 
 }  // namespace
 

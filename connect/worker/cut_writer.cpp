@@ -42,8 +42,8 @@ kafka::client_result<void> write_tombstone(const task_setup& setup, const std::s
 void cut_writer::warn_without_cuts(const std::string& reason) const {
     base::log_warn(
         "{}: may not write the topic weir-cuts ({}); continuing without cuts, so a sink may show "
-        "a part of a transaction. Allow Create and Write on that topic and restart the source",
-        task_name(setup_), reason);
+        "a part of a transaction. Allow Create and Write on that topic and restart the {}",
+        task_name(setup_), reason, table_of(setup_.component->kind));
 }
 
 write_result cut_writer::open() {
@@ -65,6 +65,11 @@ write_result cut_writer::open() {
 void cut_writer::set_loading(core::topic_list topics) {
     if (!std::exchange(has_loading_, true) || topics != cut_.loading) has_changed_ = true;
     cut_.loading = std::move(topics);
+}
+
+void cut_writer::add_table(std::string_view topic) {
+    core::add_topic(cut_.tables, topic);
+    has_changed_ = true;
 }
 
 void cut_writer::on_delivered(const kafka::delivery& what) {

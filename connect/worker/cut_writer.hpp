@@ -22,6 +22,7 @@ class cut_writer {
     }
 
     void set_loading(core::topic_list topics);
+    void add_table(std::string_view topic);
     bool has_loading() const { return has_loading_; }
     const core::topic_list& loading() const { return cut_.loading; }
     // Whether a cut must be written even without records.

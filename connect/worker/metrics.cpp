@@ -127,6 +127,31 @@ void add_sink(task_page& page, const task_metrics& of) {
     }
 }
 
+void add_view(task_page& page, const task_metrics& of) {
+    const auto view = of.view();
+    if (!view) return;
+    const std::string prefix = "weir_transform_";
+    page.total(prefix + "late_records_total", "Records that arrived after their window had closed.",
+               of.late_records);
+    page.total(prefix + "rebuilds_total", "Times that the result was computed again.", of.rebuilds);
+    for (const auto& each : view->operators) {
+        const metric_labels labels = {{"operator", each.name}};
+        page.labelled_gauge(prefix + "state_bytes", "Size of an operator's keys and values.",
+                            labels, static_cast<double>(each.bytes));
+        page.labelled_gauge(prefix + "state_keys", "Number of an operator's keys.", labels,
+                            static_cast<double>(each.keys));
+    }
+    if (view->watermark_us) {
+        page.gauge(prefix + "watermark_seconds",
+                   "Event time up to which windows are closed, in seconds since 1970.",
+                   static_cast<double>(*view->watermark_us) / 1e6);
+    }
+    if (view->holder_topic.empty()) return;
+    page.labelled(
+        prefix + "watermark_holder", "1 for the partition that holds the watermark back.",
+        {{"topic", view->holder_topic}, {"partition", fmt::format("{}", view->holder_partition)}});
+}
+
 void add_task(task_page& page, const task_metrics& of) {
     const std::string prefix = "kafka_connect_connector_task_";
     const auto running = static_cast<double>(of.running_us.load());
@@ -213,6 +238,7 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
             // A transform reads like a sink and writes like a source.
             if (component.kind != pipeline::component_kind::sink) add_source(each, *task.metrics);
             if (component.kind != pipeline::component_kind::source) add_sink(each, *task.metrics);
+            add_view(each, *task.metrics);
             add_task(each, *task.metrics);
             each.gauge("weir_task_problem", "1 while the task is retrying or has failed.",
                        task.has_problem ? 1 : 0);

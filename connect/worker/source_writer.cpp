@@ -12,8 +12,6 @@ namespace {
 
 // The tag of records that carry positions; the others have the number of their batch.
 constexpr std::uint64_t position_tag = std::uint64_t{1} << 63;
-// Above the time that any unit of a source takes; brokers allow 15 minutes.
-constexpr milliseconds transaction_timeout{900000};
 
 }  // namespace
 
@@ -33,7 +31,7 @@ write_result source_writer::open() {
                                 .partitions = 1,
                                 .configs = {{"cleanup.policy", "compact"}}};
     return out_.open({.transactional_id = is_exactly_once() ? id : "",
-                      .transaction_timeout = transaction_timeout,
+                      .transaction_timeout = long_transaction_timeout,
                       .on_delivered = [this](const auto& what) { on_delivered(what); },
                       .required_topic = std::move(positions)});
 }

@@ -93,6 +93,16 @@ void task_metrics::add_samples(const base::metric_labels& labels,
     }
 }
 
+void task_metrics::set_view(view_gauges gauges) {
+    const std::lock_guard lock(mutex_);
+    view_ = std::make_shared<const view_gauges>(std::move(gauges));
+}
+
+std::shared_ptr<const view_gauges> task_metrics::view() const {
+    const std::lock_guard lock(mutex_);
+    return view_;
+}
+
 void task_metrics::set_lags(std::vector<partition_lag> lags) {
     const std::lock_guard lock(mutex_);
     lags_ = std::move(lags);

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -29,6 +30,19 @@ struct partition_lag {
     std::int64_t lag = 0;
 };
 
+// The gauges of a stateful transform.
+struct view_gauges {
+    struct operator_state {
+        std::string name;
+        std::int64_t keys = 0;
+        std::int64_t bytes = 0;
+    };
+    std::vector<operator_state> operators = {};
+    std::optional<std::int64_t> watermark_us = {};
+    std::string holder_topic = {};  // empty: no partition holds the watermark
+    std::int32_t holder_partition = 0;
+};
+
 class task_metrics {
   public:
     // A source: polled, written; a sink: read, sent.
@@ -50,6 +64,8 @@ class task_metrics {
     std::atomic<std::int64_t> put_began_ms{0};      // steady clock; 0 outside put()
     std::atomic<bool> had_client_error{false};      // since the lag watch last looked
     counter offsets_lost{0};                        // deleted from the input before they were read
+    counter late_records{0};
+    counter rebuilds{0};
     counter running_us{0};
     counter paused_us{0};
     errors::error_counts errors;
@@ -67,6 +83,10 @@ class task_metrics {
     // With these labels added.
     void add_samples(const base::metric_labels& labels,
                      std::map<std::string, base::metric_family>& into) const;
+
+    void set_view(view_gauges gauges);
+    // Null unless the task is a stateful transform.
+    std::shared_ptr<const view_gauges> view() const;
 
     // The lag as of the task's latest fetches.
     void set_lags(std::vector<partition_lag> lags);
@@ -91,6 +111,7 @@ class task_metrics {
     std::vector<partition_lag> lags_;
     std::optional<std::vector<partition_lag>> measured_lags_;
     std::string measuring_error_;
+    std::shared_ptr<const view_gauges> view_;
     std::string loss_;
     std::int64_t lost_at_ms_ = 0;
 };

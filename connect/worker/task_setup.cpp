@@ -16,6 +16,18 @@ std::string source_transactional_id(const std::string& source) {
     return fmt::format("connect-cluster-{}-0", source);  // a source has one task
 }
 
+// The state belongs to the group, so all of its writers must fence each other.
+std::string view_transactional_id(const std::string& group) {
+    return "connect-view-" + group;
+}
+
+void wait_while_paused(const task_setup& setup) {
+    const auto began = std::chrono::steady_clock::now();
+    while (setup.control->is_paused() && !setup.control->is_ending())
+        setup.control->wait(idle_poll);
+    add(setup.metrics->paused_us, microseconds_since(began));
+}
+
 std::string group_of(const task_setup& of) {
     return of.component->group.empty() ? "connect-" + of.component->name : of.component->group;
 }

@@ -22,11 +22,13 @@ struct sink_origin {
 
 // What a run leaves for the next run of its task.
 struct task_history {
-    bool is_cut_denied = false;   // of a source
+    bool is_cut_denied = false;   // of a writer of cuts
     std::string trouble;          // of a sink that follows cuts, until it has committed again
     std::int64_t backoff_ms = 0;  // the last one of that trouble
-    // Where such a sink with `start` at the end found its partitions to end when it first ran.
+    // Where such a sink or a stateful transform with `start` at the end found its partitions to end
+    // when it first ran.
     std::optional<core::partition_offsets> first_ends;
+    core::partition_offsets first_topic_ids;  // of a transform's `first_ends`
 };
 
 struct task_setup {
@@ -45,6 +47,7 @@ struct task_setup {
 // "source.applog-0": in log lines, client ids and thread names.
 std::string task_name(const task_setup& of);
 std::string source_transactional_id(const std::string& source);
+std::string view_transactional_id(const std::string& group);
 // The consumer group of a sink or transform.
 std::string group_of(const task_setup& of);
 // The cluster, the settings of the user and a log; what the caller adds comes later and wins.
@@ -53,5 +56,8 @@ kafka::client_options client_options_of(const task_setup& of, const std::string&
 run_end run_source(const task_setup& setup);
 run_end run_sink(const task_setup& setup);
 run_end run_transform(const task_setup& setup);
+run_end run_view(const task_setup& setup, std::unique_ptr<data::stream_transform> transform);
+
+void wait_while_paused(const task_setup& setup);
 
 }  // namespace weir::connect::worker

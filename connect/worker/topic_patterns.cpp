@@ -28,9 +28,12 @@ std::string regex_of(std::string_view pattern) {
     return out;
 }
 
-bool names_internal_topic(const std::vector<std::string>& from) {
-    return std::ranges::any_of(from, [](const auto& each) {
-        return each.starts_with("__") && !pipeline::has_wildcard(each);
+// Patterns skip the topics with these prefixes, unless the component also names such a topic.
+constexpr std::string_view hidden_prefixes[] = {"__", pipeline::state_topic_prefix};
+
+bool names_topic_with(std::string_view prefix, const std::vector<std::string>& from) {
+    return std::ranges::any_of(from, [prefix](const auto& each) {
+        return each.starts_with(prefix) && !pipeline::has_wildcard(each);
     });
 }
 
@@ -49,7 +52,11 @@ subscription subscription_of(const std::vector<std::string>& from, std::string_v
         if (!out.hidden.empty()) out.hidden += ',';
         out.hidden += regex;
     };
-    if (!names_internal_topic(from)) hide("__", "^__");
+    for (const auto prefix : hidden_prefixes) {
+        auto regex = regex_of(prefix);
+        regex.pop_back();  // the $
+        if (!names_topic_with(prefix, from)) hide(prefix, regex);
+    }
     hide(stores::positions_topic, regex_of(stores::positions_topic));
     hide(core::cuts_topic, regex_of(core::cuts_topic));
     hide(dead_letters, regex_of(dead_letters));
@@ -61,7 +68,9 @@ bool is_subscribed(const std::string& topic, const std::vector<std::string>& fro
     if (std::ranges::find(from, topic) != from.end()) return true;
     if (topic == stores::positions_topic || topic == core::cuts_topic || topic == dead_letters)
         return false;
-    if (topic.starts_with("__") && !names_internal_topic(from)) return false;
+    for (const auto prefix : hidden_prefixes) {
+        if (topic.starts_with(prefix) && !names_topic_with(prefix, from)) return false;
+    }
     return std::ranges::any_of(from,
                                [&](const auto& each) { return base::glob_matches(each, topic); });
 }

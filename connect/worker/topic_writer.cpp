@@ -52,12 +52,14 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
     if (error.code == message_too_large) setup_.metrics->was_too_large = true;
     // Later calls say only that the client is of no more use.
     const auto fatal = producer_ ? producer_->fatal_error() : std::nullopt;
-    // A transform shares its id with nobody: it is fenced only when a transaction has timed out.
-    const bool is_source = setup_.component->kind == pipeline::component_kind::source;
-    if (is_source && !setup_.options->is_clustered && (error.fenced || (fatal && fatal->fenced))) {
+    // A stateless transform has an id of its own: it is fenced only when a transaction times out.
+    const auto kind = setup_.component->kind;
+    const bool shares_id =
+        kind == pipeline::component_kind::source || setup_.component->is_stateful;
+    if (shares_id && !setup_.options->is_clustered && (error.fenced || (fatal && fatal->fenced))) {
         return cannot_heal(
-            "another worker runs this source; it started later and fenced this one (" + error.text +
-            ")");
+            fmt::format("another worker runs this {}; it started later and fenced this one ({})",
+                        table_of(kind), error.text));
     }
     if (error.kind == kafka::client_errc::bad_setting) return cannot_heal(error.text);
     // TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED and POLICY_VIOLATION.
@@ -147,15 +149,19 @@ write_result topic_writer::open(plan wanted) {
     return {};
 }
 
+kafka::topic_spec topic_writer::spec_of(std::string_view topic) const {
+    kafka::topic_spec spec{.name = std::string(topic), .partitions = setup_.component->partitions};
+    if (const auto most = setup_.component->record_bytes_max; most > 0)
+        spec.configs = {{"max.message.bytes", fmt::to_string(most)}};
+    return spec;
+}
+
 write_result topic_writer::make_topic(const kafka::record& first) {
     const auto name = first.topic;
     if (topics_.is_known(name)) return {};
-    const bool dead = name == setup_.component->errors.dead_letter_topic;
-    kafka::topic_spec wanted{.name = std::string(name),
-                             .partitions = dead ? 1 : setup_.component->partitions};
-    if (const auto most = setup_.component->record_bytes_max; most > 0 && !dead)
-        wanted.configs = {{"max.message.bytes", fmt::to_string(most)}};
-    if (dead || !setup_.component->compact) return create(std::move(wanted));
+    if (name == setup_.component->errors.dead_letter_topic) return create({std::string(name)});
+    auto wanted = spec_of(name);
+    if (!setup_.component->compact) return create(std::move(wanted));
     // Records without keys cannot be compacted, so all of them are kept.
     const auto [setting, value] =
         first.key ? std::pair("cleanup.policy", "compact") : std::pair("retention.ms", "-1");

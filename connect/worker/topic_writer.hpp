@@ -16,6 +16,9 @@ namespace weir::connect::worker {
 
 using write_result = std::expected<void, run_end>;
 
+// Above the time that a source's unit or a transform's step takes; brokers allow 15 minutes.
+inline constexpr milliseconds long_transaction_timeout{900000};
+
 class topic_writer {
   public:
     struct plan {
@@ -37,6 +40,12 @@ class topic_writer {
     // Both leave an existing topic as it is; the first takes the settings of the component.
     write_result make_topic(const kafka::record& first);
     write_result create(kafka::topic_spec topic);
+    // With the partitions and the record size of the component.
+    kafka::topic_spec spec_of(std::string_view topic) const;
+    // Asks the cluster, and creates nothing.
+    kafka::client_result<kafka::topic_rules> describe(const std::string& topic) {
+        return producer_->rules_of(topic, setup_.options->request_timeout);
+    }
 
     // Copies the records; waits while the queue is full.
     write_result send(std::span<const kafka::record> records, std::uint64_t tag);

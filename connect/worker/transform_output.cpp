@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/time/clock.hpp"
+#include "connect/data/column_types.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -18,10 +19,10 @@ constexpr std::size_t gathered_bytes_max = std::size_t{128} << 10;
 
 }  // namespace
 
-write_result transform_output::take(const kafka::message& input, std::int64_t now_ms) {
+write_result transform_output::take(const kafka::message& message, std::int64_t now_ms) {
     results_.clear();
-    auto applied =
-        transform_.apply(kafka::topic_record_of(input, memory_), now_ms * 1000, memory_, results_);
+    const auto input = kafka::topic_record_of(message, memory_);
+    auto applied = transform_.apply(input, now_ms * 1000, memory_, results_);
     if (!applied) {
         auto reason = setup_.component->describe(applied.error().problem);
         if (applied.error().is_of_statement) return std::unexpected(cannot_heal(std::move(reason)));
@@ -29,18 +30,60 @@ write_result transform_output::take(const kafka::message& input, std::int64_t no
     }
     const auto first = records_.size();
     for (const auto& each : results_) {
-        records_.push_back(kafka::record_to_send(each, memory_));
-        auto reason = check_topic(each.topic);
-        if (reason.empty()) {
-            auto& record = records_.back();
-            writer_.adapt(record, now_ms, memory_);
-            reason = refusal_of(record, writer_.limits_of(record), now_ms);
-        }
+        auto reason = add_result(each, now_ms);
         if (reason.empty()) continue;
+        result_count_ -= records_.size() - first;
         records_.resize(first);
         return reject(input, errors::stage::kafka_produce, std::move(reason));
     }
     return {};
+}
+
+data::topic_record transform_output::copy(const data::topic_record& record,
+                                          core::record_order order) {
+    const auto kept = [this](std::string_view text) { return memory_.copy(text); };
+    auto out = record;
+    out.topic = kept(record.topic);
+    out.key = record.key.transform(kept);
+    out.value = record.value.transform(kept);
+    const auto count = record.headers.size();
+    const auto headers = memory_.take_array<data::record_header>(count + (order.n != 0 ? 1 : 0));
+    for (std::size_t index = 0; index < count; ++index)
+        headers[index] = {kept(record.headers[index].key),
+                          record.headers[index].value.transform(kept)};
+    if (order.n != 0) {
+        core::order_buffer buffer;
+        headers.back() = {data::order_header, kept(core::write_order(order, buffer))};
+    }
+    out.headers = headers;
+    return out;
+}
+
+std::string transform_output::add_result(const data::topic_record& result, std::int64_t now_ms) {
+    auto reason = check_topic(result.topic);
+    if (!reason.empty()) return reason;
+    auto& record = records_.emplace_back(kafka::record_to_send(result, memory_));
+    writer_.adapt(record, now_ms, memory_);
+    reason = refusal_of(record, writer_.limits_of(record), now_ms);
+    if (reason.empty()) {
+        ++result_count_;
+    } else {
+        records_.pop_back();
+    }
+    return reason;
+}
+
+std::string transform_output::add_unchanged(const data::topic_record& record, std::int64_t now_ms) {
+    auto out = kafka::record_to_send(record, memory_);
+    const auto& limits = writer_.limits_of(out);
+    if (!is_time_allowed(out, limits, now_ms)) out.timestamp_ms.reset();
+    auto reason = refusal_of(out, limits, now_ms);
+    if (reason.empty()) records_.push_back(out);
+    return reason;
+}
+
+void transform_output::add_state(const data::topic_record& change) {
+    records_.emplace_back(kafka::record_to_send(change, memory_)).partition = change.partition;
 }
 
 // Why the transform may not write there; empty if it may.
@@ -55,11 +98,14 @@ std::string transform_output::check_topic(std::string_view topic) {
     return {};
 }
 
-write_result transform_output::reject(const kafka::message& input, errors::stage at,
+write_result transform_output::reject(const data::topic_record& record, errors::stage at,
                                       std::string reason) {
     const auto& policy = setup_.component->errors;
     auto& counts = setup_.metrics->errors;
-    const auto from = origin_of(setup_, input);
+    const auto from = origin_of(setup_, {.topic = record.topic,
+                                         .partition = record.partition,
+                                         .offset = record.offset,
+                                         .timestamp_ms = record.timestamp_ms});
     const auto why =
         tell_failure(setup_, from, {.at = at, .class_name = "sql", .reason = std::move(reason)});
     const auto verdict = errors::verdict_of(policy);
@@ -70,10 +116,10 @@ write_result transform_output::reject(const kafka::message& input, errors::stage
         return {};
     }
     ++counts.dead_letter_requests;
-    kafka::record letter{.topic = policy.dead_letter_topic, .key = input.key, .value = input.value};
+    auto letter = kafka::record_to_send(record, memory_);
+    letter.topic = policy.dead_letter_topic;
     const auto& limits = writer_.limits_of(letter);
-    letters_.emplace_back(from, why, input.headers()).complete(letter, limits.bytes_max);
-    if (input.timestamp_ms >= 0) letter.timestamp_ms = input.timestamp_ms;
+    letters_.emplace_back(from, why, letter.headers).complete(letter, limits.bytes_max);
     // Its time may be the reason why it is here.
     if (!refusal_of(letter, limits, base::wall_ms()).empty()) letter.timestamp_ms.reset();
     records_.push_back(letter);
@@ -86,7 +132,8 @@ bool transform_output::is_full() const {
 
 write_result transform_output::send() {
     auto sent = writer_.send(records_, 0);
-    if (sent) add(setup_.metrics->records_out, records_.size() - letters_.size());
+    if (sent) add(setup_.metrics->records_out, result_count_);
+    result_count_ = 0;
     records_.clear();
     letters_.clear();
     memory_.clear(8 * gathered_bytes_max);

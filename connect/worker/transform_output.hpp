@@ -22,13 +22,23 @@ class transform_output {
 
     // Transforms a record, which must stay valid until send(). An error ends the task.
     write_result take(const kafka::message& input, std::int64_t now_ms);
+
+    // For a caller that drives the transform itself. Records must stay valid until send(), as the
+    // result of copy() does.
+    data::topic_record copy(const data::topic_record& record, core::record_order order = {});
+    // Both return why the topic would refuse the record; empty if it was added.
+    std::string add_result(const data::topic_record& result, std::int64_t now_ms);
+    std::string add_unchanged(const data::topic_record& record, std::int64_t now_ms);
+    void add_state(const data::topic_record& change);
+    // Applies the error policy. An error ends the task.
+    write_result reject(const data::topic_record& record, errors::stage at, std::string reason);
+
     // Enough has gathered to be sent; keeps the memory small and in the cache.
     bool is_full() const;
     write_result send();
 
   private:
     std::string check_topic(std::string_view topic);
-    write_result reject(const kafka::message& input, errors::stage at, std::string reason);
 
     const task_setup& setup_;
     data::stream_transform& transform_;
@@ -36,6 +46,7 @@ class transform_output {
     data::arena memory_;
     std::vector<data::topic_record> results_;  // of one record
     std::vector<kafka::record> records_;
+    std::size_t result_count_ = 0;  // of records_
     std::deque<errors::dead_letter> letters_;
     std::set<std::string, std::less<>> topics_;  // checked already
 };

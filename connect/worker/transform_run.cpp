@@ -7,10 +7,10 @@
 
 #include <algorithm>
 
-#include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/group_reader.hpp"
 #include "connect/worker/transform_output.hpp"
+#include "connect/worker/transform_warnings.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -22,9 +22,6 @@ constexpr std::size_t poll_records_max = 4096;
 constexpr milliseconds commit_pace{5};
 // Beyond commit_interval. Readers wait this long for a worker that died and does not come back.
 constexpr milliseconds transaction_grace{20000};
-// Missing columns are reported after this many records, or this long after the first one.
-constexpr std::uint64_t sample_records = 1000;
-constexpr std::int64_t sample_ms = 2000;
 
 // A fetch is larger than the cache, so each record would otherwise wait for memory.
 void prefetch(const kafka::message& record) {
@@ -42,7 +39,7 @@ class transform_run {
           component_(*setup.component),
           control_(*setup.control),
           metrics_(*setup.metrics),
-          transform_(transform),
+          warnings_(setup, transform),
           writer_(setup),
           output_(setup, transform, writer_),
           reader_(setup, {.on_revoked = [this](const auto&, bool lost) { return release(lost); }}) {
@@ -82,7 +79,7 @@ class transform_run {
         }
         if (auto done = process(); !done) return done;
         reader_.pass_ends();
-        report_missing_columns();
+        warnings_.log();
         const auto age = clock::now() - committed_at_;
         const bool results_wait = writer_.in_transaction() && age >= commit_pace;
         const bool is_due = age >= component_.commit_interval;
@@ -113,10 +110,9 @@ class transform_run {
         });
         if (auto sent = send(); !sent) return sent;
         metrics_.count_batch(messages_.size(), microseconds_since(began));
-        if (records_seen_ == 0) first_record_ms_ = base::steady_ms();
-        records_seen_ += messages_.size();
+        warnings_.count(messages_.size());
         messages_.clear();
-        warn(transform_.take_warnings());
+        if (!done) warnings_.log();
         return done;
     }
 
@@ -180,20 +176,6 @@ class transform_run {
         return std::unexpected(may_heal("the group gave this task's partitions to another member"));
     }
 
-    void report_missing_columns() {
-        if (has_reported_ || records_seen_ == 0) return;
-        if (records_seen_ < sample_records && base::steady_ms() - first_record_ms_ < sample_ms)
-            return;
-        has_reported_ = true;
-        warn(transform_.missing_columns());
-        warn(transform_.missing_members());
-    }
-
-    void warn(const std::vector<data::stream_problem>& problems) const {
-        for (const auto& each : problems)
-            base::log_warn("{}: {}", task_name(setup_), component_.describe(each));
-    }
-
     // The records before a bad one are committed, too.
     run_end end(run_end how) {
         if (control_.is_given_up()) return how;
@@ -211,25 +193,23 @@ class transform_run {
     const pipeline::component& component_;
     run_control& control_;
     task_metrics& metrics_;
-    data::stream_transform& transform_;
+    transform_warnings warnings_;
     topic_writer writer_;
     transform_output output_;
     group_reader reader_;
     kafka::message_batch messages_;
     clock::time_point committed_at_;
     bool is_broken_ = false;  // the open transaction must be aborted
-    std::uint64_t records_seen_ = 0;
-    std::int64_t first_record_ms_ = 0;
-    bool has_reported_ = false;
 };
 
 }  // namespace
 
 run_end run_transform(const task_setup& setup) {
     if (!setup.options->streams) return cannot_heal("this worker has no SQL engine");
-    const auto transform = setup.options->streams(setup.component->stream);
+    auto transform = setup.options->streams(setup.component->stream);
     if (!transform) return cannot_heal(setup.component->describe(transform.error().front()));
-    auto ended = transform_run(setup, **transform).run();
+    auto ended = (*transform)->stateful() != nullptr ? run_view(setup, std::move(*transform))
+                                                     : transform_run(setup, **transform).run();
     if (ended.how != core::end_kind::may_heal) return ended;
     auto& metrics = *setup.metrics;
     if (metrics.failing_since_ms == 0) metrics.failing_since_ms = base::steady_ms();

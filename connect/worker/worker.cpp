@@ -20,6 +20,7 @@
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/sink_origin.hpp"
 #include "connect/worker/supervised_task.hpp"
+#include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -186,14 +187,16 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
     static run_end run_task(const std::weak_ptr<state>& from, task_setup setup) {
         take_over_group(setup);
         const auto kind = setup.component->kind;
-        if (kind == pipeline::component_kind::transform) return run_transform(setup);
+        const bool is_transform = kind == pipeline::component_kind::transform;
         if (kind == pipeline::component_kind::sink && !await_origin(from, setup)) return asked();
         {
             const auto self = from.lock();
             if (!self) return asked();
-            if (const auto told = self->tell_connector(setup); !told.is_ok()) return end_of(told);
+            const auto told = is_transform ? self->note_state(setup) : self->tell_connector(setup);
+            if (!told.is_ok()) return end_of(told);
         }
         if (setup.control->is_ending()) return asked();
+        if (is_transform) return run_transform(setup);
         return kind == pipeline::component_kind::source ? run_source(setup) : run_sink(setup);
     }
 
@@ -269,6 +272,37 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         return {};
     }
 
+    // Remembers whose state a transform uses, and releases the state that it used before.
+    call_end note_state(const task_setup& setup) {
+        const auto& component = *setup.component;
+        const auto key = stores::component_key(component.kind, component.name);
+        auto now = stores::seen_of(component);
+        if (component.is_stateful) now.group = group_of(setup);
+        std::unique_lock lock(mutex);
+        if (!begin_hook(lock, key, setup.control)) return {};
+        const auto before = seen(key);
+        lock.unlock();
+        if (before && before->group != now.group) release_unused_state(setup, before->group);
+        lock.lock();
+        if (!end_hook(key, setup.control) || before == now) return {};
+        if (!before && !component.is_stateful) return {};
+        const auto kept =
+            component.is_stateful ? store.put(key, std::move(now)) : store.remove(key);
+        return kept ? call_end() : call_end{WEIR_RETRY, kept.error()};
+    }
+
+    // A transform that was renamed may have kept its group.
+    void release_unused_state(const task_setup& setup, const std::string& group) const {
+        {
+            const std::lock_guard lock(mutex);
+            for (const auto& [id, entry] : entries) {
+                if (entry.component->is_stateful && group_of(entry.tasks.front()->setup) == group)
+                    return;
+            }
+        }
+        release_state(setup, group);
+    }
+
     // deleted(), from a thread of its own: the caller waits for it as long as for a task that ends.
     outcome tell_deleted(const task_setup& setup, const plugin::component_settings& before) {
         const auto key = stores::component_key(setup.component->kind, setup.component->name);
@@ -276,7 +310,9 @@ struct worker::state : std::enable_shared_from_this<worker::state> {
         std::unique_lock lock(mutex);
         begin_hook(lock, key, setup.control);
         std::thread thread([self = shared_from_this(), key, setup, before, told] {
-            const auto end = call_deleted(setup, before);
+            const bool is_transform = setup.component->kind == pipeline::component_kind::transform;
+            if (is_transform) self->release_unused_state(setup, setup.component->group);
+            const auto end = is_transform ? call_end() : call_deleted(setup, before);
             if (end.is_ok() && setup.component->kind == pipeline::component_kind::source)
                 delete_cut(setup, source_transactional_id(setup.component->name));
             const std::lock_guard guard(self->mutex);
@@ -436,10 +472,12 @@ worker::outcome worker::remove(const component_id& which, const weir_connector* 
         before = state_->seen(key);
     }
     if (!before) return {};
-    if (connector == nullptr) return std::unexpected(key + ": the connector is not installed");
+    if (connector == nullptr && which.kind != pipeline::component_kind::transform)
+        return std::unexpected(key + ": the connector is not installed");
     auto component = std::make_shared<pipeline::component>();
     component->kind = which.kind;
     component->name = which.name;
+    component->group = before->group;
     const task_setup setup{.options = state_->options,
                            .component = component,
                            .connector = connector,

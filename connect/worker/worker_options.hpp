@@ -31,6 +31,8 @@ struct worker_options {
     std::int32_t replication_min = 1;
     // The worker's own file is there; components have theirs from their settings.
     std::filesystem::path data_dir;
+    // The data directory of the node. Stateful transforms keep their files below it.
+    std::filesystem::path node_dir;
     // Makes the transforms of a component; may be empty when no component has any.
     data::transform_factory transforms;
     // Makes the SQL engine of a [transform.NAME]; may be empty when there is none.

@@ -36,6 +36,9 @@ dlq = "shares.dlq"
 [transform.strict]
 sql = "SELECT 100 / amount AS share FROM orders"
 to = "shares"
+[transform.counts]
+sql = "SELECT window_end, count(*) AS n FROM ticks, tumble(_timestamp, '1 minute') GROUP BY 1"
+to = "counts"
 [sink.lake]
 type = "file"
 from = ["ticks"]
@@ -54,7 +57,8 @@ from = ["ticks"]
 type = "blackhole"
 from = ["ticks"]
 """
-TRANSFORMS = ("strict", "tolerant")
+DIVIDING = ("strict", "tolerant")
+TRANSFORMS = ("counts", *DIVIDING)
 REFERENCE = pathlib.Path("docs/MONITORING.md").read_text(encoding="utf-8")
 METRIC = r"\b(?:kafka|weir|debezium|process)_\w+"
 # These need a back-fill or an oversized Prometheus sample.
@@ -177,7 +181,7 @@ def check_connector_values(prometheus):
     for query in (
         'kafka_connect_connector_connector_class{connector="shop",connector_class="postgres"} == 1',
         'kafka_connect_worker_connector_running_task_count{connector="hook"} == 1',
-        "kafka_connect_coordinator_assigned_tasks == 9",
+        "kafka_connect_coordinator_assigned_tasks == 10",
         'debezium_metrics_TotalNumberOfEventsSeen{context="snapshot",plugin="postgres"} == 3',
         "count(debezium_metrics_NumberOfEventsSkipped == 0) == 2",
     ):
@@ -205,7 +209,7 @@ def check_faults(prometheus, pipeline, server, reply):
     assert client.create_topics({"unread": 1}) == {"unread": 0}
     assert client.produce("unread", 0, batch([b"x"] * 1001)) == (0, 0)
     assert client.find_coordinator("idle") == client.commit("idle", "unread", 0, 0) == 0
-    lasting = {("WeirTaskFailed", "strict"), *(("WeirRecordsRejected", x) for x in TRANSFORMS)}
+    lasting = {("WeirTaskFailed", "strict"), *(("WeirRecordsRejected", x) for x in DIVIDING)}
     expect_alerts(prometheus,
                   lasting | {("WeirTaskRetrying", "hook"), ("WeirConsumerStalled", None)})
     reply.status = 200

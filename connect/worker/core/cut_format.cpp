@@ -35,12 +35,19 @@ bool read_ends(scanner& json, partition_offsets& ends) {
     });
 }
 
-bool read_loading(scanner& json, topic_list& loading) {
+bool read_topics(scanner& json, topic_list& topics) {
     return json.items([&] {
         const auto topic = json.string().value_or("");
-        add_topic(loading, topic);
+        add_topic(topics, topic);
         return is_plain_name(topic);
     });
+}
+
+void append_topics(std::string& out, const topic_list& topics) {
+    for (const auto& each : topics) {
+        if (out.back() != '[') out += ',';
+        base::json::append_quoted(out, each);
+    }
 }
 
 }  // namespace
@@ -83,10 +90,9 @@ std::string write_cut(const cut& what) {
     }
     if (!topic.empty()) out += '}';
     out += R"(},"loading":[)";
-    for (const auto& each : what.loading) {
-        if (out.back() != '[') out += ',';
-        base::json::append_quoted(out, each);
-    }
+    append_topics(out, what.loading);
+    if (!what.tables.empty()) out += R"(],"tables":[)";
+    append_topics(out, what.tables);
     out += "]}";
     return out;
 }
@@ -99,7 +105,8 @@ std::expected<cut, cut_error> read_cut(std::string_view text) {
         if (name == "version") return read_count(json, version);
         if (name == "n") return read_count(json, out.n);
         if (name == "ends") return read_ends(json, out.ends);
-        if (name == "loading") return read_loading(json, out.loading);
+        if (name == "loading") return read_topics(json, out.loading);
+        if (name == "tables") return read_topics(json, out.tables);
         return json.value().has_value();
     });
     if (version > 1) return std::unexpected(cut_error::later_version);

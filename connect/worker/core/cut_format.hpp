@@ -26,6 +26,7 @@ struct cut {
     std::int64_t n = 0;
     partition_offsets ends = {};
     topic_list loading = {};  // sorted
+    topic_list tables = {};   // sorted; results that are tables although they are not compacted
 
     bool operator==(const cut&) const = default;
 };

@@ -48,6 +48,8 @@ class cut_reader {
     };
     void on_unnamed(unnamed_records records);
     void catch_up();
+    // Makes the backlog one step even if the input has never had a cut.
+    void expect_tables() { has_tables_ = true; }
 
     // What to ask the cluster. Pass the answer before any other event, or ask again later.
     enum class query : std::uint8_t { none, input_marks, stable_offsets, cuts_mark };
@@ -62,6 +64,7 @@ class cut_reader {
 
     bool is_asking() const { return is_catching_up_ || unnamed_; }
     bool is_catching_up() const { return is_catching_up_; }
+    bool has_read_cuts() const { return cuts_end_ >= 0; }
     bool knows(const std::string& writer) const { return writers_.contains(writer); }
     bool is_named(const partition_name& partition) const { return named_.contains(partition); }
     // The steps so far end here.

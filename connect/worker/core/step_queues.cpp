@@ -88,17 +88,22 @@ std::int64_t step_queues::extend(queue& of, std::int64_t end) {
     return added;
 }
 
+queued_record step_queues::pop(queue& from) {
+    auto record = std::move(from.records.front());
+    from.records.pop_front();
+    from.bytes -= record.size;
+    bytes_ -= record.size;
+    return record;
+}
+
 void step_queues::take(record_batch& into) {
     for (auto first = unfinished_.begin(); first != unfinished_.end();) {
         const auto last = std::ranges::upper_bound(unfinished_, (*first)->topic, {}, &queue::topic);
         while (!into.is_full()) {
             auto* from = next_in_order({first, last});
             if (from == nullptr) break;
-            auto& record = into.records.emplace_back(std::move(from->records.front()));
-            from->records.pop_front();
+            auto& record = into.records.emplace_back(pop(*from));
             record.is_loading = record.offset < from->loaded_from;
-            from->bytes -= record.size;
-            bytes_ -= record.size;
             into.bytes += record.size;
         }
         first = last;

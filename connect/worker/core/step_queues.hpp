@@ -63,6 +63,8 @@ class step_queues {
     std::int64_t extend(queue& of, std::int64_t end);
     // Moves records of the step into the batch, until it is full or others must be fetched first.
     void take(record_batch& into);
+    // Takes the first record, regardless of steps.
+    queued_record pop(queue& from);
     // As of the last take().
     bool is_step_done() const { return unfinished_.empty(); }
     std::size_t unfinished_count() const { return unfinished_.size(); }

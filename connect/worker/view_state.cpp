@@ -1,0 +1,81 @@
+#include "connect/worker/view_state.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "connect/state/state_topic.hpp"
+#include "connect/worker/group_reader.hpp"
+
+namespace weir::connect::worker {
+
+std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
+    const task_setup& setup, view_output& output, kafka::consumer& cluster,
+    std::function<bool()> is_stopping) {
+    const auto group = group_of(setup);
+    state::topic_access access{.cluster = cluster,
+                               .reader = reader_options_of(setup, {}),
+                               .client = setup.options->consumer};
+    if (const auto rules = output.writer().describe(state::state_topic_name(group)))
+        access.rules = *rules;
+    auto store = state::restore_store(
+        {.data_dir = setup.options->node_dir.string(),
+         .group = group,
+         .bytes_max = setup.component->state_bytes_max,
+         .send = [&output](auto key, auto value) { return output.add_state(key, value); },
+         .is_stopping = std::move(is_stopping)},
+        std::move(access));
+    if (!store) return std::unexpected(store_failure_end(setup, store.error(), {}));
+    return std::move(*store);
+}
+
+view_gauges gauges_of(const data::stateful_transform& transform, const data::state_store& store) {
+    view_gauges out;
+    for (const auto& [space, usage] : store.usage()) {
+        auto name = transform.space_name(space);
+        const auto found =
+            std::ranges::find(out.operators, name, &view_gauges::operator_state::name);
+        auto& sum =
+            found != out.operators.end() ? *found : out.operators.emplace_back(std::move(name));
+        sum.keys += usage.keys;
+        sum.bytes += usage.bytes;
+    }
+    const auto status = transform.status();
+    if (status.watermark_us != data::no_time) out.watermark_us = status.watermark_us;
+    if (status.holder != nullptr) {
+        out.holder_topic = status.holder->topic;
+        out.holder_partition = status.holder->partition;
+    }
+    return out;
+}
+
+run_end store_failure_end(const task_setup& setup, const state::store_failure& failure,
+                          const view_gauges& gauges) {
+    if (failure.kind == state::store_errc::stopped) return asked();
+    if (failure.kind == state::store_errc::refused) return cannot_heal(failure.text);
+    if (failure.kind != state::store_errc::too_large) return may_heal(failure.text);
+    auto reason = fmt::format("the state has grown beyond state_max ({} bytes)",
+                              setup.component->state_bytes_max);
+    const auto largest =
+        std::ranges::max_element(gauges.operators, {}, &view_gauges::operator_state::bytes);
+    if (largest != gauges.operators.end()) {
+        reason += fmt::format("; the largest operator is {}, with {} bytes in {} keys",
+                              largest->name, largest->bytes, largest->keys);
+    }
+    return cannot_heal(reason + "; nothing is lost: raise state_max to continue");
+}
+
+void release_state(const task_setup& setup, const std::string& group) {
+    if (group.empty()) return;
+    delete_cut(setup, view_transactional_id(group));
+    std::error_code error;
+    const auto directory = state::state_directory(setup.options->node_dir.string(), group);
+    if (!setup.options->node_dir.empty()) std::filesystem::remove_all(directory, error);
+    if (error)
+        base::log_warn("{}: cannot delete {}: {}", task_name(setup), directory, error.message());
+    base::log_info("{}: the topic {} keeps its former state; delete it if it is no longer needed",
+                   task_name(setup), state::state_topic_name(group));
+}
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,21 @@
+// view_state: opens the store of a stateful transform, describes it, and releases it.
+#pragma once
+
+#include "connect/state/durable_store.hpp"
+#include "connect/worker/view_output.hpp"
+
+namespace weir::connect::worker {
+
+// `output` is open, so earlier writers have been fenced.
+std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
+    const task_setup& setup, view_output& output, kafka::consumer& cluster,
+    std::function<bool()> is_stopping);
+
+view_gauges gauges_of(const data::stateful_transform& transform, const data::state_store& store);
+run_end store_failure_end(const task_setup& setup, const state::store_failure& failure,
+                          const view_gauges& gauges);
+
+// For a group that no transform uses any more: deletes its cut and this node's copy of its state.
+void release_state(const task_setup& setup, const std::string& group);
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,175 @@
+#include "connect/worker/view_topics.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "connect/worker/core/lost_input.hpp"
+#include "connect/worker/sink_reader.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+// Asking for ids takes a connection of its own, so only every third watch() does it.
+constexpr std::int64_t watches_per_id_check = 3;
+
+}  // namespace
+
+view_topics::fact_list view_topics::inputs_in(const std::vector<kafka::topic_info>& topics,
+                                              std::string& missing) const {
+    core::topic_list names;
+    for (const auto& each : setup_.component->from)
+        core::add_topic(names, each);
+    fact_list facts;
+    for (const auto& name : names) {
+        const auto found = std::ranges::find(topics, name, &kafka::topic_info::name);
+        const auto count = found == topics.end() ? 0 : std::ssize(found->partitions);
+        if (count == 0) missing.append(missing.empty() ? "" : ", ").append(name);
+        for (std::int32_t index = 0; index < count; ++index)
+            facts.push_back({.topic = name, .partition = index});
+    }
+    return facts;
+}
+
+std::optional<core::partition_offsets> view_topics::query(const fact_list& facts,
+                                                          cut_input::bound which) {
+    cut_input::partitions wanted;
+    for (const auto& each : facts)
+        wanted.push_back({each.topic, each.partition});
+    return cluster_.query(std::move(wanted), which);
+}
+
+// Compaction keeps a partition's first offset, so one above 0 shows that records were deleted.
+bool view_topics::add_ids_and_offsets(fact_list& facts) {
+    if (facts.empty()) return true;
+    const auto firsts = query(facts, cut_input::bound::first);
+    std::vector<weir_partition> ids;
+    for (const auto& each : facts)
+        ids.push_back({data::text_of(each.topic), each.partition, 0, 0});
+    if (!firsts || !set_topic_ids(setup_, ids)) return false;
+    for (std::size_t index = 0; index < facts.size(); ++index) {
+        auto& each = facts[index];
+        each.topic_id = ids[index].topic_id;
+        each.first_offset = core::offset_in(*firsts, {each.topic, each.partition});
+    }
+    return true;
+}
+
+// A topic that appears after the task's first run has only records from after the start.
+bool view_topics::add_starts(fact_list& facts) {
+    if (setup_.component->from_beginning) return true;
+    auto& history = *setup_.history;
+    const bool is_first = !history.first_ends;
+    if (is_first) history.first_ends = query(facts, cut_input::bound::high);
+    if (!history.first_ends) return false;
+    for (auto& each : facts) {
+        const core::partition_name name(each.topic, each.partition);
+        if (is_first) core::raise_offset(history.first_topic_ids, name, each.topic_id);
+        if (core::offset_in(history.first_topic_ids, name) == each.topic_id)
+            each.start_offset = core::offset_in(*history.first_ends, name);
+    }
+    return true;
+}
+
+// Without an answer it waits, because a table that is read as a stream gives wrong results.
+std::string view_topics::add_kinds(fact_list& facts) {
+    bool is_table = false;
+    for (auto& each : facts) {
+        if (each.partition == 0) {
+            const auto rules = output_.writer().describe(each.topic);
+            if (!rules) {
+                return fmt::format(
+                    "cannot find out whether {} is compacted (this needs DescribeConfigs): {}",
+                    each.topic, rules.error().text);
+            }
+            is_table = rules->is_compacted ||
+                       std::ranges::binary_search(cluster_.known_tables(), each.topic);
+        }
+        each.is_table = is_table;
+    }
+    return {};
+}
+
+std::expected<std::string, run_end> view_topics::assign() {
+    constexpr const char* unanswered = "waiting for the cluster to describe the input topics";
+    const auto topics = cluster_.list_topics();
+    if (!topics) return unanswered;
+    std::string missing;
+    auto facts = inputs_in(*topics, missing);
+    const bool needs_starts = !setup_.component->from_beginning && !setup_.history->first_ends;
+    if (missing.empty() || needs_starts) {
+        if (!add_ids_and_offsets(facts) || !add_starts(facts)) return unanswered;
+    }
+    if (!missing.empty()) return "waiting for input topics that do not exist: " + missing;
+    const auto marks = query(facts, cut_input::bound::high);
+    if (!marks) return unanswered;
+    if (auto problem = add_kinds(facts); !problem.empty()) return problem;
+    facts_ = std::move(facts);
+    auto done = pass_facts();
+    if (done) done = check_offsets(*marks);
+    if (!done) return std::unexpected(done.error());
+    return std::string();
+}
+
+read_result view_topics::pass_facts() {
+    auto assigned = transform_.assign(facts_);
+    if (!assigned) return std::unexpected(statement_failure(setup_, assigned.error()));
+    partitions_ = std::move(*assigned);
+    return {};
+}
+
+read_result view_topics::check_offsets(const core::partition_offsets& marks) {
+    for (auto* each : partitions_) {
+        const core::partition_name name(each->topic, each->partition);
+        if (const auto mark = core::offset_in(marks, name); each->next_offset > mark) {
+            return std::unexpected(cannot_heal(fmt::format(
+                "{}-{} ends at offset {}, but the state includes it up to offset {}: the topic was "
+                "recreated or has lost records; to start again, set another `group` and `to`",
+                name.first, name.second, mark, each->next_offset)));
+        }
+        const auto lost_from = std::exchange(each->lost_from, -1);
+        if (lost_from < 0 || lost_from >= each->next_offset) continue;
+        if (const auto lost = core::describe_reset(name, lost_from, each->next_offset)) {
+            base::log_warn("{}: {}", task_name(setup_), lost->text);
+            setup_.metrics->count_lost_input(lost->count, lost->text);
+        }
+    }
+    return {};
+}
+
+std::uint32_t view_topics::id_of(std::string_view topic) const {
+    const auto found = std::ranges::find(facts_, topic, &data::partition_facts::topic);
+    return found == facts_.end() ? 0 : static_cast<std::uint32_t>(found->topic_id);
+}
+
+std::expected<bool, run_end> view_topics::watch() {
+    const auto topics = cluster_.list_topics();
+    if (!topics) return false;
+    std::string missing;
+    auto facts = inputs_in(*topics, missing);
+    if (!missing.empty())
+        return std::unexpected(may_heal("an input topic was deleted: " + missing));
+    if (auto listed = output_.check_listed(*topics); !listed)
+        return std::unexpected(listed.error());
+    const auto topic = &data::partition_facts::topic;
+    if (!std::ranges::equal(facts, facts_, {}, topic, topic)) return true;
+    if (++watched_count_ % watches_per_id_check != 0 || !add_ids_and_offsets(facts)) return false;
+    bool has_changed = false;
+    for (std::size_t index = 0; index < facts.size(); ++index) {
+        auto& known = facts_[index];
+        const auto& now = facts[index];
+        if (now.topic_id != 0 && known.topic_id != 0 && now.topic_id != known.topic_id)
+            return std::unexpected(may_heal(now.topic + " was deleted and created again"));
+        // A rebuild needs the first offset. Unread records may be in memory already; if they are
+        // not, the fetch fails.
+        const auto first = std::min(now.first_offset, partitions_[index]->next_offset);
+        if (std::exchange(known.first_offset, first) != first) has_changed = true;
+    }
+    auto done = output_.check_ids();
+    if (done && has_changed) done = pass_facts();
+    if (!done) return std::unexpected(done.error());
+    return false;
+}
+
+}  // namespace weir::connect::worker

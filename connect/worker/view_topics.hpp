@@ -1,0 +1,43 @@
+// view_topics: tells a stateful transform what the cluster says about its topics, and notices when
+// that changes. Belongs to the thread of its run.
+#pragma once
+
+#include "connect/worker/cut_input.hpp"
+#include "connect/worker/view_output.hpp"
+
+namespace weir::connect::worker {
+
+class view_topics {
+  public:
+    view_topics(const task_setup& setup, data::stateful_transform& transform, cut_input& cluster,
+                view_output& output)
+        : setup_(setup), transform_(transform), cluster_(cluster), output_(output) {}
+
+    // Assigns all partitions to the transform. Returns what it must wait for; empty if nothing.
+    std::expected<std::string, run_end> assign();
+    // Sorted by topic and partition.
+    const std::vector<data::input_partition*>& partitions() const { return partitions_; }
+    std::uint32_t id_of(std::string_view topic) const;
+    // True if partitions were added. A topic that was deleted or recreated ends the run.
+    std::expected<bool, run_end> watch();
+
+  private:
+    using fact_list = std::vector<data::partition_facts>;
+    fact_list inputs_in(const std::vector<kafka::topic_info>& topics, std::string& missing) const;
+    std::optional<core::partition_offsets> query(const fact_list& facts, cut_input::bound which);
+    bool add_ids_and_offsets(fact_list& facts);
+    bool add_starts(fact_list& facts);
+    std::string add_kinds(fact_list& facts);
+    read_result pass_facts();
+    read_result check_offsets(const core::partition_offsets& marks);
+
+    const task_setup& setup_;
+    data::stateful_transform& transform_;
+    cut_input& cluster_;
+    view_output& output_;
+    fact_list facts_;
+    std::vector<data::input_partition*> partitions_;
+    std::int64_t watched_count_ = 0;
+};
+
+}  // namespace weir::connect::worker
