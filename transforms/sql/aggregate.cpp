@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <unordered_set>
 
 #include "transforms/sql/decimal.hpp"
+#include "transforms/sql/functions/time_results.hpp"
 #include "transforms/sql/json_value.hpp"
 #include "transforms/sql/resolution.hpp"
 #include "transforms/sql/size_limits.hpp"
@@ -14,7 +16,7 @@
 namespace weir::transforms::sql {
 namespace {
 
-constexpr std::array<std::string_view, 14> names = {"count",
+constexpr std::array<std::string_view, 16> names = {"count",
                                                     "sum",
                                                     "avg",
                                                     "min",
@@ -27,7 +29,9 @@ constexpr std::array<std::string_view, 14> names = {"count",
                                                     "jsonb_agg",
                                                     "json_agg",
                                                     "jsonb_object_agg",
-                                                    "json_object_agg"};
+                                                    "json_object_agg",
+                                                    "percentile_cont",
+                                                    "percentile_disc"};
 
 class count_of : public accumulator {
   public:
@@ -97,6 +101,79 @@ class real_sum : public accumulator {
     bool is_average_;
     double sum_ = 0;
     std::int64_t count_ = 0;
+};
+
+// `sign` is 1 or -1.
+bool add_interval_to(call_context& in, const datum& value, __int128 sign, datum& sum) {
+    return give_interval(in, sum.months + sign * value.months, sum.days + sign * value.days,
+                         sum.integer + sign * value.integer, sum);
+}
+
+class interval_sum : public accumulator {
+  public:
+    explicit interval_sum(bool is_average) : is_average_(is_average) {}
+    bool add(call_context& in, const datum& value, const datum&) override {
+        if (!add_interval_to(in, value, 1, sum_)) return false;
+        ++count_;
+        return true;
+    }
+    bool finish(call_context& in, datum& result) const override {
+        result = count_ == 0 ? null_datum() : sum_;
+        if (count_ == 0 || !is_average_) return true;
+        return scale_interval(in, sum_, static_cast<double>(count_), true, result);
+    }
+
+  private:
+    bool is_average_;
+    datum sum_ = interval_datum(0, 0, 0);
+    std::int64_t count_ = 0;
+};
+
+// The values arrive sorted, each with the same fraction or array of fractions.
+class percentile_of : public accumulator {
+  public:
+    explicit percentile_of(aggregate_call of) : call_(std::move(of)) {}
+    bool add(call_context&, const datum& value, const datum& fraction) override {
+        if (values_.empty()) fraction_ = copy_datum(fraction, *call_.second, memory_);
+        values_.push_back(copy_datum(value, call_.argument, memory_));
+        return true;
+    }
+    bool finish(call_context& in, datum& result) const override {
+        if (fraction_.is_null || !call_.second->is_array) return value_at(in, fraction_, result);
+        const auto items = in.memory.take_array<datum>(fraction_.size);
+        for (std::size_t index = 0; index < items.size(); ++index) {
+            if (!value_at(in, fraction_.items[index], items[index])) return false;
+        }
+        result = array_datum(items);
+        return true;
+    }
+
+  private:
+    bool value_at(call_context& in, const datum& fraction, datum& result) const {
+        result = null_datum();
+        if (fraction.is_null) return true;
+        const auto count = static_cast<double>(values_.size());
+        const double place = call_.name == "percentile_cont"
+                                 ? fraction.real * (count - 1)
+                                 : std::max(std::ceil(fraction.real * count) - 1, 0.0);
+        const auto index = static_cast<std::size_t>(place);
+        const double share = place - std::floor(place);
+        result = values_[index];
+        if (share == 0) return true;
+        auto next = values_[index + 1];
+        if (call_.argument.id == type_id::float8) {
+            result.real += share * (next.real - result.real);
+            return true;
+        }
+        datum part;
+        return add_interval_to(in, result, -1, next) &&
+               scale_interval(in, next, share, false, part) && add_interval_to(in, part, 1, result);
+    }
+
+    aggregate_call call_;
+    connect::data::arena memory_;
+    datum fraction_;
+    std::vector<datum> values_;
 };
 
 class extreme_of : public accumulator {
@@ -210,11 +287,13 @@ class collected_json : public accumulator {
 
 class distinct : public accumulator {
   public:
-    distinct(type of, std::unique_ptr<accumulator> inner) : type_(of), inner_(std::move(inner)) {}
-    bool add(call_context& in, const datum& value, const datum& separator) override {
+    distinct(const aggregate_call& of, std::unique_ptr<accumulator> inner)
+        : type_(of.argument), second_(of.second), inner_(std::move(inner)) {}
+    bool add(call_context& in, const datum& value, const datum& second) override {
         std::string identity;
         append_identity(value, type_, in.memory, identity);
-        return !seen_.insert(std::move(identity)).second || inner_->add(in, value, separator);
+        if (second_) append_identity(second, *second_, in.memory, identity);
+        return !seen_.insert(std::move(identity)).second || inner_->add(in, value, second);
     }
     bool finish(call_context& in, datum& result) const override {
         return inner_->finish(in, result);
@@ -222,6 +301,7 @@ class distinct : public accumulator {
 
   private:
     type type_;
+    std::optional<type> second_;
     std::unique_ptr<accumulator> inner_;
     std::unordered_set<std::string> seen_;
 };
@@ -235,7 +315,9 @@ std::unique_ptr<accumulator> make_plain(const aggregate_call& of) {
     if (of.name == "string_agg") return std::make_unique<joined_text>();
     if (of.name == "array_agg") return std::make_unique<collected>(of.argument);
     if (of.name.starts_with("json")) return std::make_unique<collected_json>(of);
+    if (is_percentile(of.name)) return std::make_unique<percentile_of>(of);
     const bool is_average = of.name == "avg";
+    if (of.argument.id == type_id::interval) return std::make_unique<interval_sum>(is_average);
     const bool is_real = of.argument.id == type_id::float4 || of.argument.id == type_id::float8;
     if (is_real) return std::make_unique<real_sum>(is_average);
     return std::make_unique<exact_sum>(of.argument, of.result, is_average);
@@ -251,6 +333,10 @@ bool is_aggregate(std::string_view name) {
     return std::ranges::find(names, name) != names.end();
 }
 
+bool is_percentile(std::string_view name) {
+    return name == "percentile_cont" || name == "percentile_disc";
+}
+
 std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view name, type argument) {
     aggregate_call out{.name = std::string(name), .argument = argument, .result = argument};
     const auto wrong = [&] {
@@ -258,6 +344,7 @@ std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view na
             fmt::format("function does not exist: {}({})", name, name_of(argument)));
     };
     if (argument == unknown_type) out.argument = out.result = text_type;
+    const bool is_duration = argument == type{type_id::interval} || argument == type{type_id::time};
     if (name == "count") {
         out.result = {type_id::int8};
     } else if (name == "bool_and" || name == "bool_or" || name == "every") {
@@ -278,6 +365,13 @@ std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view na
         if (argument.is_array) return wrong();
         out.result = out.argument.array();
         out.takes_nulls = true;
+    } else if (is_percentile(name)) {
+        out.second = type{type_id::float8};
+        if (name == "percentile_disc") return out;
+        out.argument = out.result = {is_duration ? type_id::interval : type_id::float8};
+        if (!is_coercible(argument, out.argument)) return wrong();
+    } else if ((name == "sum" || name == "avg") && is_duration) {
+        out.argument = out.result = {type_id::interval};
     } else if (name == "sum" || name == "avg") {
         // Values of records may have a fraction.
         if (argument.id == type_id::dynamic) out.argument = out.result = {type_id::numeric};
@@ -297,7 +391,7 @@ std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view na
 
 std::unique_ptr<accumulator> make_accumulator(const aggregate_call& of) {
     auto out = make_plain(of);
-    if (of.is_distinct) out = std::make_unique<distinct>(of.argument, std::move(out));
+    if (of.is_distinct) out = std::make_unique<distinct>(of, std::move(out));
     return out;
 }
 

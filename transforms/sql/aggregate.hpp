@@ -12,13 +12,14 @@
 namespace weir::transforms::sql {
 
 bool is_aggregate(std::string_view name);
+bool is_percentile(std::string_view name);
 std::span<const std::string_view> aggregate_names();
 
 struct aggregate_call {
     std::string name;
     type argument;  // what its argument has to become; not of count(*)
     type result;
-    std::optional<type> second = {};  // of string_agg and jsonb_object_agg
+    std::optional<type> second = {};  // of string_agg, jsonb_object_agg and percentiles
     bool takes_nulls = false;
     bool is_star = false;
     bool is_distinct = false;

@@ -123,6 +123,11 @@ result<expression> binder::bind_node(const node& of) {
         case node_kind::subscript:
         case node_kind::slice:
             return bind_subscript(of);
+        case node_kind::call_filter:
+            return refuse(of.at, "FILTER is allowed only with an aggregate function");
+        case node_kind::partition_key:
+        case node_kind::sort_key:
+            return refuse(of.at, "ORDER BY within a call is allowed only in an aggregate function");
     }
     return refuse(of.at, "this expression is not supported");
 }

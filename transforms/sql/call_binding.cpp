@@ -145,7 +145,18 @@ std::vector<type> binder::open_types_of(std::span<const expression> of) {
 result<expression> binder::bind_call(std::string_view name, const syntax_node& of) {
     if (is_aggregate(name))
         return refuse(of.at, fmt::format("{} is an aggregate, which is not allowed here", name));
-    if (of.is_star || of.is_distinct)
+    if (of.is_over)
+        return refuse(of.at, fmt::format("{}() OVER (...) is not supported here: select it in a "
+                                         "subquery over a topic, and limit it with <, <= or =",
+                                         name));
+    if (of.is_within_group)
+        return refuse(of.at, fmt::format("{} with WITHIN GROUP is not supported{}", name,
+                                         suggestion_for(name)));
+    if (is_ranking(name))
+        return refuse(of.at, fmt::format("window function {} requires an OVER clause", name));
+    const auto last = of.arguments.empty() ? node_kind::null : of.arguments.back().kind;
+    const bool has_clause = last == node_kind::call_filter || last == node_kind::sort_key;
+    if (of.is_star || of.is_distinct || has_clause)
         return refuse(of.at,
                       fmt::format("{} is not an aggregate function{}", name, suggestion_for(name)));
     if (name.starts_with('('))

@@ -412,6 +412,12 @@ bool integer_of_decimal(const datum& of, std::int64_t& into) {
 
 datum trimmed_decimal(const datum& of, arena& memory) {
     if (!is_finite(of)) return of;
+    if (is_short_decimal(of)) {
+        auto out = of;
+        for (; out.scale > 0 && out.integer % 10 == 0; --out.scale)
+            out.integer /= 10;
+        return out;
+    }
     auto value = whole_of(of);
     int scale = of.scale;
     while (scale > 0 && value % 10 == 0) {

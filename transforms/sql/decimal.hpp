@@ -22,6 +22,15 @@ inline bool is_finite(const datum& of) {
     return form_of(of) <= decimal_form::large;
 }
 
+// Whether `integer` alone holds all its digits.
+inline bool is_short_decimal(const datum& of) {
+    return form_of(of) == decimal_form::small && of.high == of.integer >> 63;
+}
+// Of the form `large`.
+inline std::span<const std::uint64_t> decimal_words(const datum& of) {
+    return {reinterpret_cast<const std::uint64_t*>(of.data), of.size};
+}
+
 datum decimal_of(std::int64_t whole);
 // Any text that Postgres takes for a numeric, without blanks around it; false: it is none.
 bool read_decimal(std::string_view text, connect::data::arena& memory, datum& into);

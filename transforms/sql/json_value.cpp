@@ -30,17 +30,6 @@ bool is_before(std::string_view left, std::string_view right) {
     return left.size() != right.size() ? left.size() < right.size() : left < right;
 }
 
-datum number_of(const json& of, data::arena& memory) {
-    datum out;
-    if (of.kind == WEIR_INT64) return decimal_of(of.of.integer);
-    if (of.kind == WEIR_FLOAT64) return decimal_of_real(of.of.real, 17, memory);
-    const auto text = data::text(of);
-    if (read_decimal(text, memory, out)) return out;
-    // The exponent is out of range.
-    if (text.find('-', 1) != text.npos) return decimal_of(0);
-    return decimal_of_real(text.starts_with('-') ? -HUGE_VAL : HUGE_VAL, 17, memory);
-}
-
 bool has_leading_zero(std::string_view digits) {
     return digits.size() > 1 && digits[0] == '0' && base::is_digit(digits[1]);
 }
@@ -143,8 +132,53 @@ struct json_measure {
     }
 };
 
-// Of kinds, as jsonb orders them.
-int rank_of(const json& of) {
+int order_of_values(const json& left, const json& right, data::arena& memory);
+
+int order_of_json_items(std::span<const json> left, std::span<const json> right,
+                        data::arena& memory) {
+    if (left.size() != right.size()) return left.size() < right.size() ? -1 : 1;
+    for (std::size_t index = 0; index < left.size(); ++index) {
+        if (const int found = order_of_values(left[index], right[index], memory); found != 0)
+            return found;
+    }
+    return 0;
+}
+
+int order_of_values(const json& left, const json& right, data::arena& memory) {
+    const int ranks = json_rank(left) - json_rank(right);
+    if (ranks != 0) return ranks < 0 ? -1 : 1;
+    switch (left.kind) {
+        case WEIR_NULL:
+            return 0;
+        case WEIR_STRING: {
+            const int found = data::text(left).compare(data::text(right));
+            return std::clamp(found, -1, 1);
+        }
+        case WEIR_BOOLEAN:
+            return static_cast<int>(left.of.integer) - static_cast<int>(right.of.integer);
+        case WEIR_ARRAY:
+        case WEIR_MAP:
+            return order_of_json_items(data::items(left), data::items(right), memory);
+        default:
+            return order_of_decimals(json_number_value(left, memory),
+                                     json_number_value(right, memory));
+    }
+}
+
+}  // namespace
+
+datum json_number_value(const json& of, data::arena& memory) {
+    datum out;
+    if (of.kind == WEIR_INT64) return decimal_of(of.of.integer);
+    if (of.kind == WEIR_FLOAT64) return decimal_of_real(of.of.real, 17, memory);
+    const auto text = data::text(of);
+    if (read_decimal(text, memory, out)) return out;
+    // The exponent is out of range.
+    if (text.find('-', 1) != text.npos) return decimal_of(0);
+    return decimal_of_real(text.starts_with('-') ? -HUGE_VAL : HUGE_VAL, 17, memory);
+}
+
+int json_rank(const json& of) {
     switch (of.kind) {
         case WEIR_NULL:
             return 0;
@@ -160,40 +194,6 @@ int rank_of(const json& of) {
             return 2;
     }
 }
-
-int order_of_values(const json& left, const json& right, data::arena& memory);
-
-int order_of_json_items(std::span<const json> left, std::span<const json> right,
-                        data::arena& memory) {
-    if (left.size() != right.size()) return left.size() < right.size() ? -1 : 1;
-    for (std::size_t index = 0; index < left.size(); ++index) {
-        if (const int found = order_of_values(left[index], right[index], memory); found != 0)
-            return found;
-    }
-    return 0;
-}
-
-int order_of_values(const json& left, const json& right, data::arena& memory) {
-    const int ranks = rank_of(left) - rank_of(right);
-    if (ranks != 0) return ranks < 0 ? -1 : 1;
-    switch (left.kind) {
-        case WEIR_NULL:
-            return 0;
-        case WEIR_STRING: {
-            const int found = data::text(left).compare(data::text(right));
-            return std::clamp(found, -1, 1);
-        }
-        case WEIR_BOOLEAN:
-            return static_cast<int>(left.of.integer) - static_cast<int>(right.of.integer);
-        case WEIR_ARRAY:
-        case WEIR_MAP:
-            return order_of_json_items(data::items(left), data::items(right), memory);
-        default:
-            return order_of_decimals(number_of(left, memory), number_of(right, memory));
-    }
-}
-
-}  // namespace
 
 std::expected<json, std::string> parse_json(std::string_view text, data::arena& memory) {
     if (text.find_first_not_of(base::whitespace) == text.npos)
@@ -318,7 +318,7 @@ bool give_json_text(call_context& in, const json& of, datum& result) {
 std::string_view json_type_name(const json& of) {
     constexpr std::string_view by_rank[] = {"null",    "string", "number",
                                             "boolean", "array",  "object"};
-    return by_rank[rank_of(of)];
+    return by_rank[json_rank(of)];
 }
 
 std::optional<std::int32_t> json_index(std::string_view text) {

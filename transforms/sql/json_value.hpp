@@ -39,6 +39,11 @@ void append_json(const json& of, std::string& to, json_blanks with = json_blanks
 // Objects above arrays above booleans, numbers, strings and null. Both are sorted.
 int order_of_json(const json& left, const json& right, connect::data::arena& memory);
 
+// The place of its kind in that order, from 0 for null to 5 for an object.
+int json_rank(const json& of);
+// A number as a numeric.
+datum json_number_value(const json& of, connect::data::arena& memory);
+
 // As jsonb_typeof() has it.
 std::string_view json_type_name(const json& of);
 inline bool is_json_container(const json& of) {

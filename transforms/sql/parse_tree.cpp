@@ -39,7 +39,6 @@ std::vector<parse_tree> parse_in_parts(std::string_view text) {
 
 std::string described(const std::string& tag) {
     static constexpr std::pair<std::string_view, std::string_view> words[] = {
-        {"JoinExpr", "a nested JOIN"},
         {"RangeTableSample", "TABLESAMPLE"},
         {"ParamRef", "a parameter ($1)"},
         {"RowExpr", "ROW(...)"},

@@ -1,4 +1,5 @@
 #include "transforms/sql/parser.hpp"
+#include "base/varint.hpp"
 
 #include <pg_query.h>
 
@@ -35,14 +36,7 @@ std::unexpected<problem> refuse_text(const std::string& text, const PgQueryError
 }
 
 std::uint32_t take_varint(std::string_view& rest) {
-    std::uint64_t out = 0;
-    for (unsigned shift = 0; !rest.empty() && shift < 64; shift += 7) {
-        const auto byte = static_cast<unsigned char>(rest.front());
-        rest.remove_prefix(1);
-        out |= std::uint64_t{byte & 0x7fU} << shift;
-        if (byte < 0x80) break;
-    }
-    return static_cast<std::uint32_t>(out);
+    return static_cast<std::uint32_t>(base::take_varint(rest).value_or(0));
 }
 
 // `message` is a ScanToken of pg_query.proto, whose fields are all numbers.

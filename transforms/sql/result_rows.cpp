@@ -13,12 +13,19 @@ std::expected<datum, std::string> run_to_read(program& of, std::span<const datum
     return out;
 }
 
+bool accumulate_row(const aggregate_call& call, std::span<const datum> cells, accumulator& into,
+                    call_context& in) {
+    return into.add(in, call.is_star ? boolean_datum(true) : cells[0],
+                    call.second ? cells[1] : null_datum());
+}
+
 }  // namespace
 
 void result_rows::clear() {
     groups_.clear();
     seen_.clear();
     kept_.clear();
+    aggregated_.clear();
     waiting_.clear();
     bytes_ = 0;
     passed_ = 0;
@@ -26,7 +33,8 @@ void result_rows::clear() {
 }
 
 bool result_rows::is_too_large() const {
-    return bytes_ + kept_.size_bytes() + waiting_.size() * outputs_.size() * sizeof(datum) >
+    return bytes_ + kept_.size_bytes() + aggregated_.size_bytes() +
+               waiting_.size() * outputs_.size() * sizeof(datum) >
            bytes_max;
 }
 
@@ -47,7 +55,7 @@ result_rows::group& result_rows::group_of(std::string identity, std::span<const 
     for (std::size_t index = 0; index < keys.size(); ++index)
         out.keys[index].set(keys[index], keys_[index].of.is);
     for (const auto& each : aggregates_)
-        out.values.push_back(make_accumulator(each.call));
+        out.aggregates.push_back({each.order.empty() ? make_accumulator(each.call) : nullptr, {}});
     return out;
 }
 
@@ -62,23 +70,58 @@ result_rows::outcome result_rows::collect(std::span<const datum> row, const eval
         cells_.push_back(*value);
     }
     for (auto& each : aggregates_) {
-        for (auto& argument : each.arguments) {
-            const auto value = run_to_read(argument, row, in);
-            if (!value) return std::unexpected(value.error());
-            cells_.push_back(*value);
-        }
+        if (auto loaded = load_arguments(each, row, in); !loaded) return loaded;
     }
-    auto& into = group_of(std::move(identity), std::span(cells_).first(keys_.size()));
-    auto next = keys_.size();
+    auto& into = group_of(std::move(identity), cells_);
     for (std::size_t index = 0; index < aggregates_.size(); ++index) {
         const auto& each = aggregates_[index];
-        const auto value = each.arguments.empty() ? boolean_datum(true) : cells_[next++];
-        const auto second = each.arguments.size() > 1 ? cells_[next++] : null_datum();
-        if (value.is_null && !each.call.takes_nulls) continue;
-        call_context context{.memory = in.memory, .now_us = in.now_us};
-        if (!into.values[index]->add(context, value, second)) return std::unexpected(context.error);
+        auto& state = into.aggregates[index];
+        if (!each.takes_current) continue;
+        if (state.values) {
+            call_context context{.memory = in.memory, .now_us = in.now_us};
+            if (accumulate_row(each.call, each.current, *state.values, context)) continue;
+            return std::unexpected(context.error);
+        }
+        auto& kept = state.rows.emplace_back(each.current);
+        for (std::size_t cell = 0; cell < kept.size(); ++cell)
+            kept[cell] = copy_datum(kept[cell], each.cells[cell].is, aggregated_);
+        bytes_ += (kept.size() + 2) * sizeof(datum);
     }
     return {};
+}
+
+// FILTER protects the arguments from rows on which they would fail.
+result_rows::outcome result_rows::load_arguments(bound_aggregate& aggregate,
+                                                 std::span<const datum> row, const evaluation& in) {
+    aggregate.takes_current = false;
+    aggregate.current.clear();
+    if (aggregate.filter) {
+        const auto holds = run_to_read(*aggregate.filter, row, in);
+        if (!holds) return std::unexpected(holds.error());
+        if (!holds->is_true()) return {};
+    }
+    for (auto& each : aggregate.cells) {
+        const auto value = run_to_read(each.by, row, in);
+        if (!value) return std::unexpected(value.error());
+        aggregate.current.push_back(*value);
+    }
+    const auto& call = aggregate.call;
+    aggregate.takes_current = call.is_star || call.takes_nulls || !aggregate.current[0].is_null;
+    return {};
+}
+
+bool result_rows::finish_aggregate(const bound_aggregate& aggregate, aggregate_state& state,
+                                   call_context& in) {
+    auto& value = aggregate.value->value = null_datum();
+    if (state.values) return state.values->finish(in, value);
+    sort(state.rows, aggregate.order, in.memory);
+    const auto values = make_accumulator(aggregate.call);
+    for (const auto& each : state.rows) {
+        if (!accumulate_row(aggregate.call, each, *values, in)) return false;
+    }
+    if (!values->finish(in, value)) return false;
+    value = copy_datum(value, aggregate.call.result, in.memory);
+    return true;
 }
 
 // A row that is complete: given at once, or kept for the order.
@@ -105,7 +148,7 @@ result_rows::outcome result_rows::put(std::span<const datum> row, const evaluati
     const auto wanted = std::min(static_cast<std::size_t>(limit_) + offset_, bytes_max);
     // Of many rows with a limit the first ones stay.
     if (waiting_.size() > 2 * wanted + 1000) {
-        sort(in.memory);
+        sort(waiting_, order_, in.memory);
         waiting_.resize(wanted);
         const auto before = std::exchange(kept_, {});
         for (auto& each : waiting_)
@@ -124,15 +167,16 @@ void result_rows::pass(std::span<const datum> cells, const row_function& give) {
     is_full_ = !give(cells.first(columns_.size())) || passed_ - offset_ >= limit_;
 }
 
-void result_rows::sort(connect::data::arena& memory) {
-    std::ranges::sort(waiting_, [&](const auto& left, const auto& right) {
-        for (std::size_t index = 0; index < order_.size(); ++index) {
-            const auto& by = order_[index];
-            const auto cell = columns_.size() + index;
+void result_rows::sort(row_list& rows, std::span<const sort_key> order,
+                       connect::data::arena& memory) {
+    std::ranges::sort(rows, [&](const auto& left, const auto& right) {
+        for (std::size_t index = 0; index < order.size(); ++index) {
+            const auto& by = order[index];
+            const auto cell = left.size() - order.size() + index;
             const auto& one = left[cell];
             const auto& two = right[cell];
             if (one.is_null != two.is_null) return one.is_null == by.nulls_first;
-            const int found = order_of(one, two, outputs_[cell].is, memory);
+            const int found = order_of(one, two, by.is, memory);
             if (found != 0) return (found < 0) != by.is_descending;
         }
         return false;
@@ -143,14 +187,14 @@ result_rows::outcome result_rows::put_groups(std::span<const datum> row, const e
                                              const row_function& give) {
     // Without GROUP BY there is one group, also of no record.
     if (keys_.empty()) group_of({}, {});
-    for (const auto& [identity, each] : groups_) {
+    for (auto& [identity, each] : groups_) {
         if (is_full_) break;
         for (std::size_t index = 0; index < keys_.size(); ++index)
             keys_[index].value->value = each.keys[index].get();
         for (std::size_t index = 0; index < aggregates_.size(); ++index) {
             call_context context{.memory = in.memory, .now_us = in.now_us};
-            auto& value = aggregates_[index].value->value = null_datum();
-            if (!each.values[index]->finish(context, value)) return std::unexpected(context.error);
+            if (!finish_aggregate(aggregates_[index], each.aggregates[index], context))
+                return std::unexpected(context.error);
         }
         if (having_) {
             const auto holds = having_->run(row, in);
@@ -170,7 +214,7 @@ result_rows::outcome result_rows::finish(std::span<const datum> row, const evalu
     if (is_grouped_) {
         if (auto done = put_groups(row, in, give); !done) return done;
     }
-    sort(in.memory);
+    sort(waiting_, order_, in.memory);
     for (const auto& each : waiting_) {
         if (!is_full_) pass(each, give);
     }

@@ -6,19 +6,14 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "transforms/sql/aggregate.hpp"
 #include "transforms/sql/derived_value.hpp"
+#include "transforms/sql/group_binder.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/result_column.hpp"
 #include "transforms/sql/scope.hpp"
 #include "transforms/sql/syntax.hpp"
 
 namespace weir::transforms::sql {
-
-class binder;
-
-// In the select list or in ORDER BY.
-bool has_aggregates(const select_statement& of);
 
 class result_rows {
   public:
@@ -45,7 +40,7 @@ class result_rows {
     outcome finish(std::span<const datum> row, const evaluation& in, const row_function& give);
 
   private:
-    class group_binder;
+    class group_places;
     struct bound_value {
         program by;
         type is;
@@ -54,30 +49,46 @@ class result_rows {
         bound_value of;
         std::shared_ptr<derived_value> value;
     };
-    struct bound_aggregate {
-        aggregate_call call;
-        std::vector<program> arguments;
-        std::shared_ptr<derived_value> value;
-    };
     struct sort_key {
+        type is;
         bool is_descending = false;
         bool nulls_first = false;
     };
+    struct bound_aggregate {
+        aggregate_call call;
+        std::optional<program> filter;
+        std::vector<bound_value> cells;  // the arguments, then the sort keys
+        std::vector<sort_key> order;
+        std::shared_ptr<derived_value> value;
+        std::vector<datum> current;  // `cells` for the current row
+        bool takes_current = false;
+    };
+    using row_list = std::vector<std::vector<datum>>;
+    // An aggregate with an order keeps its rows and accumulates them at the end.
+    struct aggregate_state {
+        std::unique_ptr<accumulator> values;
+        row_list rows;
+    };
     struct group {
         std::vector<stored_value> keys;
-        std::vector<std::unique_ptr<accumulator>> values;
+        std::vector<aggregate_state> aggregates;
     };
 
     result<void> bind_outputs(const select_statement& of, binder& with, scope& names);
     result<void> bind_limits(const select_statement& of, binder& with);
 
     group& group_of(std::string identity, std::span<const datum> keys);
+    static outcome load_arguments(bound_aggregate& aggregate, std::span<const datum> row,
+                                  const evaluation& in);
+    static bool finish_aggregate(const bound_aggregate& aggregate, aggregate_state& state,
+                                 call_context& in);
     outcome collect(std::span<const datum> row, const evaluation& in);
     outcome put(std::span<const datum> row, const evaluation& in, const row_function& give);
     outcome put_groups(std::span<const datum> row, const evaluation& in, const row_function& give);
     void pass(std::span<const datum> cells, const row_function& give);
     void keep(std::vector<datum>& cells);
-    void sort(connect::data::arena& memory);
+    // The last cells of each row are its sort keys.
+    static void sort(row_list& rows, std::span<const sort_key> order, connect::data::arena& memory);
     bool is_too_large() const;
 
     std::vector<result_column> columns_;
@@ -94,7 +105,8 @@ class result_rows {
     std::unordered_map<std::string, group> groups_;
     std::unordered_set<std::string> seen_;
     connect::data::arena kept_;
-    std::vector<std::vector<datum>> waiting_;
+    connect::data::arena aggregated_;  // for aggregate_state::rows
+    row_list waiting_;
     std::vector<datum> cells_;  // of the current row
     std::size_t bytes_ = 0;
     std::int64_t passed_ = 0;  // with those that OFFSET skips

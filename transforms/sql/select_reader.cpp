@@ -24,9 +24,12 @@ struct unsupported_clause {
 constexpr unsupported_clause insert_clauses[] = {{"cols", "insert", "a column list in INSERT"},
                                                  {"onConflictClause", "conflict", "ON CONFLICT"},
                                                  {"returningList", "returning", "RETURNING"}};
-constexpr unsupported_clause select_clauses[] = {{"windowClause", "window", "WINDOW"},
-                                                 {"lockingClause", "for", "FOR UPDATE"},
+constexpr unsupported_clause select_clauses[] = {{"lockingClause", "for", "FOR UPDATE"},
                                                  {"intoClause", "into", "SELECT INTO"}};
+
+std::string too_many_origins() {
+    return fmt::format("FROM has more than {} items", from_items_max);
+}
 
 }  // namespace
 
@@ -35,7 +38,7 @@ result<select_statement> tree_reader::statement(const parse_tree& tagged) {
     if (tag != "SelectStmt" && tag != "InsertStmt")
         return refuse(begin_, described(tag) + " is not supported: write SELECT");
     auto out = tag == "SelectStmt" ? select(of, begin_) : insert(of);
-    out.at = begin_;
+    if (out.branches.empty()) out.at = begin_;
     if (wrong_) return std::unexpected(*wrong_);
     return out;
 }
@@ -57,6 +60,10 @@ select_statement tree_reader::insert(const parse_tree& of) {
 tree_reader::select_pointer tree_reader::inner_select(const parse_tree& tagged, int at) {
     const auto [tag, of] = only_member(tagged);
     if (tag != "SelectStmt") refused(at, described(tag) + " is not supported: write SELECT");
+    return nested_select(of, at);
+}
+
+tree_reader::select_pointer tree_reader::nested_select(const parse_tree& of, int at) {
     if (wrong_ || !reaches(select_depth)) return nullptr;
     depth_ += select_depth;
     auto out = std::make_shared<const select_statement>(select(of, at));
@@ -67,12 +74,15 @@ tree_reader::select_pointer tree_reader::inner_select(const parse_tree& tagged, 
 select_statement tree_reader::select(const parse_tree& of, int at) {
     const auto outer_size = std::exchange(size_, 0);
     const auto outer_tables = common_tables_.size();
+    auto outer_windows = std::exchange(windows_, {});
     select_statement out;
     out.level = ++level_;
     const auto targets = member(of, "targetList").items();
     out.at = targets.empty() ? at : place_of(member(targets.front(), "ResTarget"));
     refuse_clauses(of, out.at);
     add_common_tables(member(of, "withClause"));
+    add_windows(member(of, "windowClause"));
+    if (of.find("larg") != nullptr) read_union(of, out);
     for (const auto& each : targets) {
         const auto& target = member(each, "ResTarget");
         out.outputs.push_back(
@@ -83,6 +93,7 @@ select_statement tree_reader::select(const parse_tree& of, int at) {
         add_origins(each, out);
     read_clauses(of, out);
     drop_common_tables(outer_tables);
+    windows_ = std::move(outer_windows);
     --level_;
     out.size = std::exchange(size_, outer_size);
     return out;
@@ -95,11 +106,11 @@ void tree_reader::refuse_clauses(const parse_tree& of, int at) {
     }
     if (string_of(of, "limitOption") == "LIMIT_OPTION_WITH_TIES")
         refuse_keyword("ties", at, "WITH TIES is not supported");
-    const auto distinct = of["distinctClause"].items();
-    if (!distinct.empty() && !distinct.front().members().empty())
-        refused(place_of(only_member(distinct.front()).of), "DISTINCT ON is not supported");
-    if (const auto name = string_of(of, "op").substr(sizeof "SETOP"); name != "NONE")
-        refuse_keyword(base::lower(name), at, name + " is not supported: write two statements");
+    const auto name = string_of(of, "op").substr(sizeof "SETOP");
+    if (name == "INTERSECT" || name == "EXCEPT")
+        refuse_keyword(
+            base::lower(name), at,
+            fmt::format("{} is not supported: use {}EXISTS", name, name == "EXCEPT" ? "NOT " : ""));
 }
 
 void tree_reader::read_clauses(const parse_tree& of, select_statement& into) {
@@ -111,7 +122,25 @@ void tree_reader::read_clauses(const parse_tree& of, select_statement& into) {
         into.order_by.push_back(sort_key(member(each, "SortBy")));
     into.limit = optional(member(of, "limitCount"));
     into.offset = optional(member(of, "limitOffset"));
-    into.is_distinct = !of["distinctClause"].items().empty();
+    for (const auto& each : of["distinctClause"].items()) {
+        into.is_distinct = each.members().empty();
+        if (!into.is_distinct) into.distinct_on.push_back(expression(each));
+    }
+}
+
+// The position of a UNION is that of its keyword.
+void tree_reader::read_union(const parse_tree& of, select_statement& into) {
+    into.is_distinct = !of["all"].is_true();
+    for (const std::string_view side : {"larg", "rarg"})
+        into.branches.push_back(nested_select(member(of, side), into.at));
+    if (wrong_) return;
+    const auto* right = into.branches.back().get();
+    while (!right->branches.empty())
+        right = right->branches.front().get();
+    for (const auto& each : tokens_from(into.branches.front()->at)) {
+        if (each.at >= right->at) break;
+        if (each.is("union")) into.at = each.at;
+    }
 }
 
 // VALUES (a, b), (c, d) is SELECT unnest(ARRAY[a, c]) AS column1, unnest(ARRAY[b, d]) AS column2.
@@ -207,31 +236,50 @@ select_origin tree_reader::named_origin(const parse_tree& of) {
 
 // ---- FROM --------------------------------------------------------------------------------------
 
-// A chain of joins nests to the left, so it is a list.
+// JOIN binds more tightly than a comma. That matters only for RIGHT, FULL and USING.
 void tree_reader::add_origins(const parse_tree& tagged, select_statement& into) {
+    auto& from = into.from;
+    auto chain = join_chain(tagged, from.empty() ? into.at : from.back().at);
+    const bool needs_brackets = std::ranges::any_of(chain, [](const select_origin& each) {
+        return each.is_preserved || !each.using_columns.empty();
+    });
+    if (needs_brackets && !from.empty()) {
+        from.push_back({.at = chain.front().at});
+        from.back().group = std::move(chain);
+    } else {
+        std::ranges::move(chain, std::back_inserter(from));
+    }
+    if (from.size() > from_items_max) refused(from.back().at, too_many_origins());
+}
+
+// A chain of joins nests to the left, so it is a list.
+std::vector<select_origin> tree_reader::join_chain(const parse_tree& tagged, int at) {
     std::vector<const parse_tree*> joins;
     const auto* first = &tagged;
     while (first->find("JoinExpr") != nullptr) {
         joins.push_back(&member(*first, "JoinExpr"));
         first = &member(*joins.back(), "larg");
     }
-    auto& from = into.from;
-    from.push_back(origin(*first, from.empty() ? into.at : from.back().at));
+    std::vector<select_origin> out;
+    out.push_back(origin(*first, at));
     for (const auto* join : std::views::reverse(joins)) {
-        auto right = origin(member(*join, "rarg"), from.back().at);
+        if ((*join)["isNatural"].is_true())
+            refuse_keyword("natural", out.back().at,
+                           "NATURAL JOIN is not supported: write USING or ON");
+        auto right = origin(member(*join, "rarg"), out.back().at);
         right.on = optional(member(*join, "quals"));
+        right.using_columns = strings(member(*join, "usingClause"));
+        size_ += right.using_columns.size();
         const auto kind = string_of(*join, "jointype").substr(sizeof "JOIN");
-        right.is_outer = kind == "LEFT";
-        if (!right.is_outer && kind != "INNER") refused(right.at, kind + " JOIN is not supported");
-        if (join->find("usingClause") != nullptr || (*join)["isNatural"].is_true())
-            refused(right.at, "JOIN is not supported with USING or NATURAL");
-        if (join->find("alias") != nullptr)
+        right.is_outer = kind == "LEFT" || kind == "FULL";
+        right.is_preserved = kind == "RIGHT" || kind == "FULL";
+        if (join->find("alias") != nullptr || join->find("join_using_alias") != nullptr)
             refused(right.at, "an alias for a JOIN is not supported");
-        from.push_back(std::move(right));
-        if (from.size() > from_items_max) break;
+        out.push_back(std::move(right));
+        if (out.size() > from_items_max) refused(out.back().at, too_many_origins());
+        if (wrong_) break;
     }
-    if (from.size() > from_items_max)
-        refused(from.back().at, fmt::format("FROM has more than {} items", from_items_max));
+    return out;
 }
 
 select_origin tree_reader::origin(const parse_tree& tagged, int at) {
@@ -241,6 +289,12 @@ select_origin tree_reader::origin(const parse_tree& tagged, int at) {
         out = named_origin(of);
     } else if (tag == "RangeFunction") {
         out = range_function(of, at);
+    } else if (tag == "JoinExpr") {
+        if (wrong_ || !reaches(select_depth)) return out;
+        depth_ += select_depth;
+        out.group = join_chain(tagged, at);
+        depth_ -= select_depth;
+        out.at = out.group.front().at;
     } else if (tag == "RangeSubselect") {
         out.select = inner_select(member(of, "subquery"), at);
         out.outer_level = of["lateral"].is_true() ? level_ : level_ - 1;

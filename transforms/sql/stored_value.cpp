@@ -12,10 +12,6 @@
 namespace weir::transforms::sql {
 namespace {
 
-bool is_text_like(type_id id) {
-    return id == type_id::text || id == type_id::unknown || id == type_id::bytea ||
-           id == type_id::uuid || id == type_id::inet || id == type_id::cidr || is_text_variant(id);
-}
 bool is_json(type_id id) {
     return id == type_id::jsonb || id == type_id::dynamic;
 }

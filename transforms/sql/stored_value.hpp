@@ -9,6 +9,12 @@
 
 namespace weir::transforms::sql {
 
+// Whether the datum of this type views bytes.
+inline bool is_text_like(type_id id) {
+    return id == type_id::text || id == type_id::unknown || id == type_id::bytea ||
+           id == type_id::uuid || id == type_id::inet || id == type_id::cidr || is_text_variant(id);
+}
+
 // With all that it views in `memory`.
 datum copy_datum(const datum& of, type is, connect::data::arena& memory);
 

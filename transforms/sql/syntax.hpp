@@ -44,7 +44,11 @@ enum class node_kind : std::uint8_t {
     named_argument,  // text: the parameter; its value
     scalar_select,   // select
     array_select,    // select
-    exists           // select
+    exists,          // select
+    // Clauses of a call. They follow its arguments, in this order.
+    call_filter,    // a condition
+    partition_key,  // a value
+    sort_key        // a value; is_descending, nulls_first
 };
 
 struct written_type {
@@ -69,10 +73,18 @@ struct syntax_node {
     bool is_star = false;      // count(*)
     bool is_distinct = false;  // count(DISTINCT ...)
     bool is_try = false;       // TRY_CAST
+    bool is_over = false;      // rank() OVER (...)
+    bool is_within_group = false;
+    bool is_descending = false;
+    bool nulls_first = false;  // as written, or the default of the direction
 };
 
 // Whether they are written the same, wherever they stand.
 bool is_same(const syntax_node& left, const syntax_node& right);
+// The same without their arguments.
+bool is_same_head(const syntax_node& left, const syntax_node& right);
+// row_number, rank and dense_rank.
+bool is_ranking(std::string_view function);
 // As Postgres calls a column that has no other name.
 std::string name_of(const syntax_node& of);
 
@@ -93,7 +105,7 @@ struct select_order {
 
 inline constexpr std::size_t from_items_max = 64;
 
-// An item of FROM: a function such as unnest(...), a select, or else a topic.
+// An item of FROM: a function such as unnest(...), a select, a group of joins, or else a topic.
 struct select_origin {
     std::string name;                        // of the topic
     std::string alias;                       // empty: none
@@ -105,7 +117,11 @@ struct select_origin {
     // `select` sees the FROM items of the enclosing selects up to this level.
     int outer_level = 0;
     bool has_ordinality = false;
-    bool is_outer = false;  // LEFT JOIN
+    // Joins in brackets, or after a comma if one of them is RIGHT or FULL or has USING.
+    std::vector<select_origin> group = {};
+    bool is_outer = false;      // LEFT or FULL JOIN
+    bool is_preserved = false;  // RIGHT or FULL JOIN
+    std::vector<std::string> using_columns = {};
     std::optional<syntax_node> on;
     int at = -1;
 };
@@ -120,7 +136,10 @@ struct select_statement {
     std::vector<select_order> order_by;
     std::optional<syntax_node> limit;
     std::optional<syntax_node> offset;
-    bool is_distinct = false;
+    bool is_distinct = false;  // DISTINCT without ON, or UNION without ALL
+    std::vector<syntax_node> distinct_on = {};
+    // The two sides of a UNION, which has no select list and no FROM of its own.
+    std::vector<std::shared_ptr<const select_statement>> branches = {};
     int at = 0;
     int level = 0;         // 1 for a statement, and one more for each select that it is written in
     std::size_t size = 0;  // about the number of its nodes, without those of inner selects
@@ -131,11 +150,14 @@ const select_origin* topic_of(const select_statement& of);
 // Whether the result has a column that is written AS `name`, also through a *.
 bool selects(const select_statement& of, std::string_view name);
 
+// A text that is equal for statements that differ only in their layout and comments.
+std::string tree_text(const select_statement& of);
+
 struct written_clause {
     std::string_view name;
     int at = -1;
 };
-// The first of GROUP BY, HAVING, ORDER BY, LIMIT, OFFSET and DISTINCT that the select has.
+// The first of GROUP BY, HAVING, ORDER BY, LIMIT, OFFSET and DISTINCT [ON] that the select has.
 std::optional<written_clause> clause_over_rows(const select_statement& of);
 
 }  // namespace weir::transforms::sql

@@ -133,6 +133,11 @@ syntax_node tree_reader::plain_expression(const parse_tree& tagged) {
         return over_all(is_greatest ? node_kind::greatest : node_kind::least, member(of, "args"),
                         at);
     }
+    if (tag == "GroupingSet") {
+        const auto kind = string_of(of, "kind").substr(sizeof "GROUPING_SET");
+        if (kind == "ROLLUP" || kind == "CUBE")
+            return refused(at, kind + " is not supported, nor are other GROUPING SETS");
+    }
     return refused(at, described(tag) + " is not supported");
 }
 
@@ -202,20 +207,6 @@ syntax_node tree_reader::operation(const parse_tree& of, int at) {
         out.kind = node_kind::is_distinct;
         return node_over(node_kind::negated, at, {}, std::move(out));
     }
-    return out;
-}
-
-syntax_node tree_reader::call(const parse_tree& of, int at) {
-    for (const auto& [name, text] :
-         {std::pair("over", "OVER (...)"), std::pair("agg_filter", "FILTER (...)"),
-          std::pair("agg_order", "ORDER BY within a call"),
-          std::pair("agg_within_group", "WITHIN GROUP"), std::pair("func_variadic", "VARIADIC")}) {
-        if (of.find(name) != nullptr) refused(at, std::string(text) + " is not supported");
-    }
-    auto out = over_all(node_kind::call, member(of, "args"), at);
-    out.names = names(member(of, "funcname"));
-    out.is_star = of["agg_star"].is_true();
-    out.is_distinct = of["agg_distinct"].is_true();
     return out;
 }
 

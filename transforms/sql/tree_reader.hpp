@@ -1,5 +1,5 @@
-// tree_reader: the parse tree of one statement as syntax. tree_reader.cpp reads expressions and
-// select_reader.cpp reads clauses. Part of the parser. Pure.
+// tree_reader: the parse tree of one statement as syntax. tree_reader.cpp reads expressions,
+// call_reader.cpp calls, and select_reader.cpp clauses. Part of the parser. Pure.
 #pragma once
 
 #include <span>
@@ -44,6 +44,12 @@ class tree_reader {
         bool is_used = false;
         std::optional<problem> misspelt = {};  // a topic with nearly its name
     };
+    struct named_window {
+        std::string name;
+        std::vector<node> keys = {};
+        int height = 0;
+        std::size_t size = 0;
+    };
 
     node refused(int at, std::string text);
     // At the first `keyword` from byte `from` on.
@@ -65,7 +71,6 @@ class tree_reader {
     int integer(const parse_tree& constant) const;
     node constant(const parse_tree& of, int at);
     node operation(const parse_tree& of, int at);
-    node call(const parse_tree& of, int at);
     node named_argument(const parse_tree& of, int at);
     written_type type(const parse_tree& of);
     node cast(const parse_tree& of, int at);
@@ -75,17 +80,27 @@ class tree_reader {
     node indirection(const parse_tree& of);
     node subquery(const parse_tree& of, int at);
 
+    node call(const parse_tree& of, int at);
+    void add_sort_keys(const parse_tree& list, std::vector<node>& into);
+    void read_over(const parse_tree& window, node& call);
+    // Starts with the keys of the window named `base`, if that is not empty.
+    std::vector<node> window_keys(const parse_tree& of, const std::string& base);
+    void add_windows(const parse_tree& list);
+
     select_statement insert(const parse_tree& of);
     // `at` is a position at or before its first keyword.
     select_pointer inner_select(const parse_tree& tagged, int at);
+    select_pointer nested_select(const parse_tree& of, int at);
     select_statement select(const parse_tree& of, int at);
     void refuse_clauses(const parse_tree& of, int at);
     void read_clauses(const parse_tree& of, select_statement& into);
+    void read_union(const parse_tree& of, select_statement& into);
     void read_values(const parse_tree& rows, select_statement& into);
     select_order sort_key(const parse_tree& of);
     void add_common_tables(const parse_tree& with);
     void drop_common_tables(std::size_t kept);
     void add_origins(const parse_tree& tagged, select_statement& into);
+    std::vector<select_origin> join_chain(const parse_tree& tagged, int at);
     select_origin origin(const parse_tree& tagged, int at);
     select_origin named_origin(const parse_tree& of);
     select_origin range_function(const parse_tree& of, int at);
@@ -98,6 +113,8 @@ class tree_reader {
     int level_ = 0;         // of the current select
     std::size_t size_ = 0;  // of the current select so far
     std::vector<common_table> common_tables_;
+    std::vector<named_window> windows_;  // of the current select
+    std::size_t copied_nodes_ = 0;
     std::optional<problem> wrong_;
 };
 

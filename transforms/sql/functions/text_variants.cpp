@@ -33,15 +33,8 @@ connect::data::arena& comparison_memory() {
     return memory;
 }
 
-// Where the label begins in the list; npos if the list lacks it.
 std::size_t label_position(std::string_view label, const datum& left, const datum& right) {
-    const auto* labels = left.labels != nullptr ? left.labels : right.labels;
-    for (std::size_t at = 0; labels != nullptr && at <= labels->size();) {
-        const auto end = std::min(labels->find(',', at), labels->size());
-        if (std::string_view(*labels).substr(at, end - at) == label) return at;
-        at = end + 1;
-    }
-    return std::string::npos;
+    return position_in_labels(label, left.labels != nullptr ? left.labels : right.labels);
 }
 
 // Records that were written before ALTER TYPE ADD VALUE lack the label, so = accepts any label.
@@ -81,6 +74,15 @@ bool cast_as_text(call_context& in, const datum* of, datum& result) {
 }
 
 }  // namespace
+
+std::size_t position_in_labels(std::string_view label, const std::string* labels) {
+    for (std::size_t at = 0; labels != nullptr && at <= labels->size();) {
+        const auto end = std::min(labels->find(',', at), labels->size());
+        if (std::string_view(*labels).substr(at, end - at) == label) return at;
+        at = end + 1;
+    }
+    return std::string::npos;
+}
 
 int order_of_variants(const datum& left, const datum& right, type_id id) {
     if (id == type_id::label) {

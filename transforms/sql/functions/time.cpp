@@ -138,29 +138,7 @@ bool negate_interval(call_context& in, const datum* of, datum& result) {
 double to_microseconds(double seconds) {
     return std::rint(seconds * 1e6) / 1e6;
 }
-// What is left of a month is days of 30 to it, what is left of a day is time.
-bool scale_interval(call_context& in, const datum& of, double by, bool divides, datum& result) {
-    const auto times = [&](double value) { return divides ? value / by : value * by; };
-    const auto months = times(of.months);
-    const auto days = times(of.days);
-    constexpr double int_end = 2147483648.0;
-    if (!(std::fabs(months) < int_end) || !(std::fabs(days) < int_end))
-        return out_of_range(in, "interval");
-    const auto month_days = to_microseconds((months - std::trunc(months)) * 30);
-    auto seconds =
-        to_microseconds((days - std::trunc(days) + month_days - std::trunc(month_days)) * 86'400);
-    auto all_days = std::trunc(days);
-    if (std::fabs(seconds) >= 86'400) {
-        all_days += std::trunc(seconds / 86'400);
-        seconds -= std::trunc(seconds / 86'400) * 86'400;
-    }
-    all_days += std::trunc(month_days);
-    const auto time = std::rint(times(static_cast<double>(of.integer)) + seconds * 1e6);
-    if (!(std::fabs(time) < 9.2233720368547758e18)) return out_of_range(in, "interval");
-    return give_interval(in, static_cast<std::int64_t>(std::trunc(months)),
-                         static_cast<std::int64_t>(all_days), static_cast<std::int64_t>(time),
-                         result);
-}
+
 bool interval_times(call_context& in, const datum* of, datum& result) {
     return scale_interval(in, of[0], of[1].real, false, result);
 }
@@ -294,6 +272,30 @@ bool always_finite(call_context&, const datum*, datum& result) {
 }
 
 }  // namespace
+
+// What is left of a month is days of 30 to it, what is left of a day is time.
+bool scale_interval(call_context& in, const datum& of, double by, bool divides, datum& result) {
+    const auto times = [&](double value) { return divides ? value / by : value * by; };
+    const auto months = times(of.months);
+    const auto days = times(of.days);
+    constexpr double int_end = 2147483648.0;
+    if (!(std::fabs(months) < int_end) || !(std::fabs(days) < int_end))
+        return out_of_range(in, "interval");
+    const auto month_days = to_microseconds((months - std::trunc(months)) * 30);
+    auto seconds =
+        to_microseconds((days - std::trunc(days) + month_days - std::trunc(month_days)) * 86'400);
+    auto all_days = std::trunc(days);
+    if (std::fabs(seconds) >= 86'400) {
+        all_days += std::trunc(seconds / 86'400);
+        seconds -= std::trunc(seconds / 86'400) * 86'400;
+    }
+    all_days += std::trunc(month_days);
+    const auto time = std::rint(times(static_cast<double>(of.integer)) + seconds * 1e6);
+    if (!(std::fabs(time) < 9.2233720368547758e18)) return out_of_range(in, "interval");
+    return give_interval(in, static_cast<std::int64_t>(std::trunc(months)),
+                         static_cast<std::int64_t>(all_days), static_cast<std::int64_t>(time),
+                         result);
+}
 
 std::span<const function> time_functions() {
     using namespace time_row_types;

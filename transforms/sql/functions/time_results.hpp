@@ -52,6 +52,8 @@ inline bool give_interval(call_context& in, __int128 months, __int128 days, __in
     return true;
 }
 
+bool scale_interval(call_context& in, const datum& of, double by, bool divides, datum& result);
+
 // The result depends on the clock.
 constexpr function changing(function of) {
     of.is_immutable = false;

@@ -284,13 +284,65 @@ TEST(selects, refuse_what_has_no_single_meaning) {
         )x");
 }
 
+TEST(aggregates, take_a_filter_and_an_order) {
+    check_cases(R"x(
+        SELECT sum(6 / n) FILTER (WHERE n > 0), count(*) FILTER (WHERE n > 9),
+            array_agg(n ORDER BY nullif(n % 2, 0) DESC, n DESC) FROM t, unnest(ARRAY[0, 1, 2, 3]) n
+            ==> 11 0 {2,0,3,1};
+        SELECT string_agg(DISTINCT x, '-'), jsonb_agg(DISTINCT x ORDER BY x DESC)
+            FROM t, unnest(tags) x ==> a-b ["b", "a"];
+        SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY n),
+            percentile_disc(ARRAY[0, 0.5, NULL, 1]) WITHIN GROUP (ORDER BY n DESC),
+            percentile_disc(0.5) WITHIN GROUP (ORDER BY n) FILTER (WHERE false)
+            FROM t, unnest(ARRAY[4, 1, NULL, 9, 3]) n ==> 3.5 {9,4,NULL,1} -;
+        SELECT sum(v), avg(v), percentile_cont(0.25) WITHIN GROUP (ORDER BY v)
+            FROM t, unnest('{2 days,1 day}'::interval[]) v ==> 3 days 1 day 12:00:00 1 day 06:00:00;
+        SELECT percentile_cont(2) WITHIN GROUP (ORDER BY id) FROM t ==> [2) ] percentile value 2 is;
+        SELECT percentile_cont(id) WITHIN GROUP (ORDER BY id) FROM t ==> [id)] the fraction of a;
+        SELECT percentile_cont(0.5) FROM t ==> [per] percentile_cont needs WITHIN GROUP;
+        SELECT sum(id) WITHIN GROUP (ORDER BY id) FROM t ==> [sum] sum cannot have WITHIN GROUP;
+        SELECT mode() WITHIN GROUP (ORDER BY id) FROM t ==> [mod] mode with WITHIN GROUP is not;
+        SELECT array_agg(DISTINCT id ORDER BY kind) FROM t ==> [kin] in an aggregate with DISTINCT;
+        SELECT abs(id) FILTER (WHERE true) FROM t ==> [abs] abs is not an aggregate;
+        SELECT unnest(tags ORDER BY id) FROM t ==> [id)] ORDER BY within a call is allowed only;
+        SELECT count(*) FILTER (WHERE count(*) > 0) FROM t ==> [cou] count is an aggregate, which;
+        )x");
+}
+
+TEST(group_keys, match_other_qualifiers_and_have_members) {
+    check_cases(R"x(
+        SELECT upper(t.kind) || 'x' FROM t GROUP BY upper(kind) ==> Nx;
+        SELECT t.labels.a, (labels).bb FROM t GROUP BY labels ==> x 2;
+        SELECT labels.bb FROM t GROUP BY labels.a ==> [lab] column "bb" must appear;
+        SELECT -s.id FROM t, (SELECT 1 id) s GROUP BY -t.id ==> [s.i] column "id" must appear;
+        SELECT DISTINCT id % 2 FROM t ORDER BY id % 3 ==> [% 3] for SELECT DISTINCT, ORDER BY;
+        )x");
+}
+
+TEST(selects, refuse_by_name_what_no_operator_computes) {
+    check_cases(R"x(
+        SELECT lag(id) OVER (ORDER BY id) FROM t ==> [lag] the window function lag is not supported;
+        SELECT sum(id) OVER () FROM t ==> [sum] the window function sum is not supported;
+        SELECT rank(id) OVER () FROM t ==> [ran] rank takes no arguments;
+        SELECT rank() FROM t ==> [ran] window function rank requires an OVER clause;
+        SELECT rank() OVER w FROM t ==> [w F] window "w" does not exist;
+        SELECT rank() OVER (w ORDER BY 1) FROM t WINDOW w AS (ORDER BY id) ==> [(w ] cannot overr;
+        SELECT 1 FROM t NATURAL JOIN u ==> [NAT] NATURAL JOIN is not supported;
+        SELECT id FROM t INTERSECT SELECT 1 ==> [INT] INTERSECT is not supported;
+        SELECT id FROM t EXCEPT SELECT 1 UNION SELECT 2 ==> [EXC] EXCEPT is not supported;
+        SELECT 1 FROM t GROUP BY ROLLUP (id) ==> [ROL] ROLLUP is not supported;
+        SELECT 1 FROM t GROUP BY CUBE (id) ==> [CUB] CUBE is not supported;
+        SELECT 1 FROM t GROUP BY GROUPING SETS (id, ()) ==> [GRO] GROUPING SETS is not supported;
+        )x");
+}
+
 TEST(selects, refuse_by_name_what_needs_state) {
     check_cases(R"x(
         SELECT id FROM t UNION SELECT id FROM t ==> [UNI] UNION is not supported;
         WITH RECURSIVE a AS (SELECT 1) SELECT id FROM t ==> [WIT] WITH RECURSIVE is not supported;
         WITH a AS (DELETE FROM t) SELECT id FROM t ==> [a A] DELETE is not supported;
         WITH a AS (SELECT id FROM t) SELECT 1 FROM a, a b ==> [t) ] JOIN is not supported;
-        SELECT 1 FROM t RIGHT JOIN unnest(tags) ON true ==> [unn] RIGHT JOIN is not supported;
+        SELECT 1 FROM t RIGHT JOIN unnest(tags) ON true ==> [unn] RIGHT JOIN, FULL JOIN, USING;
         SELECT 1 FROM t WHERE id IN (SELECT id FROM u) ==> [u)] a topic is not supported in this;
         SELECT n FROM (SELECT count(*) n FROM t) s ==> [cou] an aggregate is not supported in a;
         SELECT id FROM (SELECT id FROM t LIMIT 1) s ==> [1) ] LIMIT is not supported in a subquery;
