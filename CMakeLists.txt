@@ -21,8 +21,10 @@ set(folders base config broker/protocol broker/io broker/io/asio broker/log brok
             broker/rpc broker/server connect/sdk)
 if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
   list(APPEND folders broker/client connect/data connect/converters connect/plugin
-       connect/pipeline connect/kafka connect/errors connect/stores connect/worker connect/http
-       transforms/smt transforms/sql transforms/streams connectors/file connectors/generator
+       connect/pipeline connect/kafka connect/errors connect/stores connect/state
+       connect/worker connect/http
+       transforms/smt transforms/sql transforms/streams transforms/views
+       connectors/file connectors/generator
        connectors/http connectors/prometheus connectors/postgres cli)
 endif()
 if(PROJECT_IS_TOP_LEVEL)

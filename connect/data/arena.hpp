@@ -49,6 +49,26 @@ class arena {
         used_ = static_cast<std::size_t>(end - blocks_[current_].memory.get());
     }
 
+    // Frees what is allocated during its lifetime.
+    class scope {
+      public:
+        explicit scope(arena& of)
+            : of_(of), current_(of.current_), used_(of.used_), used_before_(of.used_before_) {}
+        scope(const scope&) = delete;
+        scope& operator=(const scope&) = delete;
+        ~scope() {
+            of_.current_ = current_;
+            of_.used_ = used_;
+            of_.used_before_ = used_before_;
+        }
+
+      private:
+        arena& of_;
+        std::size_t current_;
+        std::size_t used_;
+        std::size_t used_before_;
+    };
+
     void clear(std::size_t kept_bytes = std::size_t{4} << 20);
     // Allocated since clear().
     std::size_t used_bytes() const { return used_before_ + used_; }

@@ -35,6 +35,11 @@ struct stream_definition {
     bool missing_is_null = false;  // a column that the topic lacks is no error
     stream_input input = stream_input::automatic;
     bool is_tolerant = false;  // a bad record does not stop the task
+    // For SQL that keeps state.
+    bool emits_final = false;
+    std::int64_t grace_us = 10'000'000;
+    std::int64_t idle_us = 10'000'000;  // 0: a partition is never idle
+    bool accepts_gaps = false;
 };
 
 struct stream_problem {
@@ -57,9 +62,13 @@ struct stream_route {
     stream_problem needs_types = {};
 };
 
+class stateful_transform;
+
 class stream_transform {
   public:
     virtual ~stream_transform() = default;
+    // Null if it handles each record by itself.
+    virtual stateful_transform* stateful() { return nullptr; }
     virtual std::vector<stream_route> routes() const = 0;
     // Appends the results to `out`, or nothing after an error. They view the record and `memory`.
     virtual std::expected<void, stream_error> apply(const topic_record& record, std::int64_t now_us,

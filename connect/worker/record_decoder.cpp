@@ -2,6 +2,7 @@
 
 #include "base/text/utf8.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/data/generated_key.hpp"
 #include "connect/data/row_form.hpp"
 
 namespace weir::connect::worker {
@@ -40,7 +41,7 @@ record_decoder::record_decoder(const task_setup& setup, record_tools tools)
 void record_decoder::set_rows(const kafka::message& from, bool is_transformed, weir_record& into) {
     if (key_form_ == WEIR_FORM_ROWS) {
         auto key = text_or_none(into.key);
-        if (key && key->starts_with(R"({"__weir.record")"))
+        if (key && key->starts_with(data::generated_key_prefix))
             key.reset();  // exists only for compaction
         into.key = key_rows_.convert({.value = key}, memory_);
     }

@@ -7,6 +7,7 @@
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/generated_key.hpp"
 #include "connect/kafka/client_choice.hpp"
 
 namespace weir::connect::worker {
@@ -234,7 +235,8 @@ void topic_writer::adapt(kafka::record& what, std::int64_t now_ms, data::arena& 
     const auto& component = *setup_.component;
     if (limits.needs_key && !what.key && component.compact) [[unlikely]] {
         // A truncate, for example. With a unique key it is never compacted away.
-        const auto key = fmt::format(R"({{"__weir.record":"{}-{}"}})", now_ms, ++keys_made_);
+        const auto key =
+            fmt::format(R"({}:"{}-{}"}})", data::generated_key_prefix, now_ms, ++keys_made_);
         what.key = base::as_bytes(memory.copy(key));
     }
     if (is_time_allowed(what, limits, now_ms)) [[likely]]

@@ -3,8 +3,9 @@ foreach(folder base config broker/io broker/protocol broker/log broker/raft brok
                broker/replication broker/coordinator broker/network broker/api broker/server
                broker/rpc broker/client
                connect/abi connect/sdk connect/data connect/converters connect/plugin
-               connect/pipeline connect/kafka connect/errors connect/stores connect/worker
-               connect/http transforms/smt transforms/sql transforms/streams
+               connect/pipeline connect/kafka connect/errors connect/stores connect/state
+               connect/worker
+               connect/http transforms/smt transforms/sql transforms/streams transforms/views
                connectors/file connectors/generator
                connectors/http connectors/prometheus connectors/postgres cli/tools
                cli/pipeline_tools)

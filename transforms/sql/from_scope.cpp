@@ -90,6 +90,9 @@ std::optional<std::vector<table_column>> from_scope::star_columns(const syntax_n
     std::vector<table_column> out;
     for (const auto& each : tables)
         out.insert(out.end(), each.columns.begin(), each.columns.end());
+    std::erase_if(out, [&](table_column& each) {
+        return std::exchange(each.is_merged, false) && of.names.size() == 1;
+    });
     return out;
 }
 
@@ -141,6 +144,7 @@ result<expression> from_scope::whole_row(const from_table& table, int at) {
     if (table.kind == table_kind::value || is_scalar) return *use(table.columns.front()).value;
     std::vector<table_column> columns;
     for (const auto& each : table.columns) {
+        if (each.kind == column_kind::hidden) continue;
         auto more = each.kind == column_kind::record ? record_columns(at, true) : std::vector{each};
         if (!more) return std::unexpected(more.error());
         columns.insert(columns.end(), more->begin(), more->end());
@@ -283,6 +287,7 @@ from_scope::lookup from_scope::find_known(tables_view tables, names_view names, 
         const table_column* best = nullptr;
         for (const auto& each : table.columns) {
             if (each.kind != column_kind::value || each.name != name) continue;
+            if (each.is_merged && tables.size() > 1) continue;
             if (best != nullptr && each.is_from_star == best->is_from_star)
                 return refuse_ambiguous(name, at);
             if (best == nullptr || !each.is_from_star) best = &each;
@@ -298,10 +303,45 @@ from_scope::lookup from_scope::find_known(tables_view tables, names_view names, 
     }
     if (found != nullptr && is_in_schema && !replaces_schema) return refuse_ambiguous(name, at);
     if (found != nullptr) return use(*found);
-    return is_in_schema ? lookup(find_in_record(names, at)) : std::nullopt;
+    if (is_in_schema) return find_in_record(names, at);
+    return find_in_sources(tables, names, at, column_match::assumed);
+}
+
+from_scope::lookup from_scope::find_in_sources(tables_view tables, names_view names, int at,
+                                               column_match least) {
+    const auto& name = names.front();
+    open_columns* best = nullptr;
+    bool has_rival = false;
+    bool has_object = false;
+    for (const auto& table : tables) {
+        for (const auto& each : table.columns) {
+            if (each.source == nullptr) {
+                has_object |=
+                    each.kind == column_kind::members && may_have_member(each.value, name);
+            } else if (const auto match = each.source->match(name); match >= least) {
+                has_rival = best != nullptr && match == least;
+                if (!has_rival) best = each.source;
+                least = match;
+            }
+        }
+    }
+    // Only each row can tell whether the object or the record has the member.
+    if (best == nullptr || (has_object && !name.starts_with('_'))) return std::nullopt;
+    if (has_rival && least != column_match::assumed) return refuse_ambiguous(name, at);
+    auto out = best->find(names, at);
+    if (out) out->is_outer = use({.value = *out->value}).is_outer;
+    return out;
+}
+
+result<found_column> from_scope::find_among(tables_view tables, const std::string& name, int at) {
+    auto found = find_known(tables, {&name, 1}, at);
+    if (!found) found = find_open(tables, {&name, 1}, at);
+    if (found) return std::move(*found);
+    return refuse(at, fmt::format("column \"{}\" of USING does not exist on both sides", name));
 }
 
 from_scope::lookup from_scope::find_open(tables_view tables, names_view names, int at) {
+    if (auto found = find_in_sources(tables, names, at, column_match::possible)) return found;
     const auto& name = names.front();
     from_table merged;
     bool sees_record = false;

@@ -47,7 +47,26 @@ struct step_builder {
 enum class column_kind : std::uint8_t {
     value,
     members,  // all members of the JSON object `value`
-    record    // all columns of the record
+    record,   // all columns of the record
+    hidden    // the columns of `source` that * omits
+};
+
+// How surely a topic has a column.
+enum class column_match : std::uint8_t { none, possible, assumed, known, preferred };
+
+// The columns of one of several topics that exist only once a statement names them.
+class open_columns {
+  public:
+    virtual ~open_columns() = default;
+    virtual column_match match(std::string_view name) const = 0;
+    virtual result<found_column> find(std::span<const std::string> names, int at) = 0;
+};
+
+// Binds the subqueries that read topics.
+class topic_subqueries {
+  public:
+    virtual ~topic_subqueries() = default;
+    virtual result<expression> bind_topic_subquery(const syntax_node& of) = 0;
 };
 
 struct table_column {
@@ -59,6 +78,8 @@ struct table_column {
     // The step from which the value is valid. Null: always.
     step_builder* owner = nullptr;
     std::size_t level = 0;
+    open_columns* source = nullptr;
+    bool is_merged = false;  // by USING, so that only table.name reads it
 };
 
 enum class table_kind : std::uint8_t {
@@ -101,6 +122,12 @@ class from_scope final : public scope {
     result<std::vector<table_column>> record_columns(int at, bool needs_all = false);
     result<expression> whole_row(const from_table& table, int at);
 
+    std::vector<from_table>& tables() { return tables_; }
+    // A column of some of the tables, as USING names it.
+    result<found_column> find_among(std::span<const from_table> tables, const std::string& name,
+                                    int at);
+
+    topic_subqueries* subqueries = nullptr;
     statement_state& state;
     step_builder& steps;
     from_scope* const outer;
@@ -119,6 +146,7 @@ class from_scope final : public scope {
     result<found_column> find_qualified(const from_table& table, names_view names, int at);
     lookup find_known(tables_view tables, names_view names, int at);
     lookup find_open(tables_view tables, names_view names, int at);
+    lookup find_in_sources(tables_view tables, names_view names, int at, column_match least);
     result<found_column> find_in_record(names_view names, int at);
     result<found_column> find_table_row(const from_table& table, int at);
     const from_table* table_named(std::string_view name) const;

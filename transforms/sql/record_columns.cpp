@@ -149,12 +149,18 @@ void record_row::note_member(const expression& of, const expression& name) {
         path.emplace(path.begin(), inner->arguments[1].constant.text());
     }
     if (inner->type != type{type_id::jsonb} && !inner->type.is_dynamic()) return;
-    if (inner->kind == expression_kind::column && columns_[inner->index].from != origin::headers)
-        return columns_[inner->index].members.add(std::move(path), name.at);
+    if (inner->kind == expression_kind::column)
+        return expect_member({inner->index, std::move(path), name.at});
     if (!inner->derived || inner->derived->name.empty() || !inner->members.empty()) return;
     if (std::exchange(inner->derived->samples_left, sampled_rows) == 0)
         sampled_.push_back(inner->derived);
     inner->derived->members.add(std::move(path), name.at);
+}
+
+void record_row::expect_member(member_read read) {
+    if (read.column >= columns_.size()) return foreign_reads_.push_back(std::move(read));
+    auto& of = columns_[read.column];
+    if (of.from != origin::headers) of.members.add(std::move(read.path), read.at);
 }
 
 void record_row::complete_constant(expression& of) {

@@ -41,6 +41,14 @@ class record_row final : public scope {
     result<found_column> find(std::span<const std::string> names, int at) override;
     // Learns of an operation before its arguments are converted.
     void note_call(std::string_view name, std::span<const expression> arguments) override;
+    // Members of columns that are not this row's: those of a plan over several topics.
+    struct member_read {
+        std::uint32_t column;
+        std::vector<std::string> path;
+        int at;
+    };
+    const std::vector<member_read>& foreign_reads() const { return foreign_reads_; }
+    void expect_member(member_read read);
     // Gives a constant of an enum type the order of its labels.
     void complete_constant(expression& of) override;
     const std::string& alias() const { return alias_; }
@@ -125,6 +133,7 @@ class record_row final : public scope {
     std::vector<column> columns_;
     std::vector<datum> cells_;
     std::vector<std::shared_ptr<derived_value>> sampled_;  // those whose members are read
+    std::vector<member_read> foreign_reads_;
     std::vector<problem> warnings_;
     // For the schema of the last record.
     std::optional<schema_pointer> prepared_for_;

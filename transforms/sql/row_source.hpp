@@ -17,7 +17,7 @@ class row_source {
     static result<std::unique_ptr<row_source>> bind(select_statement& statement, topic_shape shape);
 
     record_row& row() { return state_.row; }
-    scope& names() { return names_; }
+    from_scope& names() { return names_; }
     connect::data::arena& constants() { return state_.constants; }
     // The AND-ed conditions that every row passes.
     std::span<const expression> conditions() const { return builder_.where; }

@@ -18,11 +18,6 @@ constexpr std::size_t select_size_min = 1000;
 
 result<void> bind_from(from_scope& names, select_statement& select);
 
-result<void> check_width(std::size_t columns, int at) {
-    if (columns <= columns_max) return {};
-    return refuse(at, fmt::format("a select list can have at most {} columns", columns_max));
-}
-
 // ---- conditions --------------------------------------------------------------------------------
 
 // With `is_outer`, the condition decides what the last loop joins.
@@ -46,35 +41,11 @@ result<void> bind_condition(from_scope& names, const syntax_node& of, std::strin
 
 // ---- select lists ------------------------------------------------------------------------------
 
-// The columns of one *. A column that the user has named replaces an earlier copy of that name.
-// Other columns of one name are no copies, so that they cannot replace each other unnoticed.
-void mark_copies(std::vector<table_column>& columns) {
-    std::map<std::string, std::size_t> by_name;
-    std::vector<table_column> kept;
-    std::vector<bool> was_copy;
-    for (auto& each : columns) {
-        const bool is_named = each.is_written && !each.is_from_star;
-        const auto [there, is_first] = by_name.try_emplace(each.name, kept.size());
-        const bool is_repeated = !is_first && each.kind == column_kind::value;
-        const auto first = there->second;
-        if (is_repeated && is_named && was_copy[first]) {
-            was_copy[first] = false;
-            kept[first] = each;
-            kept[first].is_from_star = true;
-            continue;
-        }
-        was_copy.push_back(each.is_from_star);
-        kept.push_back(each);
-        kept.back().is_from_star = !is_repeated;
-        if (is_repeated) kept[first].is_from_star = false;
-    }
-    columns = std::move(kept);
-}
-
 result<void> add_star(from_scope& names, std::span<const table_column> star, int at,
                       std::vector<select_output>& into) {
     std::vector<table_column> columns;
     for (const auto& each : star) {
+        if (each.kind == column_kind::hidden) continue;
         auto more = each.kind == column_kind::record ? names.record_columns(at) : std::vector{each};
         if (!more) return std::unexpected(more.error());
         columns.insert(columns.end(), more->begin(), more->end());
@@ -140,13 +111,6 @@ result<table_column> bind_inner_column(from_scope& names, const select_output& o
 }
 
 // ---- subqueries --------------------------------------------------------------------------------
-
-from_scope* visible_from(from_scope& names, const select_origin& origin) {
-    auto* out = &names;
-    while (out != nullptr && out->level > origin.outer_level)
-        out = out->outer;
-    return out;
-}
 
 result<from_table> merge_subquery(from_scope& outer, const select_origin& origin) {
     auto select = *origin.select;
@@ -245,6 +209,60 @@ result<from_table> bind_topic(from_scope& names, const select_origin& origin) {
                       .columns = {{.kind = column_kind::record}}};
 }
 
+result<void> bind_from(from_scope& names, select_statement& select) {
+    if (stack_room_bytes() == 0) return refuse(select.at, too_deep);
+    if (!select.branches.empty() || !select.distinct_on.empty())
+        return refuse(select.at, fmt::format("{} is not supported without a topic",
+                                             select.branches.empty() ? "DISTINCT ON" : "UNION"));
+    for (const auto& each : select.from) {
+        if (auto bound = bind_origin(names, each); !bound) return bound;
+    }
+    if (select.where) {
+        if (auto bound = bind_condition(names, *select.where, "argument of WHERE", false); !bound)
+            return bound;
+    }
+    return bind_selected_sets(names, select);
+}
+
+}  // namespace
+
+result<void> check_width(std::size_t columns, int at) {
+    if (columns <= columns_max) return {};
+    return refuse(at, fmt::format("a select list can have at most {} columns", columns_max));
+}
+
+// The columns of one *. A column that the user has named replaces an earlier copy of that name.
+// Other columns of one name are no copies, so that they cannot replace each other unnoticed.
+void mark_copies(std::vector<table_column>& columns) {
+    std::map<std::string, std::size_t> by_name;
+    std::vector<table_column> kept;
+    std::vector<bool> was_copy;
+    for (auto& each : columns) {
+        const bool is_named = each.is_written && !each.is_from_star;
+        const auto [there, is_first] = by_name.try_emplace(each.name, kept.size());
+        const bool is_repeated = !is_first && each.kind == column_kind::value;
+        const auto first = there->second;
+        if (is_repeated && is_named && was_copy[first]) {
+            was_copy[first] = false;
+            kept[first] = each;
+            kept[first].is_from_star = true;
+            continue;
+        }
+        was_copy.push_back(each.is_from_star);
+        kept.push_back(each);
+        kept.back().is_from_star = !is_repeated;
+        if (is_repeated) kept[first].is_from_star = false;
+    }
+    columns = std::move(kept);
+}
+
+from_scope* visible_from(from_scope& names, const select_origin& origin) {
+    auto* out = &names;
+    while (out != nullptr && out->level > origin.outer_level)
+        out = out->outer;
+    return out;
+}
+
 result<void> rename_columns(const select_origin& origin, from_table& table) {
     for (std::size_t index = 0; index < origin.columns.size(); ++index) {
         if (index == table.columns.size())
@@ -260,6 +278,10 @@ result<void> rename_columns(const select_origin& origin, from_table& table) {
 }
 
 result<void> bind_origin(from_scope& names, const select_origin& origin) {
+    if (origin.is_preserved || !origin.group.empty() || !origin.using_columns.empty())
+        return refuse(origin.at,
+                      "RIGHT JOIN, FULL JOIN, USING and joins in brackets are not supported "
+                      "without a topic");
     auto table = origin.function ? bind_function(names, origin)
                  : origin.select ? bind_inner_select(names, origin)
                                  : bind_topic(names, origin);
@@ -271,26 +293,14 @@ result<void> bind_origin(from_scope& names, const select_origin& origin) {
     return bind_condition(names, *origin.on, "argument of JOIN/ON", origin.is_outer);
 }
 
-result<void> bind_from(from_scope& names, select_statement& select) {
-    if (stack_room_bytes() == 0) return refuse(select.at, too_deep);
-    for (const auto& each : select.from) {
-        if (auto bound = bind_origin(names, each); !bound) return bound;
-    }
-    if (select.where) {
-        if (auto bound = bind_condition(names, *select.where, "argument of WHERE", false); !bound)
-            return bound;
-    }
-    return bind_selected_sets(names, select);
-}
-
-}  // namespace
-
 result<void> bind_select(from_scope& names, select_statement& select) {
     if (auto bound = bind_from(names, select); !bound) return bound;
     return expand_stars(names, select);
 }
 
 result<expression> from_scope::bind_subquery(const syntax_node& of, int at) {
+    if (subqueries != nullptr && topic_of(*of.select) != nullptr)
+        return subqueries->bind_topic_subquery(of);
     auto select = *of.select;
     const auto bound = bind_separately(*this, this, select, of.kind);
     if (!bound) return std::unexpected(bound.error());

@@ -15,6 +15,14 @@ namespace weir::transforms::sql {
 // Rewrites the select list for `names`: * is expanded and functions that return rows become loops.
 result<void> bind_select(from_scope& names, select_statement& select);
 
+// Adds one item of FROM, with its ON.
+result<void> bind_origin(from_scope& names, const select_origin& origin);
+// The innermost select whose FROM the subquery `origin` may read.
+from_scope* visible_from(from_scope& names, const select_origin& origin);
+result<void> rename_columns(const select_origin& origin, from_table& table);
+void mark_copies(std::vector<table_column>& columns);
+result<void> check_width(std::size_t columns, int at);
+
 // Refuses x.* for an x that has no members.
 result<void> check_star(const select_output& of, type is);
 

@@ -66,12 +66,12 @@ std::vector<value_member> members_of_row(const sql::expression& of) {
 
 }  // namespace
 
-result<projection> projection::bind(const sql::select_statement& statement, sql::row_source& source,
+result<projection> projection::bind(const sql::select_statement& statement, sql::from_scope& names,
                                     bool is_tolerant) {
-    projection out(source.row());
+    projection out(names.state.row);
     out.is_tolerant_ = is_tolerant;
     out.default_topic_ = statement.into;
-    sql::binder with(source.names(), source.constants());
+    sql::binder with(names, names.state.constants);
     for (const auto& each : statement.outputs) {
         auto bound = with.bind(each.value);
         if (!bound) return std::unexpected(bound.error());
@@ -88,7 +88,7 @@ result<projection> projection::bind(const sql::select_statement& statement, sql:
                       "AS _value sets the whole value; remove the other columns");
     if (!out.has_raw_value() && out.columns_.empty())
         return refuse(statement.at, "the statement selects no value: add columns or *");
-    out.reads_headers_ = source.row().uses("_headers");
+    out.reads_headers_ = names.state.row.uses("_headers");
     return out;
 }
 

@@ -33,7 +33,7 @@ struct value_member {
 class projection {
   public:
     // Unless `is_tolerant`, a time that no record can have is replaced instead of refused.
-    static result<projection> bind(const sql::select_statement& statement, sql::row_source& source,
+    static result<projection> bind(const sql::select_statement& statement, sql::from_scope& names,
                                    bool is_tolerant);
 
     std::vector<output_column>& columns() { return columns_; }

@@ -38,7 +38,7 @@ std::vector<const sql::record_row*> rows_of(const statement& of) {
 result<void> refuse_state(const sql::select_statement& of) {
     const auto clause = sql::clause_over_rows(of);
     if (!clause) return {};
-    return refuse(clause->at, fmt::format("{} is not supported in a transform, which handles one "
+    return refuse(clause->at, fmt::format("{} is not supported in a transform that handles one "
                                           "record at a time; `weir sql` supports it",
                                           clause->name));
 }

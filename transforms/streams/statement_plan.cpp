@@ -62,7 +62,7 @@ result<std::unique_ptr<statement_plan>> statement_plan::bind(
     sql::select_statement syntax, sql::topic_shape shape, const data::stream_definition& options) {
     auto source = sql::row_source::bind(syntax, std::move(shape));
     if (!source) return std::unexpected(source.error());
-    auto columns = projection::bind(syntax, **source, options.is_tolerant);
+    auto columns = projection::bind(syntax, (*source)->names(), options.is_tolerant);
     if (!columns) return std::unexpected(columns.error());
     std::unique_ptr<statement_plan> out(
         new statement_plan(std::move(*source), std::move(*columns)));

@@ -1,0 +1,61 @@
+// read_progress: how far each input partition is read, and what a rebuild must read again. Pure.
+#pragma once
+
+#include <deque>
+
+#include "connect/data/stateful_transform.hpp"
+#include "transforms/views/state/value_codec.hpp"
+
+namespace weir::transforms::views {
+
+struct partition_state : connect::data::input_partition {
+    std::size_t input = 0;
+    bool is_stream = false;
+    std::int64_t topic_id = 0;
+    std::int64_t first_offset = 0;
+    std::int64_t start_offset = 0;      // of a stream
+    std::int64_t published_offset = 0;  // the published results cover the records below it
+    std::int64_t seen_offset = 0;       // the records below it were read before a rebuild
+    std::int64_t replay_offset = 0;     // nothing is published before it is reached
+    std::int64_t gap_offset = -1;       // from here to the first offset, records were skipped
+
+    bool is_behind() const { return next_offset < replay_offset; }
+};
+
+class read_progress {
+  public:
+    void write(std::string& to) const;
+    // Keeps the partitions of these topics, which are the inputs in their order.
+    void read(value_reader& from, std::span<const std::string> topics);
+
+    // Whether the topic was deleted and created again since it was read.
+    bool is_recreated(const connect::data::partition_facts& facts) const;
+    // Its offsets start again.
+    void forget(std::size_t input);
+    partition_state& assign(const connect::data::partition_facts& facts, std::size_t input);
+
+    void advance(partition_state& of, std::int64_t offset) {
+        if (offset <= of.next_offset) return;
+        const bool was_behind = of.is_behind();
+        of.next_offset = offset;
+        if (was_behind && !of.is_behind()) count_behind();
+    }
+    void mark_published();
+    // From its start, or only the records whose results are not published.
+    void read_again(std::size_t input, bool from_start);
+    // After a change of `is_stream`.
+    void count_behind();
+    bool has_table_behind() const { return has_table_behind_; }
+    bool has_stream_behind() const { return has_stream_behind_; }
+
+    std::deque<partition_state> partitions;
+    bool needs_rewind = false;
+
+  private:
+    void seek(partition_state& of, std::int64_t offset);
+
+    bool has_table_behind_ = false;
+    bool has_stream_behind_ = false;
+};
+
+}  // namespace weir::transforms::views

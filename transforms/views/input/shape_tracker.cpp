@@ -1,0 +1,174 @@
+#include "transforms/views/input/shape_tracker.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/crc32c.hpp"
+#include "base/text/lists.hpp"
+#include "connect/data/generated_key.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+name_list member_names(const sql::json& object) {
+    name_list out;
+    const auto pairs = data::items(object);
+    for (std::size_t index = 0; index < pairs.size() && out.size() < sql::columns_max; index += 2)
+        out.emplace_back(data::text(pairs[index]));
+    return out;
+}
+
+// A key that is no JSON object is the column _key.
+name_list key_names(const input_record& of) {
+    return of.key == nullptr ? name_list{"_key"} : member_names(*of.key);
+}
+
+std::string checksum_of(const input_record& of, bool has_key) {
+    std::string bytes;
+    if (of.value.schema) append_columns(of.value.schema->columns, bytes);
+    if (has_key) append_names(key_names(of), bytes);
+    return std::to_string(base::crc32c(base::as_bytes(bytes)));
+}
+
+// Whether a row keeps the text of its key if a key column changes from one type to the other.
+bool keeps_text(const data::column_type& before, const data::column_type& now) {
+    const auto is_plain = [](data::encoding of) {
+        return std::string_view("hilsuCe").contains(static_cast<char>(of));
+    };
+    return (before.is == now.is && before.scale == now.scale) ||
+           (is_plain(before.is) && is_plain(now.is));
+}
+
+}  // namespace
+
+void shape_tracker::write(std::string& to) const {
+    append_number(std::to_underlying(shape.kind), to);
+    for (const bool each : {shape.is_declared_table, is_captured, is_keyless, !!shape.schema})
+        append_number(each ? 1 : 0, to);
+    if (const auto& schema = shape.schema) {
+        append_columns(schema->columns, to);
+        append_names(schema->omitted, to);
+        append_bytes(schema->placeholder, to);
+        append_number(std::to_underlying(schema->role), to);
+    }
+    append_number(newest_ms_, to);
+    for (const auto* each : {&shape.members, &shape.key, &seen_, &defaults_})
+        append_names(*each, to);
+}
+
+void shape_tracker::read(value_reader& from) {
+    shape.kind = static_cast<input_kind>(from.number());
+    for (auto* each : {&shape.is_declared_table, &is_captured, &is_keyless})
+        *each = from.number() != 0;
+    if (from.number() != 0)
+        shape.schema = std::make_shared<sql::row_schema>(
+            data::row_types{read_columns(from), read_names(from), std::string(from.bytes()),
+                            static_cast<data::record_role>(from.number())});
+    newest_ms_ = from.number();
+    for (auto* each : {&shape.members, &shape.key, &seen_, &defaults_})
+        *each = read_names(from);
+}
+
+void shape_tracker::learn_first(const input_record& record) {
+    const auto& value = record.value;
+    const bool is_table = shape.is_declared_table || !value.change.empty();
+    shape.kind = is_table ? input_kind::table : input_kind::stream;
+    shape.schema = known_schema_ = value.schema;
+    if (!value.schema) shape.members = member_names(*value.row);
+    is_captured = !value.change.empty() && !value.is_of_view;
+    const auto& key = value.record->key;
+    is_keyless = !key || key->starts_with(data::generated_key_prefix);
+    if (is_table && !is_keyless) shape.key = key_names(record);
+    newest_ms_ = value.record->timestamp_ms;
+    seen_ = {checksum_of(record, is_table)};
+}
+
+// The stored rows would stay beside those with the new key. A view deletes its rows first.
+result<void> shape_tracker::check_key(const input_record& record) const {
+    if (!record.value.record->key) return refuse(-1, "the record of a table has no key");
+    if (record.value.is_of_view) return {};
+    constexpr auto remedy = "after a change of its key, write the table to another topic";
+    if (!has_key_of(record))
+        return refuse(
+            -1,
+            fmt::format("the key has the columns ({}), but earlier records had ({}); {}",
+                        base::join(key_names(record), ", "), base::join(shape.key, ", "), remedy));
+    if (!shape.schema || !record.value.schema) return {};
+    for (const auto& name : shape.key) {
+        const auto* before = column_named(shape.schema->columns, name);
+        const auto* now = column_named(record.value.schema->columns, name);
+        if (before != nullptr && now != nullptr && !keeps_text(before->type, now->type))
+            return refuse(-1, fmt::format("key column \"{}\" has another type; {}", name, remedy));
+    }
+    return {};
+}
+
+bool shape_tracker::take_schema(const sql::schema_pointer& schema, bool keeps_columns) {
+    if (!schema) return false;
+    known_schema_ = schema;
+    auto merged = std::make_shared<sql::row_schema>(*schema);
+    if (shape.schema && (keeps_columns || !schema->omitted.empty())) {
+        auto& columns = merged->columns = shape.schema->columns;
+        for (const auto& each : schema->columns) {
+            const auto same = std::ranges::find(columns, each.name, &data::typed_column::name);
+            (same == columns.end() ? columns.emplace_back() : *same) = each;
+        }
+        merged->omitted = shape.schema->omitted;
+    }
+    if (shape.schema && shape.schema->columns == merged->columns) return false;
+    shape.schema = std::move(merged);
+    shape.members.clear();
+    return true;
+}
+
+// Several writers may send their own shapes to a stream, so its columns only grow, and each shape
+// counts once. Otherwise every record could cause a rebuild.
+result<bool> shape_tracker::learn(const input_record& record, bool is_table) {
+    if (shape.kind == input_kind::empty) {
+        learn_first(record);
+        return true;
+    }
+    if (auto valid = is_table ? check_key(record) : result<void>(); !valid)
+        return std::unexpected(valid.error());
+    const auto time_ms = record.value.record->timestamp_ms;
+    if (record.is_read_again || (shape.kind == input_kind::table && time_ms < newest_ms_))
+        return false;
+    const auto checksum = checksum_of(record, is_table);
+    const bool is_current = shape.schema && record.value.schema &&
+                            shape.schema->columns == record.value.schema->columns;
+    if (!is_table || is_current) known_schema_ = record.value.schema;
+    if (has_name(seen_, checksum) && (!is_table || time_ms == newest_ms_)) return false;
+    add_name(seen_, checksum);
+    newest_ms_ = time_ms;
+    const bool changes_key = is_table && !has_key_of(record);
+    if (changes_key) shape.key = key_names(record);
+    return take_schema(record.value.schema, !is_table) || changes_key;
+}
+
+bool shape_tracker::learn_defaults(const sql::json& event) {
+    const auto* definition = sql::json_member(event, "definition");
+    const auto* columns =
+        definition == nullptr ? nullptr : sql::json_member(*definition, "columns");
+    if (columns == nullptr || columns->kind != WEIR_ARRAY) return false;
+    const auto count = defaults_.size();
+    for (const auto& each : data::items(*columns)) {
+        const auto* name = sql::json_member(each, "name");
+        const auto* value = sql::json_member(each, "missing");
+        if (name == nullptr || value == nullptr) continue;
+        if (name->kind != WEIR_STRING || value->kind != WEIR_STRING) continue;
+        if (default_of(data::text(*name)) != nullptr) continue;
+        defaults_.emplace_back(data::text(*name));
+        defaults_.emplace_back(data::text(*value));
+    }
+    return defaults_.size() > count;
+}
+
+const std::string* shape_tracker::default_of(std::string_view column) const {
+    for (std::size_t index = 1; index < defaults_.size(); index += 2) {
+        if (defaults_[index - 1] == column) return &defaults_[index];
+    }
+    return nullptr;
+}
+
+}  // namespace weir::transforms::views

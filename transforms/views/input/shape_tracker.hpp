@@ -1,0 +1,61 @@
+// shape_tracker: learns the kind, the key and the newest column types of an input from its records.
+// Partitions are read in no common order, so a record with older types can follow one with newer
+// ones. Pure.
+#pragma once
+
+#include "transforms/views/input/stored_lists.hpp"
+#include "transforms/views/plan/plan.hpp"
+
+namespace weir::transforms::views {
+
+struct input_record {
+    const sql::decoded_record& value;
+    const sql::json* key;  // null unless it is a JSON object and the input may be a table
+    bool is_read_again;
+};
+
+class shape_tracker {
+  public:
+    void write(std::string& to) const;
+    void read(value_reader& from);
+
+    // Whether learn() would do nothing with the row of this record.
+    bool knows(const input_record& record, bool is_table) {
+        if (shape.kind == input_kind::empty) return false;
+        if (record.value.schema && record.value.schema != known_schema_) return false;
+        if (!is_table) return true;
+        if (!has_key_of(record)) return false;
+        newest_ms_ = std::max(newest_ms_, record.value.record->timestamp_ms);
+        return true;
+    }
+    // True if the shape has changed. The error makes the record a bad one.
+    result<bool> learn(const input_record& record, bool is_table);
+    // The same for a table's definition, which has the defaults of columns that older rows lack.
+    bool learn_defaults(const sql::json& event);
+    // Null if there is none.
+    const std::string* default_of(std::string_view column) const;
+
+    input_shape shape;
+    bool is_captured = false;  // its records are the changes of a database's table
+    bool is_keyless = false;
+
+  private:
+    bool has_key_of(const input_record& record) const {
+        if (record.key == nullptr)
+            return record.value.record->key && shape.key.size() == 1 && shape.key[0] == "_key";
+        for (const auto& each : shape.key) {
+            if (sql::json_member(*record.key, each) == nullptr) return false;
+        }
+        return record.key->count == shape.key.size();
+    }
+    void learn_first(const input_record& record);
+    result<void> check_key(const input_record& record) const;
+    bool take_schema(const sql::schema_pointer& schema, bool keeps_columns);
+
+    sql::schema_pointer known_schema_;
+    std::int64_t newest_ms_ = 0;  // of the records that have the shape
+    name_list seen_;              // checksums of the shapes that it has had
+    name_list defaults_;          // names and values in turn
+};
+
+}  // namespace weir::transforms::views

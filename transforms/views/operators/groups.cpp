@@ -1,0 +1,222 @@
+#include "transforms/views/operators/groups.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "transforms/views/operators/aggregate_function.hpp"
+#include "transforms/views/state/key_index.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+class group_operator final : public row_operator {
+  public:
+    explicit group_operator(const operator_setup& setup)
+        : row_operator(setup), columns_(node_.group) {
+        // Other columns that it passes on are determined by the keys, but can change.
+        add_slots(columns_, passed_slots(*in_.running, node_));
+        if (const auto& window = node_.input().window) add_slots(columns_, {window->end});
+        keys_ = without_window(columns_, node_.input());
+        for (std::size_t index = 0; index < node_.aggregates.size(); ++index) {
+            stores_values_ |= functions_.emplace_back(in_, node_, index).stores_values();
+            results_.push_back(node_.aggregates[index].into);
+        }
+    }
+
+    void start() override {
+        if (node_.group.empty()) find_group();
+    }
+
+    void push(std::int64_t weight, std::size_t) override {
+        auto& into = find_group();
+        into.rows += weight;
+        for (std::size_t index = 0; index < functions_.size(); ++index)
+            functions_[index].add(key_, into.cells[index], weight, memory_);
+        if (cached_bytes() <= in_.cache_bytes_max) return;
+        const saved_slots saved(in_, columns_);
+        flush();
+    }
+
+    // In the order of their first change, which puts a removed row before its replacement.
+    void flush() override {
+        for (std::size_t index = 0; index < cached_.size(); ++index)
+            save(index_.key(index), cached_[index]);
+        clear();
+    }
+
+    void close(std::int64_t watermark_us) override {
+        const auto last = closed_keys(watermark_us);
+        if (!node_.emits_at_close || last.empty()) {
+            flush();
+            if (!last.empty()) erase_range(in_.store, {prefix_, last});
+            return;
+        }
+        // A group that closes in the step of its first row never reaches the store.
+        std::map<std::string_view, std::vector<std::size_t>> by_window;
+        for (std::size_t index = 0; index < cached_.size(); ++index) {
+            const auto window = index_.key(index).substr(0, last.size());
+            if (window <= last) {
+                by_window[window].push_back(index);
+            } else {
+                save(index_.key(index), cached_[index]);
+            }
+        }
+        for (const auto& [window, numbers] : by_window) {
+            close_stored(window, false);
+            for (const auto each : numbers)
+                close_group(index_.key(each), cached_[each]);
+        }
+        close_stored(last, true);
+        clear();
+    }
+
+  private:
+    // The first byte of an outcome. A group without rows has an empty one.
+    static constexpr char row_outcome = 'r';
+    static constexpr char error_outcome = 'e';
+
+    struct group {
+        std::int64_t rows = 0;
+        aggregate_cell* cells = nullptr;
+        std::string_view columns = {};
+        std::string_view emitted = {};  // the outcome that was passed on last
+        bool is_stored = false;
+    };
+
+    std::size_t cached_bytes() const {
+        // A sum of floats or long decimals has more on the heap.
+        return index_.bytes() + cached_.size() * sizeof(group) +
+               memory_.sums.size() * sizeof(running_sum) * 2;
+    }
+
+    void clear() {
+        cached_.clear();
+        memory_.sums.clear();
+        index_.clear();
+    }
+
+    bool exists(const group& of) const { return of.rows > 0 || node_.group.empty(); }
+
+    group read_group(std::optional<std::string_view> stored, cell_memory& memory) {
+        group out{.cells = memory.values.take_array<aggregate_cell>(functions_.size()).data(),
+                  .is_stored = stored.has_value()};
+        value_reader reader(memory.values.copy(stored.value_or("")), in_.is_damaged);
+        if (stored) {
+            out.rows = reader.number();
+            out.columns = reader.bytes();
+        } else {
+            bytes_.clear();
+            in_.append_row(columns_, bytes_);
+            out.columns = memory.values.copy(bytes_);
+        }
+        for (std::size_t index = 0; index < functions_.size(); ++index)
+            out.cells[index] = functions_[index].read(stored ? &reader : nullptr, memory);
+        return out;
+    }
+
+    group& find_group() {
+        begin_key(node_.input(), key_);
+        in_.append_key(keys_, key_);
+        const auto number = index_.insert(key_);
+        if (number < cached_.size()) return cached_[number];
+        auto& out = cached_.emplace_back(read_group(in_.store.get(key_), memory_));
+        if (out.is_stored && !node_.emits_at_close)
+            out.emitted = memory_.values.copy(outcome_of(key_, out));
+        return out;
+    }
+
+    // Valid until the next call.
+    std::string_view outcome_of(std::string_view key, const group& of) {
+        if (!exists(of)) return {};
+        const data::arena::scope temporary(in_.memory);
+        result<void> done;
+        if (node_.requires_unique && of.rows > 1)
+            done = refuse(node_.at, "duplicate _key: two rows of the result have the same key");
+        for (std::size_t index = 0; done && index < functions_.size(); ++index)
+            done = functions_[index].finish(key, of.cells[index]);
+        outcome_.assign(1, done ? row_outcome : error_outcome);
+        if (done) {
+            in_.append_row(results_, outcome_);
+        } else {
+            append_number(done.error().at, outcome_);
+            outcome_ += done.error().text;
+        }
+        return outcome_;
+    }
+
+    void emit_outcome(const group& of, std::string_view outcome, std::int64_t weight) {
+        if (outcome.empty()) return;
+        const data::arena::scope temporary(in_.memory);
+        in_.read_row(columns_, of.columns);
+        if (outcome.front() == row_outcome) {
+            in_.read_row(results_, outcome.substr(1));
+            return emit(weight);
+        }
+        value_reader error(outcome.substr(1), in_.is_damaged);
+        fail({static_cast<int>(error.number()), std::string(error.rest())}, weight);
+    }
+
+    void save(std::string_view key, const group& of) {
+        in_.is_damaged = in_.is_damaged || of.rows < 0;
+        if (exists(of)) {
+            bytes_.clear();
+            append_number(of.rows, bytes_);
+            append_bytes(of.columns, bytes_);
+            for (std::size_t index = 0; index < functions_.size(); ++index)
+                functions_[index].write(of.cells[index], bytes_);
+            in_.store.put(key, bytes_);
+        } else if (of.is_stored) {
+            in_.store.erase(key);
+        }
+        if (node_.emits_at_close) return;
+        const auto outcome = outcome_of(key, of);
+        if (outcome == of.emitted) return;
+        emit_outcome(of, of.emitted, -1);
+        emit_outcome(of, outcome, 1);
+    }
+
+    void close_group(std::string_view key, const group& of) {
+        emit_outcome(of, outcome_of(key, of), 1);
+        if (stores_values_) {
+            erase_range(in_.store, {key});
+        } else if (of.is_stored) {
+            in_.store.erase(key);
+        }
+    }
+
+    // The stored groups before that window, or up to its end.
+    void close_stored(std::string_view window, bool includes_window) {
+        range_scan entries(in_.store);
+        cell_memory memory{in_.memory};
+        entries.start({prefix_, window}, 1);
+        while (const auto* each = entries.next()) {
+            if (!includes_window && each->key >= window) return;
+            const data::arena::scope temporary(in_.memory);
+            close_group(each->key, read_group(each->value, memory));
+            memory.sums.clear();
+            // The group's values lay ahead, and are gone.
+            if (stores_values_) entries.start({each->key, window}, 1);
+        }
+    }
+
+    slots columns_;
+    slots keys_;
+    slots results_;
+    std::vector<aggregate_function> functions_;
+    bool stores_values_ = false;
+
+    key_index index_;
+    std::vector<group> cached_;
+    cell_memory memory_{index_.memory()};
+    std::string key_;
+    std::string bytes_;
+    std::string outcome_;
+};
+
+}  // namespace
+
+operator_pointer make_groups(const operator_setup& setup) {
+    return std::make_unique<group_operator>(setup);
+}
+
+}  // namespace weir::transforms::views

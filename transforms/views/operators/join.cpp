@@ -1,0 +1,234 @@
+#include "transforms/views/operators/join.hpp"
+
+#include <algorithm>
+
+namespace weir::transforms::views {
+namespace {
+
+// A stored key is the window, the join's key, the side, for an interval the time, and the row. So
+// the rows that meet are neighbours in the store.
+class join_operator : public row_operator {
+  public:
+    explicit join_operator(const operator_setup& setup)
+        : row_operator(setup), join_(node_.join), others_(in_.store) {}
+
+  protected:
+    bool yields_pairs() const {
+        return join_.kind != join_kind::semi && join_.kind != join_kind::anti;
+    }
+
+    // Whether the result also depends on whether a row of that side has any match.
+    bool is_tracked(std::size_t side) const {
+        return side == 0 ? join_.kind != join_kind::inner : join_.kind == join_kind::full;
+    }
+
+    // Appends the join's key to `own_`, and makes `other_` the prefix of the rows that have it.
+    void complete_keys(std::size_t side) {
+        in_.append_key(join_.keys[side], own_);
+        other_.assign(own_).push_back(static_cast<char>(1 - side));
+        own_.push_back(static_cast<char>(side));
+    }
+
+    // The note of a row is its number of matches.
+    void store_row(std::size_t side, counted_row change) {
+        change.row_at = own_.size();
+        in_.append_row(join_.stored[side], own_);
+        change.key = own_;
+        add_counted(in_.store, change, in_.is_damaged);
+        own_.resize(change.row_at);
+    }
+
+    // The row of one side, with nulls for the other.
+    void emit_alone(std::size_t side, std::int64_t weight) {
+        const saved_slots saved(in_, join_.stored[1 - side]);
+        in_.set_null(join_.stored[1 - side]);
+        emit(weight);
+    }
+
+    void emit_tracked(std::size_t side, std::int64_t weight, bool has_match) {
+        if (is_tracked(side) && has_match == (join_.kind == join_kind::semi))
+            emit_alone(side, weight);
+    }
+
+    const join_plan& join_;
+    range_scan others_;
+    std::string own_;
+    std::string other_;
+};
+
+// Rows with one key all match each other unless there is a further condition. Only then are matches
+// counted, which writes each matching row again.
+class stored_join final : public join_operator {
+  public:
+    using join_operator::join_operator;
+
+    void push(std::int64_t weight, std::size_t side) override {
+        if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
+        begin_key(node_.inputs[side]->yields, own_);
+        complete_keys(side);
+        const bool has_match =
+            node_.conditions.empty() ? match_all(weight, side) : match_each(weight, side);
+        emit_tracked(side, weight, has_match);
+    }
+
+    void close(std::int64_t watermark_us) override {
+        if (const auto last = closed_keys(watermark_us); !last.empty())
+            erase_range(in_.store, {prefix_, last});
+    }
+
+  private:
+    bool match_all(std::int64_t weight, std::size_t side) {
+        const auto is_only_match = [&] {
+            return is_tracked(1 - side) && !first_with(in_.store, own_);
+        };
+        if (weight < 0) store_row(side, {.count = weight});
+        const bool changes_others = is_only_match();
+        bool has_match = false;
+        if (yields_pairs() || changes_others) {
+            others_.start({other_});
+            while (const auto* each = others_.next()) {
+                const data::arena::scope temporary(in_.memory);
+                emit_match(read_other(*each, side), weight, side, changes_others);
+                has_match = true;
+            }
+        } else {
+            has_match = side == 0 && first_with(in_.store, other_);
+        }
+        if (weight > 0) store_row(side, {.count = weight});
+        return has_match;
+    }
+
+    bool match_each(std::int64_t weight, std::size_t side) {
+        std::int64_t matches = 0;
+        others_.start({other_});
+        while (const auto* each = others_.next()) {
+            const data::arena::scope temporary(in_.memory);
+            auto other = read_other(*each, side);
+            if (!holds(weight * other.count)) continue;
+            matches += other.count;
+            const bool changes = other.note == 0 || other.note + weight == 0;
+            other.note += weight;
+            if (is_tracked(1 - side)) write_counted(in_.store, other);
+            emit_match(other, weight, side, changes);
+        }
+        store_row(side, {.count = weight, .note = is_tracked(side) ? matches : 0});
+        return matches > 0;
+    }
+
+    counted_row read_other(const data::state_entry& entry, std::size_t side) {
+        const auto out = read_counted(entry, in_.is_damaged);
+        in_.read_row(join_.stored[1 - side], out.row());
+        return out;
+    }
+
+    // `is_only`: the other row gains its first match, or loses its last.
+    void emit_match(const counted_row& other, std::int64_t weight, std::size_t side, bool is_only) {
+        if (is_only) emit_tracked(1 - side, -other.count, weight < 0);
+        if (yields_pairs()) emit(weight * other.count);
+        if (is_only) emit_tracked(1 - side, other.count, weight > 0);
+    }
+};
+
+// Only the table is stored, and its changes yield nothing.
+class lookup_join final : public join_operator {
+  public:
+    using join_operator::join_operator;
+
+    void push(std::int64_t weight, std::size_t side) override {
+        if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
+        own_ = prefix_;
+        complete_keys(side);
+        if (side == 1) return store_row(side, {.count = weight});
+        bool has_match = false;
+        others_.start({other_}, 2);
+        while (const auto* each = others_.next()) {
+            const auto other = read_counted(*each, in_.is_damaged);
+            // The event's gate keeps the values beyond this loop.
+            in_.read_row(join_.stored[1], in_.memory.copy(other.row()));
+            if (!holds(weight)) continue;
+            has_match = true;
+            if (!yields_pairs() || in_.event.error) break;
+            emit(weight * other.count);
+        }
+        emit_tracked(0, weight, has_match);
+    }
+
+    void probe() override {
+        in_.set_null(join_.stored[1]);
+        next_.to->probe();
+    }
+};
+
+class interval_join final : public join_operator {
+  public:
+    using join_operator::join_operator;
+
+    void push(std::int64_t weight, std::size_t side) override {
+        const bool may_match = !in_.has_null(join_.keys[side]);
+        if (!may_match && !is_tracked(side)) return;
+        const auto time_us = in_.row[join_.times[side]].integer;
+        const auto first_us = side == 0 ? time_us + join_.low_us : time_us - join_.high_us;
+        const auto last_us = side == 0 ? time_us + join_.high_us : time_us - join_.low_us;
+        own_.assign(prefix_).push_back(event_part);
+        complete_keys(side);
+        others_.start({timed_key(other_, first_us), timed_key(other_, last_us)});
+        const bool has_match = may_match && match(weight, side);
+        if (has_match) emit_tracked(side, weight, true);
+        append_ordered_time(time_us, own_);
+        store_row(side, {.count = weight, .note = has_match ? 1 : 0});
+        in_.store.put(timed_key(prefix_ + closing_part, last_us + 1) + own_, side == 0 ? "l" : "r");
+    }
+
+    void close(std::int64_t watermark_us) override {
+        const auto index = prefix_ + closing_part;
+        const auto last = timed_key(index, watermark_us);
+        range_scan closed(in_.store, {index, last});
+        while (const auto* each = closed.next()) {
+            others_.start({each->key.substr(std::min(last.size(), each->key.size()))});
+            while (const auto* entry = others_.next()) {
+                const data::arena::scope temporary(in_.memory);
+                const auto event = read_counted(*entry, in_.is_damaged);
+                in_.store.erase(entry->key);
+                if (each->value != "l" || event.note != 0 || !is_tracked(0)) continue;
+                in_.read_row(join_.stored[0], event.row());
+                emit_tracked(0, event.count, false);
+            }
+            in_.store.erase(each->key);
+        }
+    }
+
+    std::int64_t closing_time(std::int64_t time_us) const override {
+        return time_us + std::max(join_.high_us, -join_.low_us) + 1;
+    }
+
+  private:
+    static constexpr char closing_part = 'c';  // the closing time, then the prefix of its events
+    static constexpr char event_part = 'e';
+
+    bool match(std::int64_t weight, std::size_t side) {
+        bool has_match = false;
+        while (const auto* each = others_.next()) {
+            const data::arena::scope temporary(in_.memory);
+            auto other = read_counted(*each, in_.is_damaged);
+            in_.read_row(join_.stored[1 - side], other.row());
+            if (!holds(weight * other.count)) continue;
+            has_match = true;
+            if (yields_pairs()) emit(weight * other.count);
+            if (!is_tracked(1 - side) || std::exchange(other.note, 1) != 0) continue;
+            write_counted(in_.store, other);
+            emit_tracked(0, other.count, true);
+        }
+        return has_match;
+    }
+};
+
+}  // namespace
+
+operator_pointer make_join(const operator_setup& setup) {
+    const auto method = setup.node.join.method;
+    if (method == join_method::lookup) return std::make_unique<lookup_join>(setup);
+    if (method == join_method::interval) return std::make_unique<interval_join>(setup);
+    return std::make_unique<stored_join>(setup);
+}
+
+}  // namespace weir::transforms::views

@@ -1,0 +1,64 @@
+#include "transforms/views/operators/run_context.hpp"
+
+#include <algorithm>
+
+namespace weir::transforms::views {
+
+void run_context::append_row(const slots& columns, std::string& to) const {
+    for (const auto each : columns)
+        append_value(row[each], types[each], to);
+}
+
+void run_context::read_row(const slots& columns, std::string_view bytes) {
+    value_reader values(bytes, is_damaged);
+    for (const auto each : columns)
+        row[each] = values.value(types[each], memory);
+}
+
+void run_context::append_key(const slots& columns, std::string& to) {
+    for (const auto each : columns)
+        append_ordered(row[each], types[each], {}, memory, to);
+}
+
+void run_context::append_order(std::span<const ordered_slot> order, std::string& to) {
+    for (const auto& each : order)
+        append_ordered(row[each.by], types[each.by], each.order, memory, to);
+}
+
+void run_context::set_null(const slots& columns) {
+    for (const auto each : columns)
+        row[each] = sql::null_datum();
+}
+
+bool run_context::has_null(const slots& columns) const {
+    return std::ranges::any_of(columns, [&](slot each) { return row[each].is_null; });
+}
+
+void run_context::append_json_key(std::span<const named_slot> columns, std::string& to) {
+    const auto pairs = memory.take_array<sql::json>(columns.size() * 2);
+    sql::call_context context{.memory = memory};
+    for (std::size_t index = 0; index < columns.size(); ++index) {
+        const auto& [name, place, at] = columns[index];
+        const auto is = types[place].is;
+        auto& value = pairs[index * 2 + 1];
+        pairs[index * 2] = data::make_string(name);
+        if (row[place].is_unchanged() ||
+            !sql::to_json(context, is, canonical_value(row[place], is, memory), value))
+            value = data::make_null();
+    }
+    const bool is_whole_row = columns.size() == 1 && columns.front().name == "*";
+    sql::append_json(is_whole_row ? pairs[1] : data::make_map(pairs), to, sql::json_blanks::none);
+}
+
+saved_slots::saved_slots(run_context& in, const slots& columns)
+    : in_(in), columns_(columns), values_(in.memory.take_array<datum>(columns.size())) {
+    for (std::size_t index = 0; index < columns.size(); ++index)
+        values_[index] = in.row[columns[index]];
+}
+
+saved_slots::~saved_slots() {
+    for (std::size_t index = 0; index < columns_.size(); ++index)
+        in_.row[columns_[index]] = values_[index];
+}
+
+}  // namespace weir::transforms::views

@@ -1,0 +1,64 @@
+// run_context: what the operators of one plan share while they run. Pure.
+#pragma once
+
+#include "transforms/views/plan/plan.hpp"
+
+namespace weir::transforms::views {
+
+// What the operators have found out about the current record of a stream.
+struct event_report {
+    std::optional<sql::problem> error;
+    std::int64_t clock_us = 0;       // the record's time, for functions that complete a date
+    std::int64_t time_limit_us = 0;  // a later time does not move the watermark
+    std::int64_t time_us = data::no_time;
+    bool has_time = false;  // on its way from the current scan
+    std::int64_t late_time_us = data::no_time;
+};
+
+struct run_context {
+    explicit run_context(data::state_store& store) : store(store) {}
+
+    // The exact form of some slots of the row, and back. `bytes` must outlive the values.
+    void append_row(const slots& columns, std::string& to) const;
+    void read_row(const slots& columns, std::string_view bytes);
+    // Their ordered form.
+    void append_key(const slots& columns, std::string& to);
+    void append_order(std::span<const ordered_slot> order, std::string& to);
+    void set_null(const slots& columns);
+    bool has_null(const slots& columns) const;
+    // A JSON object. Equal keys have equal bytes.
+    void append_json_key(std::span<const named_slot> columns, std::string& to);
+
+    data::state_store& store;
+    plan* running = nullptr;
+    std::vector<datum> row;
+    std::vector<value_type> types;
+    // A stack: a loop over rows frees what each of them has allocated.
+    data::arena memory;
+    std::size_t cache_bytes_max = 0;  // for each operator that gathers changes in memory
+    bool is_damaged = false;          // the store contradicts itself
+    std::int64_t query_time_us = 0;
+
+    event_report event;
+    std::int64_t watermark_us = data::no_time;
+    // The results of the windows up to here are published. It is ahead of the watermark while a
+    // rebuild reads streams again; their results and errors are then not reported a second time.
+    std::int64_t closed_us = data::no_time;
+    bool is_replaying = false;
+};
+
+// Restores some slots. For an operator that overwrites them while those below it are in a loop.
+class saved_slots {
+  public:
+    saved_slots(run_context& in, const slots& columns);
+    saved_slots(const saved_slots&) = delete;
+    saved_slots& operator=(const saved_slots&) = delete;
+    ~saved_slots();
+
+  private:
+    run_context& in_;
+    const slots& columns_;
+    std::span<datum> values_;
+};
+
+}  // namespace weir::transforms::views

@@ -1,0 +1,207 @@
+#include "transforms/views/plan/from_planning.hpp"
+
+#include <algorithm>
+
+#include "transforms/views/plan/conditions.hpp"
+#include "transforms/views/plan/scan_columns.hpp"
+#include "transforms/views/plan/select_planning.hpp"
+#include "transforms/views/plan/statement_traits.hpp"
+#include "transforms/views/plan/subquery_planning.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+constexpr std::string_view on_clause = "argument of JOIN/ON";
+
+bool is_window_origin(const sql::select_origin& of) {
+    return of.function && is_window_call(*of.function);
+}
+
+bool is_expansion(const sql::select_origin& of) {
+    if (!of.select) return of.function.has_value();
+    return of.select->branches.empty() && traits_of(*of.select).topics.empty();
+}
+
+result<void> add_table(select_tree& tree, const sql::select_origin& origin,
+                       result<sql::from_table> table) {
+    if (!table) return std::unexpected(table.error());
+    if (!origin.alias.empty()) table->alias = origin.alias;
+    if (auto renamed = sql::rename_columns(origin, *table); !renamed) return renamed;
+    return tree.names.add_table(std::move(*table), origin.at);
+}
+
+// In FROM a, b, tumble(a.t, ...), tumble(b.t, ...), each window belongs to one side of the join.
+plan_node** side_with(const plan& in, plan_node** place, const expression& time) {
+    if ((*place)->kind != plan_kind::join || (*place)->join.kind != join_kind::inner) return place;
+    for (auto& each : (*place)->inputs) {
+        if (in.provides(*each, time)) return &each;
+    }
+    return place;
+}
+
+result<sql::from_table> plan_window(select_tree& tree, const sql::select_origin& origin,
+                                    bool is_one_of_several) {
+    const auto& call = *origin.function;
+    if (tree.root == nullptr || origin.is_outer || origin.is_preserved || origin.has_ordinality ||
+        !origin.using_columns.empty())
+        return refuse(origin.at, "a window follows its topic: FROM clicks, tumble(ts, '1 minute')");
+    auto spec = bind_window_spec(call, tree.plain);
+    if (!spec) return std::unexpected(spec.error());
+    constexpr sql::type instant = {sql::type_id::timestamptz};
+    auto time = tree.plain.bind(call.arguments.front());
+    if (time) time = tree.plain.coerce(std::move(*time), instant, sql::cast_context::written);
+    if (!time) return std::unexpected(time.error());
+    if (is_one_of_several) tree.target = side_with(tree.all, &tree.root, *time);
+    const auto time_slot = tree.slot_of(std::move(*time));
+    if (!time_slot) return std::unexpected(time_slot.error());
+    slots keys;
+    for (std::size_t index = 2; spec->is_session && index < call.arguments.size(); ++index) {
+        const auto key = tree.slot_of(call.arguments[index], tree.plain);
+        if (!key) return std::unexpected(key.error());
+        keys.push_back(*key);
+    }
+    auto& node =
+        tree.all.add_above(*std::exchange(tree.target, &tree.root),
+                           spec->is_session ? plan_kind::session : plan_kind::window, origin.at);
+    node.group = std::move(keys);
+    node.window = {.spec = std::move(*spec),
+                   .time = *time_slot,
+                   .start = tree.all.add_slot(instant, "window_start", node),
+                   .end = tree.all.add_slot(instant, "window_end", node)};
+    sql::from_table out{.alias = call.names.back()};
+    for (const auto each : {node.window.start, node.window.end})
+        out.columns.push_back({.name = tree.all.places[each].name, .value = tree.all.read(each)});
+    return out;
+}
+
+// Makes the item the root of the tree, which has none.
+result<void> plan_first_item(select_tree& tree, sql::select_origin origin) {
+    if (!origin.group.empty()) return plan_from(tree, origin.group);
+    if (is_expansion(origin)) {
+        origin.on.reset();
+        origin.using_columns.clear();
+        origin.is_outer = origin.is_preserved = false;
+        tree.root = &tree.all.add_leaf(plan_kind::one_row, origin.at);
+        return add_table(tree, origin, plan_expansion(tree, origin));
+    }
+    if (!origin.select) {
+        tree.root = &tree.all.add_leaf(plan_kind::scan, origin.at);
+        return add_table(tree, origin, bind_scan(tree.all, *tree.root, origin.name));
+    }
+    auto inner = plan_select(tree.all, *origin.select, sql::visible_from(tree.names, origin));
+    if (!inner) return std::unexpected(inner.error());
+    tree.root = inner->root;
+    return add_table(tree, origin, sql::from_table{.columns = std::move(inner->columns)});
+}
+
+// The tables of the two sides of a join, as indexes in the scope.
+struct joined_tables {
+    std::size_t left;
+    std::size_t right;
+};
+
+result<void> plan_using(select_tree& tree, const sql::select_origin& origin, joined_tables first) {
+    auto& join = *tree.root;
+    auto& tables = tree.names.tables();
+    const std::span both = std::span(tables).subspan(first.left);
+    const auto left_count = first.right - first.left;
+    sql::from_table merged;
+    for (const auto& name : origin.using_columns) {
+        sql::syntax_node pair{.kind = sql::node_kind::operation, .at = origin.at, .text = "="};
+        for (const auto side : {both.first(left_count), both.subspan(left_count)}) {
+            const auto found = tree.names.find_among(side, name, origin.at);
+            if (!found) return std::unexpected(found.error());
+            pair.arguments.push_back(tree.names.reference_to({.value = *found->value}, origin.at));
+            if (found->names_used == 0) pair.arguments.back().names.push_back(name);
+        }
+        auto equal = tree.plain.bind(pair);
+        if (!equal) return std::unexpected(equal.error());
+        add_join_condition(tree.all, join, std::move(*equal));
+        pair.kind = sql::node_kind::coalesce;
+        const auto& preserved = pair.arguments[origin.is_preserved ? 1 : 0];
+        auto value = tree.plain.bind(join.join.kind == join_kind::full ? pair : preserved);
+        if (!value) return std::unexpected(value.error());
+        merged.columns.push_back({.name = name, .is_from_star = true, .value = std::move(*value)});
+        for (auto& table : both) {
+            for (auto& each : table.columns)
+                each.is_merged |= each.name == name;
+        }
+    }
+    tables.insert(tables.begin() + static_cast<std::ptrdiff_t>(first.left), std::move(merged));
+    return {};
+}
+
+result<void> plan_join(select_tree& tree, const sql::select_origin& origin, std::size_t first) {
+    const joined_tables tables{.left = first, .right = tree.names.tables().size()};
+    auto* left = std::exchange(tree.root, nullptr);
+    tree.forget_values();
+    if (auto planned = plan_first_item(tree, origin); !planned) return planned;
+    tree.forget_values();
+    const auto kind = origin.is_outer && origin.is_preserved   ? join_kind::full
+                      : origin.is_outer || origin.is_preserved ? join_kind::left
+                                                               : join_kind::inner;
+    auto& join = tree.add_join(*std::exchange(tree.root, left), kind, origin.at);
+    join.join.is_swapped = origin.is_preserved && !origin.is_outer;
+    if (join.join.is_swapped) std::swap(join.inputs[0], join.inputs[1]);
+    if (!origin.using_columns.empty()) return plan_using(tree, origin, tables);
+    if (!origin.on) return {};
+    if (kind == join_kind::inner) return plan_condition(tree, *origin.on, tree.plain, on_clause);
+    auto condition = tree.plain.bind_as(*origin.on, sql::boolean_type, on_clause);
+    if (!condition) return std::unexpected(condition.error());
+    if (tree.root != &join)
+        return refuse(origin.on->at, "a subquery is not supported in the ON of an outer join");
+    if (auto valid = tree.check_value(*condition, join); !valid) return valid;
+    add_join_condition(tree.all, join, std::move(*condition));
+    return {};
+}
+
+}  // namespace
+
+result<sql::from_table> plan_expansion(select_tree& tree, const sql::select_origin& origin) {
+    auto& all = tree.all;
+    auto& node = all.add_above(tree.root, plan_kind::expand, origin.at);
+    node.expand.loops = std::make_unique<sql::row_steps>(all.state.rows);
+    sql::step_builder steps{.into = *node.expand.loops};
+    sql::from_scope names(all.state, steps, &tree.names, tree.names.level);
+    if (auto bound = sql::bind_origin(names, origin); !bound) return std::unexpected(bound.error());
+    auto out = std::move(names.tables().back());
+    if (out.number) out.columns.push_back(*out.number);
+    for (auto& each : out.columns) {
+        if (auto valid = tree.check_value(each.value, node); !valid)
+            return std::unexpected(valid.error());
+        each.value = tree.read_like(all.assign(node, each.value), each.value);
+        each.owner = nullptr;
+        all.places.back().name = each.name;
+    }
+    if (out.number) {
+        out.number = std::move(out.columns.back());
+        out.columns.pop_back();
+    }
+    node.expand.is_one_row =
+        origin.select && origin.select->group_by.empty() && sql::has_aggregates(*origin.select);
+    if (origin.has_ordinality) node.expand.ordinality = out.columns.back().value.index;
+    return out;
+}
+
+result<void> plan_from(select_tree& tree, std::span<const sql::select_origin> from) {
+    const auto first = tree.names.tables().size();
+    const bool has_several_windows = std::ranges::count_if(from, is_window_origin) > 1;
+    for (const auto& each : from) {
+        result<void> planned;
+        if (is_window_origin(each)) {
+            planned = add_table(tree, each, plan_window(tree, each, has_several_windows));
+            if (planned && each.on) planned = plan_condition(tree, *each.on, tree.plain, on_clause);
+        } else if (tree.root == nullptr) {
+            planned = plan_first_item(tree, each);
+        } else if (is_expansion(each) && !each.is_preserved && each.using_columns.empty()) {
+            planned = add_table(tree, each, plan_expansion(tree, each));
+        } else {
+            planned = plan_join(tree, each, first);
+        }
+        if (!planned) return planned;
+    }
+    if (tree.root == nullptr) tree.root = &tree.all.add_leaf(plan_kind::one_row, -1);
+    return {};
+}
+
+}  // namespace weir::transforms::views

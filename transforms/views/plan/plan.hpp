@@ -1,0 +1,291 @@
+// plan: the statements of a transform as trees of relational operators. Pure.
+//
+// All operators share one row. Each value has its own place in it, a slot, so that expressions need
+// no translation when they move in the tree, and operators copy nothing that they only pass on.
+#pragma once
+
+#include <array>
+#include <deque>
+
+#include "connect/data/stateful_transform.hpp"
+#include "transforms/sql/group_binder.hpp"
+#include "transforms/sql/result_column.hpp"
+#include "transforms/streams/projection.hpp"
+#include "transforms/views/plan/window_spec.hpp"
+#include "transforms/views/state/value_codec.hpp"
+
+namespace weir::transforms::views {
+
+namespace data = connect::data;
+using sql::datum;
+using sql::expression;
+using sql::refuse;
+using sql::result;
+
+using slot = std::uint32_t;
+using slots = std::vector<slot>;
+inline constexpr slot no_slot = UINT32_MAX;
+inline constexpr std::int64_t no_limit = INT64_MAX;
+
+enum class input_kind : std::uint8_t { empty, table, stream };
+
+// What the records of a topic have shown so far.
+struct input_shape {
+    std::string topic;
+    input_kind kind = input_kind::empty;
+    bool is_declared_table = false;  // by the driver, also without records
+    sql::schema_pointer schema = {};
+    std::vector<std::string> members = {};  // of the first record, if it has no types
+    std::vector<std::string> key = {};
+};
+
+struct input_column {
+    std::string name;
+    value_type type = {};
+    int at = -1;
+};
+
+// What the statements need of a topic.
+struct input_use {
+    input_shape shape;
+    std::vector<input_column> columns = {};
+    std::vector<sql::record_row::member_read> members = {};  // within `columns`
+    std::size_t catalog_index = 0;                           // of its first column
+    bool is_log = false;                                     // a statement reads _op or _before
+    bool is_stream = false;
+    bool is_timed = false;
+    bool is_looked_up = true;    // its rows only fill the tables of lookups
+    bool feeds_state = false;    // a rebuild must read it again
+    bool needs_history = false;  // the result depends on all its records
+};
+
+struct ordered_slot {
+    slot by;
+    sort_order order = {};
+};
+
+struct window_slots {
+    slot end = no_slot;  // never null
+    slots starts = {};   // the columns that are known to hold the bounds
+    slots ends = {};
+    slots session_keys = {};
+    std::string definition = {};  // equal for windows with equal bounds
+};
+
+// What is known of the rows that a node yields.
+struct relation {
+    bool is_stream = false;    // no row is ever removed
+    bool is_event = false;     // each row follows from the current record, and no state has changed
+    bool is_in_order = false;  // each row is yielded when its window closes
+    bool is_empty = false;     // for lack of records
+    bool is_certain = true;    // the kind does not depend on an input without records
+    bool is_one_row = false;   // at most
+    bool key_may_repeat = false;
+    std::optional<window_slots> window = {};
+    std::vector<slots> keys = {};         // each identifies a row; the first is preferred
+    std::vector<ordered_slot> ties = {};  // decides the order where SQL leaves it open
+    slot record_key = no_slot;
+};
+
+struct named_slot {
+    std::string name;
+    slot place = no_slot;
+    int at = -1;
+};
+
+struct assignment {
+    slot into;
+    expression value;
+};
+
+struct scan_plan {
+    std::size_t input = 0;
+    std::vector<named_slot> columns = {};
+    std::unique_ptr<sql::open_columns> source = {};
+};
+
+struct expand_plan {
+    std::unique_ptr<sql::row_steps> loops = {};
+    slot ordinality = no_slot;
+    bool is_one_row = false;  // an aggregate without GROUP BY
+};
+
+struct window_plan {
+    window_spec spec = {};
+    slot time = no_slot;
+    slot start = no_slot;
+    slot end = no_slot;
+    bool is_sealed = false;  // its select is bound, so further conditions apply to whole sessions
+};
+
+enum class join_kind : std::uint8_t { inner, left, full, semi, anti };
+enum class join_method : std::uint8_t { stored, lookup, interval };
+
+struct join_plan {
+    join_kind kind = join_kind::inner;
+    join_method method = join_method::stored;
+    bool is_swapped = false;  // written as RIGHT JOIN
+    std::array<slots, 2> keys = {};
+    std::array<slots, 2> stored = {};
+    // Of an interval join: low_us <= right time - left time <= high_us.
+    std::array<slot, 2> times = {no_slot, no_slot};
+    std::int64_t low_us = 0;
+    std::int64_t high_us = 0;
+};
+
+enum class aggregate_method : std::uint8_t {
+    count,
+    sum,
+    first,   // the first value in `order`
+    collect  // all values pass through an accumulator
+};
+
+struct aggregate_plan {
+    aggregate_method method = aggregate_method::count;
+    sql::aggregate_call call = {};
+    slots arguments = {};
+    slot filter = no_slot;
+    std::vector<ordered_slot> order = {};
+    slot into = no_slot;
+    int at = -1;
+};
+
+enum class rank_function : std::uint8_t { row_number, rank, dense_rank };
+
+struct rank_plan {
+    rank_function function = rank_function::row_number;
+    std::vector<ordered_slot> order = {};
+    std::int64_t limit = no_limit;  // the highest rank
+    std::int64_t offset = 0;        // only in a query
+    slot into = no_slot;
+};
+
+// A statement's rows as records.
+struct result_plan {
+    std::string topic;
+    data::result_kind kind = data::result_kind::table;
+    std::size_t number = 0;
+    std::optional<streams::projection> projection = {};
+    slots columns = {};
+    std::vector<sql::result_column> query_columns = {};
+    std::vector<named_slot> key_columns = {};  // "*" stands for the members of an object
+    slot record_key = no_slot;                 // replaces them
+    slot window_order = no_slot;               // a bound of the window that the key determines
+    bool removes_by_key = false;               // a removal needs no value
+    std::string insert_types = {};
+    std::string update_types = {};
+};
+
+struct record_slots {
+    slot key = no_slot;
+    slot value = no_slot;
+    slot timestamp = no_slot;
+};
+
+enum class plan_kind : std::uint8_t {
+    scan,
+    one_row,
+    filter,
+    compute,
+    expand,  // a function or a subquery without a topic, for each row
+    event_time,
+    window,
+    session,
+    join,
+    aggregate,
+    rank,
+    union_all,
+    encode,
+    output
+};
+
+struct plan_node {
+    plan_node(plan_kind kind, int at);
+    ~plan_node();
+
+    plan_kind kind;
+    int at;
+    std::string_view clause;  // as messages name it
+    std::vector<plan_node*> inputs;
+    relation yields;
+    slots needed;  // by the operators above
+
+    std::vector<expression> conditions;   // of a filter or a join
+    std::vector<assignment> assignments;  // of compute and expand
+    slots group;                          // of an aggregate, a rank or a session
+    std::vector<aggregate_plan> aggregates;
+    bool requires_unique = false;  // a group with several rows is an error
+    bool emits_at_close = false;
+    bool rejects_late = false;
+    bool is_looked_up = false;  // its rows end in the table of a lookup
+    scan_plan scan;
+    expand_plan expand;
+    window_plan window;
+    join_plan join;
+    rank_plan rank;
+    result_plan* output = nullptr;
+    record_slots encoded;
+
+    const relation& input() const { return inputs.front()->yields; }
+    // Whether it stores the rows of that input.
+    bool stores(std::size_t side) const;
+    // The relation whose row an error of this node belongs to.
+    const relation& failing_rows() const;
+};
+
+struct slot_info {
+    value_type type;
+    std::string name;
+    plan_node* origin;
+};
+
+// What an input without records is taken for.
+enum class assumption : std::uint8_t { stream_if_timed, table, stream };
+
+struct plan_options {
+    data::stream_definition definition;
+    bool is_query = false;
+    assumption empty_input = assumption::stream_if_timed;
+};
+
+class plan {
+  public:
+    plan(plan_options options, std::span<const input_shape> shapes);
+    ~plan();
+
+    plan_node& add_leaf(plan_kind kind, int at);
+    // Replaces `place` by a node that has it as its input, and yields the same for now.
+    plan_node& add_above(plan_node*& place, plan_kind kind, int at);
+    slot add_slot(sql::type is, std::string name, plan_node& origin);
+    // A slot with the value, which `compute` assigns.
+    slot assign(plan_node& compute, expression value);
+    // The same in a node of its own above `place`, unless the value is a slot already.
+    slot compute(plan_node*& place, expression value);
+    expression read(slot of, int at = -1) const;
+
+    bool provides(const plan_node& node, slot wanted) const;
+    bool provides(const plan_node& node, const expression& value) const;
+    bool has_empty_input() const;
+
+    const plan_options options;
+    std::vector<input_use> inputs;
+    // The schema of its row, the catalog, has the columns of all inputs.
+    sql::statement_state state;
+    std::vector<slot_info> places;
+    std::deque<plan_node> nodes;
+    std::deque<result_plan> results;
+    std::vector<plan_node*> roots;
+    // A condition may join two inputs without records, although its names were given to one.
+    bool may_hide_equality = false;
+};
+
+bool contains(const slots& list, slot wanted);
+bool contains_all(const slots& list, const slots& wanted);
+// Skips those that `to` has, and no_slot.
+void add_slots(slots& to, const slots& more);
+slots slots_read(const expression& of);
+const expression& without_casts(const expression& of);
+// The sign, if it compares two values.
+std::string_view comparison_of(const expression& of);
+
+}  // namespace weir::transforms::views

@@ -1,0 +1,370 @@
+#include "transforms/views/plan/select_planning.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "transforms/sql/resolution.hpp"
+#include "transforms/sql/set_function.hpp"
+#include "transforms/sql/stack_room.hpp"
+#include "transforms/views/plan/from_planning.hpp"
+#include "transforms/views/plan/group_planner.hpp"
+#include "transforms/views/plan/subquery_planning.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+using sql::syntax_node;
+
+// Each is a level of recursion at run time.
+constexpr std::size_t plan_nodes_max = 1000;
+
+bool is_ranking_call(const syntax_node& of) {
+    return of.is_over;
+}
+
+bool is_set_call(const syntax_node& of) {
+    return sql::set_function_of(of) != nullptr;
+}
+
+void find_calls(syntax_node& of, bool (*matches)(const syntax_node&),
+                std::vector<syntax_node*>& into) {
+    if (matches(of)) return into.push_back(&of);
+    // The binder refuses both kinds of calls within an aggregate.
+    if (of.kind == sql::node_kind::call && sql::is_aggregate(of.names.back())) return;
+    for (auto& each : of.arguments)
+        find_calls(each, matches, into);
+}
+
+class select_planner {
+  public:
+    select_planner(plan& into, sql::select_statement select, sql::from_scope* outer)
+        : all_(into), select_(std::move(select)), tree_(into, outer, select_.level) {}
+
+    result<planned_select> run(std::vector<expression>* correlated) {
+        auto done = select_.branches.empty() ? plan_source(correlated) : plan_union();
+        for (const auto step : {&select_planner::plan_sets, &select_planner::expand_stars,
+                                &select_planner::plan_groups, &select_planner::plan_ranking,
+                                &select_planner::bind_outputs, &select_planner::plan_distinct,
+                                &select_planner::plan_limits, &select_planner::place_outputs}) {
+            if (done) done = (this->*step)();
+        }
+        if (!done) return std::unexpected(done.error());
+        out_.root = tree_.root;
+        if (!groups_ && !select_.is_distinct)
+            std::ranges::move(hidden_, std::back_inserter(out_.columns));
+        return std::move(out_);
+    }
+
+  private:
+    sql::binder& binder() { return groups_ ? *groups_ : tree_.plain; }
+
+    bool is_grouped() const {
+        return !select_.group_by.empty() || select_.having || sql::has_aggregates(select_);
+    }
+
+    std::vector<syntax_node*> calls(bool (*matches)(const syntax_node&)) {
+        std::vector<syntax_node*> out;
+        for (auto& each : select_.outputs)
+            find_calls(each.value, matches, out);
+        for (auto& each : select_.group_by)
+            find_calls(each, matches, out);
+        for (auto& each : select_.order_by)
+            find_calls(each.by, matches, out);
+        return out;
+    }
+
+    // All of them must be the same call.
+    result<void> replace(std::span<syntax_node* const> calls, expression value, const char* why) {
+        for (const auto* each : calls) {
+            if (!sql::is_same(*each, *calls.front())) return refuse(each->at, why);
+        }
+        const auto reference = tree_.names.reference_to(
+            {.name = calls.front()->names.back(), .value = std::move(value)}, calls.front()->at);
+        for (auto* each : calls)
+            replaced_.push_back(std::exchange(*each, reference));
+        return {};
+    }
+
+    result<void> plan_source(std::vector<expression>* correlated) {
+        const auto first = all_.nodes.size();
+        auto done = plan_from(tree_, select_.from);
+        const bool keeps_rows = !is_grouped() && !select_.limit && !select_.offset &&
+                                select_.distinct_on.empty() && calls(is_ranking_call).empty();
+        if (correlated != nullptr && keeps_rows) {
+            tree_.correlated = correlated;
+            select_.is_distinct = false;
+        }
+        if (done && select_.where)
+            done = plan_condition(tree_, *select_.where, tree_.plain, "argument of WHERE");
+        for (auto index = first; index < all_.nodes.size(); ++index)
+            all_.nodes[index].window.is_sealed = true;
+        return done;
+    }
+
+    // Both sides assign the same slots.
+    result<void> plan_union() {
+        auto& node = all_.add_leaf(plan_kind::union_all, select_.branches.back()->at);
+        std::vector<planned_select> sides;
+        for (const auto& each : select_.branches) {
+            auto side = plan_select(all_, *each, &tree_.names);
+            if (!side) return std::unexpected(side.error());
+            node.inputs.push_back(&all_.add_above(side->root, plan_kind::compute, each->at));
+            side->columns.resize(side->values.size());
+            sides.push_back(std::move(*side));
+        }
+        constexpr auto kind = &sql::table_column::kind;
+        if (!std::ranges::equal(sides[0].columns, sides[1].columns, {}, kind, kind)) {
+            const auto stars =
+                std::ranges::count(sides[0].columns, sql::column_kind::members, kind) +
+                std::ranges::count(sides[1].columns, sql::column_kind::members, kind);
+            return sql::refuse_types(
+                {node.at, "each UNION query must have the same number of columns"}, stars > 0);
+        }
+        for (std::size_t index = 0; index < sides[0].values.size(); ++index) {
+            auto value = unite(node, {sides[0].values[index], sides[1].values[index]});
+            if (!value) return std::unexpected(value.error());
+            auto column = sides[0].columns[index];
+            column.value = std::move(*value);
+            column.source = nullptr;
+            select_.outputs.push_back(output_for(column, column.value.at));
+        }
+        tree_.root = &node;
+        return {};
+    }
+
+    result<expression> unite(plan_node& node, std::array<expression, 2> values) {
+        const sql::type types[] = {values[0].type, values[1].type};
+        const bool is_open = values[0].has_open_type() || values[1].has_open_type();
+        const auto common = sql::common_type(types);
+        if (!common)
+            return sql::refuse_types(
+                {values[1].at, fmt::format("UNION types {} and {} cannot be matched",
+                                           sql::name_of(types[0]), sql::name_of(types[1]))},
+                is_open);
+        auto out = all_.read(all_.add_slot(*common, "", node), values[0].at);
+        out.is_type_guessed = is_open;
+        for (std::size_t side = 0; side < 2; ++side) {
+            auto value =
+                tree_.plain.coerce(std::move(values[side]), *common, sql::cast_context::implicit);
+            if (!value) return value;
+            node.inputs[side]->assignments.push_back({out.index, std::move(*value)});
+        }
+        return out;
+    }
+
+    result<void> plan_sets() {
+        constexpr auto why = "move this function that returns rows to FROM";
+        const auto found = calls(is_set_call);
+        if (found.empty()) return {};
+        const auto table = plan_expansion(tree_, {.function = *found[0], .at = found[0]->at});
+        if (!table) return std::unexpected(table.error());
+        if (table->columns.size() != 1 || !calls(is_ranking_call).empty())
+            return refuse(found[0]->at, why);
+        return replace(found, table->columns.front().value, why);
+    }
+
+    sql::select_output output_for(const sql::table_column& column, int at) {
+        return {.value = tree_.names.reference_to(column, at),
+                .name = column.is_written ? column.name : "",
+                .is_all = column.kind == sql::column_kind::members,
+                .is_from_star = column.is_from_star};
+    }
+
+    void add_output(sql::select_output output, sql::open_columns* source = nullptr) {
+        out_.columns.push_back(
+            {.kind = output.is_all ? sql::column_kind::members : sql::column_kind::value,
+             .name = sql::output_name(output),
+             .is_written = !output.name.empty(),
+             .is_from_star = output.is_from_star && !output.is_all,
+             .source = select_.is_distinct ? nullptr : source});
+        select_.outputs.push_back(std::move(output));
+    }
+
+    result<void> expand_stars() {
+        for (auto& each : std::exchange(select_.outputs, {})) {
+            const int at = each.value.at;
+            auto star = each.is_all ? std::nullopt : tree_.names.star_columns(each.value);
+            auto object = each.is_all ? std::nullopt : sql::starred_object(each.value);
+            if (star) {
+                sql::mark_copies(*star);
+                for (auto& column : *star) {
+                    if (column.kind == sql::column_kind::hidden) {
+                        hidden_.push_back(std::move(column));
+                    } else {
+                        add_output(output_for(column, at), column.source);
+                    }
+                }
+            } else if (object) {
+                add_output({.value = std::move(*object), .is_all = true});
+            } else {
+                add_output(std::move(each));
+            }
+            if (auto fits = sql::check_width(select_.outputs.size(), at); !fits) return fits;
+        }
+        return {};
+    }
+
+    result<void> plan_groups() {
+        if (!is_grouped()) return {};
+        auto done = groups_.emplace(tree_, select_).add_keys();
+        if (!done || !select_.having) return done;
+        return plan_condition(tree_, *select_.having, *groups_, "argument of HAVING");
+    }
+
+    result<slot> compared_slot(const syntax_node& written, std::string_view use) {
+        auto value = binder().bind(written);
+        if (!value) return std::unexpected(value.error());
+        tree_.names.note_call(use, {&*value, 1});
+        return tree_.slot_of(std::move(*value));
+    }
+
+    result<void> plan_ranking() {
+        const auto found = calls(is_ranking_call);
+        if (found.empty()) return {};
+        const auto& call = *found.front();
+        const auto& name = call.names.back();
+        rank_plan rank{.function = name == "rank"         ? rank_function::rank
+                                   : name == "dense_rank" ? rank_function::dense_rank
+                                                          : rank_function::row_number};
+        slots partition;
+        for (const auto& each : call.arguments) {
+            const bool is_order = each.kind == sql::node_kind::sort_key;
+            if (!is_order && each.kind != sql::node_kind::partition_key)
+                return refuse(each.at, name + " takes no arguments");
+            const auto place = compared_slot(each.arguments.front(), is_order ? "ORDER BY" : "=");
+            if (!place) return std::unexpected(place.error());
+            if (is_order) rank.order.push_back({*place, {each.is_descending, each.nulls_first}});
+            if (!is_order) add_slots(partition, {*place});
+        }
+        auto& node = add_rank("PARTITION BY", call.at, std::move(rank), std::move(partition));
+        node.rank.into = all_.add_slot({sql::type_id::int8}, "", node);
+        return replace(found, all_.read(node.rank.into),
+                       "a second window function in one select is not supported");
+    }
+
+    plan_node& add_rank(std::string_view clause, int at, rank_plan rank, slots partition) {
+        auto& node = all_.add_above(tree_.root, plan_kind::rank, at);
+        node.clause = clause;
+        node.rank = std::move(rank);
+        node.group = std::move(partition);
+        return node;
+    }
+
+    result<void> bind_outputs() {
+        for (const auto& each : select_.outputs) {
+            auto value = binder().bind(each.value);
+            if (!value) return std::unexpected(value.error());
+            if (auto fits = sql::check_star(each, value->type); !fits) return fits;
+            out_.values.push_back(std::move(*value));
+        }
+        return {};
+    }
+
+    result<void> place_outputs() {
+        for (std::size_t index = 0; index < out_.values.size(); ++index) {
+            auto& value = out_.values[index];
+            auto& column = out_.columns[index];
+            const auto place = tree_.slot_of(value);
+            if (!place) return std::unexpected(place.error());
+            column.value = tree_.read_like(*place, value);
+            if (value.type != sql::unknown_type) value = column.value;
+            if (auto& name = all_.places[*place].name; name.empty()) name = column.name;
+        }
+        return {};
+    }
+
+    result<void> plan_distinct() {
+        if (!select_.is_distinct) return {};
+        if (auto placed = place_outputs(); !placed) return placed;
+        auto& node = all_.add_above(tree_.root, plan_kind::aggregate, select_.at);
+        node.clause = select_.branches.empty() ? "DISTINCT" : "UNION";
+        for (const auto& each : out_.columns) {
+            tree_.names.note_call("=", {&each.value, 1});
+            add_slots(node.group, {each.value.index});
+        }
+        distinct_ = node.group;
+        return {};
+    }
+
+    result<slot> referred_slot(const syntax_node& of, std::string_view clause) {
+        const auto written = sql::referred(of, select_, clause);
+        if (!written) return std::unexpected(written.error());
+        auto out = compared_slot(**written, clause == "ORDER BY" ? clause : "=");
+        const bool selects_all = std::ranges::any_of(select_.outputs, &sql::select_output::is_all);
+        if (!out || !select_.is_distinct || selects_all || contains(distinct_, *out)) return out;
+        return refuse(of.at,
+                      "for SELECT DISTINCT, ORDER BY expressions must appear in select list");
+    }
+
+    result<void> plan_distinct_on(const std::vector<ordered_slot>& order) {
+        slots partition;
+        for (const auto& each : select_.distinct_on) {
+            const auto place = referred_slot(each, "DISTINCT ON");
+            if (!place) return std::unexpected(place.error());
+            add_slots(partition, {*place});
+        }
+        const int at = select_.distinct_on.front().at;
+        rank_plan first{.limit = 1};
+        slots leading;
+        for (const auto& each : order) {
+            if (!contains(partition, each.by)) first.order.push_back(each);
+            if (first.order.empty()) leading.push_back(each.by);
+        }
+        if (!first.order.empty() && !contains_all(leading, partition))
+            return refuse(at,
+                          "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
+        add_rank("DISTINCT ON", at, std::move(first), std::move(partition));
+        return {};
+    }
+
+    result<void> plan_limits() {
+        const bool is_query = all_.options.is_query;
+        if (select_.offset && !is_query)
+            return refuse(select_.offset->at, "OFFSET is not supported in a transform");
+        rank_plan rank;
+        for (const auto& each : select_.order_by) {
+            const auto place = referred_slot(each.by, "ORDER BY");
+            if (!place) return std::unexpected(place.error());
+            rank.order.push_back(
+                {*place, {each.is_descending, each.nulls_first.value_or(each.is_descending)}});
+        }
+        auto done = sql::bind_count(select_.limit, tree_.plain, "LIMIT", rank.limit);
+        if (done) done = sql::bind_count(select_.offset, tree_.plain, "OFFSET", rank.offset);
+        if (done && !select_.distinct_on.empty()) done = plan_distinct_on(rank.order);
+        if (!done) return done;
+        if (rank.limit == no_limit && rank.offset == 0 && (!is_query || rank.order.empty())) {
+            // An aggregate over a sorted subquery takes the rows in that order.
+            if (!rank.order.empty())
+                all_.add_above(tree_.root, plan_kind::compute, select_.at).rank = std::move(rank);
+            return {};
+        }
+        rank.limit += std::min(rank.offset, no_limit - rank.limit);
+        add_rank("LIMIT", select_.limit ? select_.limit->at : select_.at, std::move(rank), {});
+        return {};
+    }
+
+    plan& all_;
+    sql::select_statement select_;
+    select_tree tree_;
+    std::optional<group_planner> groups_;
+    std::vector<syntax_node> replaced_;  // `groups_` points into them
+    std::vector<sql::table_column> hidden_;
+    slots distinct_;
+    planned_select out_;
+};
+
+}  // namespace
+
+result<planned_select> plan_select(plan& into, sql::select_statement select, sql::from_scope* outer,
+                                   std::vector<expression>* correlated) {
+    if (sql::stack_room_bytes() == 0) return refuse(select.at, sql::too_deep);
+    if (auto fits = into.state.grow(select.size, select.at); !fits)
+        return std::unexpected(fits.error());
+    if (into.nodes.size() > plan_nodes_max)
+        return refuse(select.at, fmt::format("the transform has more than {} operators; split it",
+                                             plan_nodes_max));
+    return std::make_unique<select_planner>(into, std::move(select), outer)->run(correlated);
+}
+
+}  // namespace weir::transforms::views

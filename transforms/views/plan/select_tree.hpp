@@ -1,0 +1,53 @@
+// select_tree: the operators of one select while it is bound, with the names that they provide.
+// from_planning, subquery_planning and select_planning add to it. Pure.
+#pragma once
+
+#include "transforms/views/plan/plan.hpp"
+
+namespace weir::transforms::views {
+
+class select_tree final : public sql::topic_subqueries {
+  public:
+    select_tree(plan& into, sql::from_scope* outer, int level);
+    ~select_tree() override;
+
+    // The slot with that value, computed above `*target` unless one has it already.
+    result<slot> slot_of(expression value);
+    result<slot> slot_of(const sql::syntax_node& written, sql::binder& with);
+    // Values that were computed so far cannot be read further up.
+    void forget_values() { computed_.clear(); }
+    // They can be read only below the aggregate that has this input.
+    void move_values(plan_node** input);
+    // Refuses what the rows of `source` alone do not determine.
+    result<void> check_value(const expression& value, const plan_node& source) const;
+    plan_node& add_join(plan_node& right, join_kind kind, int at);
+    // Reads the slot, and keeps what the binder knows of its value.
+    expression read_like(slot place, const expression& value) const;
+
+    result<expression> bind_topic_subquery(const sql::syntax_node& of) override;
+
+    plan& all;
+    plan_node* root = nullptr;
+    // Where values and subqueries are added: at the root, or below an aggregate.
+    plan_node** target = &root;
+    // Of EXISTS and IN: the conditions that read the select around this one.
+    std::vector<expression>* correlated = nullptr;
+
+  private:
+    struct computed_value {
+        expression value;
+        slot place;
+        plan_node** target;
+    };
+
+    sql::row_steps no_loops_;
+    sql::step_builder steps_{.into = no_loops_};
+    std::vector<computed_value> computed_;
+    plan_node* last_compute_ = nullptr;
+
+  public:
+    sql::from_scope names;
+    sql::binder plain;
+};
+
+}  // namespace weir::transforms::views

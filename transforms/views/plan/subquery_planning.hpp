@@ -1,0 +1,13 @@
+// subquery_planning: conditions, and the subqueries in expressions, which become joins. Pure.
+#pragma once
+
+#include "transforms/views/plan/select_tree.hpp"
+
+namespace weir::transforms::views {
+
+// Filters the root. `what` names the clause in messages.
+result<void> plan_condition(select_tree& tree, const sql::syntax_node& condition, sql::binder& with,
+                            std::string_view what);
+result<expression> plan_scalar_subquery(select_tree& tree, const sql::syntax_node& of);
+
+}  // namespace weir::transforms::views

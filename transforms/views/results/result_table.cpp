@@ -1,0 +1,170 @@
+#include "transforms/views/results/result_table.hpp"
+
+#include <fmt/format.h>
+
+#include "transforms/views/state/key_range.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+// The first byte of a key.
+constexpr char plain_result = 't';
+constexpr char windowed_result = 'w';
+
+void merge_change(result_change& into, const result_change& later) {
+    const auto weight = into.weight + later.weight;
+    // A row may pass from one statement to another, which can be the first to report it.
+    if (!later.value.empty() || into.value.empty() || later.statement == into.statement)
+        into = later;
+    into.weight = weight;
+}
+
+}  // namespace
+
+result_table::result_table(run_context& in, std::string topic, std::uint16_t space)
+    : topic(std::move(topic)),
+      space(space),
+      in_(in),
+      published_(space_prefix(space)),
+      waiting_(space_prefix(space + 1)) {}
+
+void result_table::add(std::string_view key, std::optional<std::int64_t> window_us,
+                       result_change change) {
+    key_.assign(1, window_us ? windowed_result : plain_result);
+    if (window_us) append_ordered_time(*window_us, key_);
+    const auto number = index_.insert(key_.append(key));
+    if (number == changes_.size()) changes_.emplace_back();
+    change.value = index_.memory().copy(change.value);
+    merge_change(changes_[number], change);
+    if (bytes() > in_.cache_bytes_max) save();
+}
+
+void result_table::clear() {
+    index_.clear();
+    changes_.clear();
+}
+
+void result_table::put(std::string_view key, const result_change& change) {
+    bytes_.clear();
+    append_bytes(change.value, bytes_);
+    append_number(change.timestamp_ms, bytes_);
+    append_number(change.window_end_us, bytes_);
+    append_number(change.weight, bytes_);
+    append_number(change.statement, bytes_);
+    in_.store.put(key, bytes_);
+}
+
+result_change result_table::read(std::string_view bytes) {
+    value_reader from(bytes, in_.is_damaged);
+    return {from.bytes(), from.number(), from.number(), static_cast<std::int32_t>(from.number()),
+            static_cast<std::int32_t>(from.number())};
+}
+
+void result_table::save() {
+    for (std::size_t index = 0; index < changes_.size(); ++index) {
+        const auto stored = in_.store.get(key_.assign(waiting_).append(index_.key(index)));
+        auto change = stored ? read(*stored) : result_change();
+        merge_change(change, changes_[index]);
+        put(key_, change);
+    }
+    clear();
+}
+
+bool result_table::is_closed(std::string_view key, const result_change& row,
+                             std::int64_t by_us) const {
+    return key.starts_with(windowed_result) && row.window_end_us <= by_us;
+}
+
+// A row that the listener has rejected is stored without its value.
+result<void> result_table::publish_key(std::string_view key, result_change change,
+                                       data::result_listener& to) {
+    static const auto removal = data::write_types_headers({.role = data::record_role::removal});
+    const auto stored = in_.store.get(key_.assign(published_).append(key));
+    const auto before = stored ? read(*stored) : result_change();
+    const bool has_row = !change.value.empty();
+    const std::size_t head = key.starts_with(windowed_result) ? 1 + sizeof(std::int64_t) : 1;
+    data::record_header header{data::types_header, {}};
+    data::topic_record record{.topic = topic,
+                              .timestamp_ms = -1,
+                              .key = key.substr(std::min(head, key.size())),
+                              .headers = {&header, 1}};
+    const auto& statements = in_.running->results;
+    if ((stored ? 1 : 0) + change.weight != (has_row ? 1 : 0) ||
+        std::cmp_greater_equal(change.statement, statements.size()))
+        return refuse(-1, fmt::format("two rows of \"{}\" have the key {:.300}; select a unique "
+                                      "value AS _key",
+                                      topic, *record.key));
+    if (has_row && before.value != change.value) {
+        const auto& statement = statements[static_cast<std::size_t>(change.statement)];
+        header.value = before.value.empty() ? statement.insert_types : statement.update_types;
+        auto row = record;
+        row.value = change.value;
+        row.timestamp_ms = change.timestamp_ms;
+        if (!to.on_result(row)) change.value = {};
+    }
+    if (change.value.empty() && !before.value.empty()) {
+        header.value = removal.back();
+        to.on_result(record);
+    }
+    if (has_row && !is_closed(key, change, in_.watermark_us)) {
+        put(key_, {.value = change.value, .window_end_us = change.window_end_us});
+    } else if (stored) {
+        in_.store.erase(key_);
+    }
+    return {};
+}
+
+// Tombstones come first: if a rebuild has changed the key's columns, a reader has no rows left
+// when it meets the first new one.
+result<void> result_table::publish(data::result_listener& to) {
+    const bool has_stored = first_with(in_.store, waiting_).has_value();
+    if (has_stored) save();
+    range_scan stored(in_.store);
+    for (const bool removes : {true, false}) {
+        for (std::size_t index = 0; index < changes_.size(); ++index) {
+            if (changes_[index].value.empty() != removes) continue;
+            if (auto done = publish_key(index_.key(index), changes_[index], to); !done) return done;
+        }
+        if (has_stored) stored.start({waiting_});
+        while (const auto* each = stored.next()) {
+            const auto change = read(each->value);
+            if (change.value.empty() != removes) continue;
+            in_.store.erase(each->key);
+            if (auto done = publish_key(each->key.substr(waiting_.size()), change, to); !done)
+                return done;
+        }
+    }
+    clear();
+    if (in_.watermark_us > in_.closed_us) forget_closed();
+    return {};
+}
+
+void result_table::forget_closed() {
+    range_scan rows(in_.store, {published_ + windowed_result});
+    while (const auto* each = rows.next()) {
+        if (read(each->value).window_end_us > in_.watermark_us) return;
+        in_.store.erase(each->key);
+    }
+}
+
+void result_table::retract_all(data::result_listener& progress) {
+    clear();
+    erase_range(in_.store, {waiting_});
+    range_scan rows(in_.store, {published_});
+    while (const auto* each = rows.next()) {
+        const auto key = each->key.substr(published_.size());
+        if (is_closed(key, read(each->value), in_.closed_us)) {
+            in_.store.erase(each->key);
+        } else {
+            put(key_.assign(waiting_).append(key), {.weight = -1});
+        }
+        progress.on_safe_point();
+    }
+}
+
+void result_table::erase() {
+    clear();
+    erase_range(in_.store, {published_, waiting_});
+}
+
+}  // namespace weir::transforms::views

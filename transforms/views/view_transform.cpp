@@ -1,0 +1,210 @@
+#include "transforms/views/view_transform.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "base/text/glob.hpp"
+#include "transforms/sql/parser.hpp"
+#include "transforms/streams/sql_transform.hpp"
+#include "transforms/views/plan/planner.hpp"
+#include "transforms/views/plan/statement_traits.hpp"
+#include "transforms/views/view_run.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+using problem_list = std::vector<data::stream_problem>;
+
+class view_transform final : public data::stateful_transform {
+  public:
+    view_transform(view_definition definition, std::vector<data::stream_route> routes)
+        : definition_(std::move(definition)), routes_(std::move(routes)) {}
+
+    std::vector<data::stream_route> routes() const override { return routes_; }
+
+    outcome apply(const data::topic_record&, std::int64_t, data::arena&,
+                  std::vector<data::topic_record>&) override {
+        return fatal({-1, "this SQL keeps state, so it cannot run on one record"});
+    }
+
+    outcome open(data::state_store& store, data::result_listener& listener) override {
+        const auto loaded = run_.emplace(definition_, store, listener).state.load();
+        return loaded ? run_->check_state() : fatal(loaded.error());
+    }
+
+    std::expected<std::vector<data::input_partition*>, data::stream_error> assign(
+        std::span<const data::partition_facts> partitions) override {
+        auto out = run_->builder.assign(partitions);
+        if (!out) return fatal(out.error());
+        return std::move(*out);
+    }
+
+    outcome set_result_id(std::string_view topic, std::int64_t topic_id) override {
+        run_->builder.set_result_id(topic, topic_id);
+        return run_->check_state();
+    }
+
+    outcome inspect(data::input_partition& from, const data::topic_record& record) override {
+        return run_->inspect(static_cast<partition_state&>(from), record);
+    }
+    bool may_take(const data::input_partition& from, std::int64_t offset) const override {
+        return run_->may_take(static_cast<const partition_state&>(from), offset);
+    }
+    outcome take(data::input_partition& from, const data::topic_record& record,
+                 std::int64_t now_us) override {
+        return run_->take(static_cast<partition_state&>(from), record, now_us);
+    }
+    void reach(data::input_partition& from, std::int64_t offset) override {
+        auto& progress = run_->state.progress;
+        if (!progress.needs_rewind) progress.advance(static_cast<partition_state&>(from), offset);
+    }
+    bool take_rewind() override { return std::exchange(run_->state.progress.needs_rewind, false); }
+
+    outcome save() override { return run_->save(); }
+    std::expected<bool, data::stream_error> publish(std::int64_t now_us) override {
+        return run_->publish(now_us);
+    }
+    bool is_full() const override {
+        return run_->builder.flow() != nullptr && run_->state.results.is_full();
+    }
+    void end_input() override { run_->end_input(); }
+
+    std::vector<data::result_topic> result_topics() const override {
+        std::vector<data::result_topic> out;
+        const auto* current = run_ ? run_->builder.current() : nullptr;
+        for (std::size_t index = 0; index < definition_.statements.size(); ++index) {
+            const auto& topic = definition_.statements[index].into;
+            if (std::ranges::count(out, topic, &data::result_topic::name) > 0) continue;
+            out.push_back({topic});
+            if (current == nullptr) continue;
+            out.back().kind = current->results[index].kind;
+            out.back().is_certain = current->roots[index]->yields.is_certain;
+        }
+        return out;
+    }
+
+    data::transform_status status() const override {
+        return run_ ? run_->status() : data::transform_status();
+    }
+
+    std::string space_name(std::uint16_t space) const override {
+        const auto* flow = run_->builder.flow();
+        const auto name = flow == nullptr ? std::string_view() : flow->space_name(space);
+        return name.empty() ? run_->state.space_name(space) : std::string(name);
+    }
+
+    problem_list missing_columns() const override { return missing(&row_reader::missing_columns); }
+    problem_list missing_members() const override { return missing(&row_reader::missing_members); }
+
+    problem_list take_warnings() override {
+        if (!run_) return {};
+        auto all = run_->warnings;
+        if (const auto* current = run_->builder.current())
+            std::ranges::copy(current->state.row.warnings(), std::back_inserter(all));
+        for (const auto& each : run_->state.inputs)
+            each.reader.add_warnings(all);
+        problem_list out;
+        for (const auto& each : all) {
+            if (warned_.insert(each.text).second) out.push_back({each.at, each.text});
+        }
+        return out;
+    }
+
+  private:
+    problem_list missing(std::vector<sql::problem> (row_reader::*list)() const) const {
+        problem_list out;
+        if (!run_ || definition_.options.definition.missing_is_null) return out;
+        for (const auto& input : run_->state.inputs) {
+            for (const auto& each : (input.reader.*list)())
+                out.push_back({each.at, each.text});
+        }
+        return out;
+    }
+
+    view_definition definition_;
+    std::vector<data::stream_route> routes_;
+    std::optional<view_run> run_;
+    std::set<std::string> warned_;
+};
+
+result<void> check_statement(const sql::select_statement& statement, const statement_traits& traits,
+                             const plan_options& options) {
+    for (const auto* each : traits.topics) {
+        if (base::is_glob(each->name))
+            return refuse(each->at,
+                          "a topic pattern is not supported with joins, groups and windows; name "
+                          "each topic, with UNION ALL between them");
+    }
+    if (traits.topics.empty())
+        return refuse(statement.at, "FROM is missing: name a topic, FROM \"logs.raw\"");
+    if (options.is_query) return {};
+    if (!traits.is_stateful)
+        return refuse(statement.at,
+                      "a stateless statement is not supported beside a stateful one; move it to "
+                      "its own transform");
+    if (options.definition.format == data::stream_format::debezium)
+        return refuse(statement.at,
+                      "format = \"debezium\" is not supported in a stateful transform");
+    if (const auto* call = traits.changing_call)
+        return refuse(call->at, call->names.back() +
+                                    "() is not supported in a stateful transform, whose rows must "
+                                    "change only with its input; for recent events, use a window");
+    return {};
+}
+
+// Plans the statements for inputs without records, to refuse early what no types can mend.
+data::made_stream make_view(view_definition definition) {
+    problem_list problems;
+    std::vector<data::stream_route> routes;
+    for (auto& each : definition.statements) {
+        if (each.into.empty()) each.into = definition.options.definition.to;
+        const auto traits = traits_of(each);
+        if (const auto valid = check_statement(each, traits, definition.options); !valid)
+            problems.push_back({valid.error().at, valid.error().text});
+        definition.statements_text += sql::tree_text(each);
+        for (const auto* topic : traits.topics) {
+            routes.push_back({.from = topic->name, .to = each.into, .at = topic->at});
+            add_name(definition.topics, topic->name);
+        }
+    }
+    if (!problems.empty()) return std::unexpected(std::move(problems));
+    std::vector<input_shape> shapes;
+    shapes.reserve(definition.topics.size());
+    for (const auto& each : definition.topics)
+        shapes.push_back({each});
+    const auto trial = make_plan(definition.statements, definition.options, shapes);
+    if (!trial && !trial.error().depends_on_columns)
+        return std::unexpected(problem_list{{trial.error().at, trial.error().text}});
+    if (!trial) routes.front().needs_types = {trial.error().at, trial.error().text};
+    for (const auto& each : trial ? std::span((*trial)->inputs) : std::span<input_use>()) {
+        if (each.is_log) definition.logs.push_back(each.shape.topic);
+    }
+    return std::make_unique<view_transform>(std::move(definition), std::move(routes));
+}
+
+}  // namespace
+
+data::made_stream make_transform(const data::stream_definition& definition) {
+    auto parsed = sql::parse(definition.sql);
+    const auto is_stateful = [](const auto& each) { return traits_of(each).is_stateful; };
+    if (!parsed || std::ranges::none_of(*parsed, is_stateful))
+        return streams::make_sql_transform(definition);
+    return make_view({.options = {definition}, .statements = std::move(*parsed)});
+}
+
+bool needs_operators(const sql::select_statement& query) {
+    return traits_of(query).needs_operators;
+}
+
+data::made_stream make_query(const data::stream_definition& definition, query_output output) {
+    auto parsed = sql::parse(definition.sql);
+    if (parsed && parsed->size() != 1) parsed = refuse(-1, "a query is one statement");
+    if (parsed && !parsed->front().into.empty())
+        parsed = refuse(parsed->front().at, "INSERT is supported only in a [transform]");
+    if (!parsed) return std::unexpected(problem_list{{parsed.error().at, parsed.error().text}});
+    return make_view({.options = {.definition = definition, .is_query = true},
+                      .statements = std::move(*parsed),
+                      .query = std::move(output)});
+}
+
+}  // namespace weir::transforms::views

@@ -1,0 +1,29 @@
+// view_transform: makes the transform for SQL that keeps state, and runs such SQL once. Pure.
+#pragma once
+
+#include "connect/data/stateful_transform.hpp"
+#include "transforms/sql/datum.hpp"
+#include "transforms/sql/result_column.hpp"
+#include "transforms/sql/syntax.hpp"
+
+namespace weir::transforms::views {
+
+// The transform for any SQL of a [transform.NAME], with or without state.
+connect::data::made_stream make_transform(const connect::data::stream_definition& definition);
+
+// Receives the result of a query within the publish() that follows end_input().
+struct query_output {
+    std::function<void(std::span<const sql::result_column>)> on_columns;  // once, first
+    std::function<bool(std::span<const sql::datum>)> on_row;              // false: no more
+    std::int64_t now_us = 0;                                              // for now()
+};
+
+// Whether sql::query cannot run it: it joins, ranks, has windows or groups within a subquery.
+bool needs_operators(const sql::select_statement& query);
+
+// The result is stateful(). Its rows need no key and no record is late. Streams are joined like
+// tables. Call publish() once, at the end; a row's error is an error unless `is_tolerant`.
+connect::data::made_stream make_query(const connect::data::stream_definition& definition,
+                                      query_output output);
+
+}  // namespace weir::transforms::views
