@@ -19,6 +19,12 @@ bool has_record(const from_table& of) {
     return std::ranges::count(of.columns, column_kind::record, &table_column::kind) > 0;
 }
 
+bool has_in_source(const from_table& table, std::string_view name) {
+    return std::ranges::any_of(table.columns, [&](const table_column& each) {
+        return each.source != nullptr && each.source->match(name) >= column_match::known;
+    });
+}
+
 result<found_column> found_value(result<expression> value, bool is_outer = false) {
     if (!value) return std::unexpected(value.error());
     return found_column{.value = std::move(*value), .is_outer = is_outer};
@@ -283,6 +289,8 @@ from_scope::lookup from_scope::find_known(tables_view tables, names_view names, 
     const table_column* found = nullptr;
     bool is_in_schema = false;
     bool replaces_schema = false;
+    bool is_in_source = false;
+    bool replaces_source = false;
     for (const auto& table : tables) {
         const table_column* best = nullptr;
         for (const auto& each : table.columns) {
@@ -294,13 +302,17 @@ from_scope::lookup from_scope::find_known(tables_view tables, names_view names, 
         }
         if (best == nullptr) {
             is_in_schema = is_in_schema || (has_record(table) && schema_has(name));
+            is_in_source = is_in_source || has_in_source(table, name);
             continue;
         }
         if (found != nullptr) return refuse_ambiguous(name, at);
         found = best;
         // FROM orders, unnest(tags) AS tags
         replaces_schema = table.kind != table_kind::select && best->is_written;
+        // The columns of USING have no table, and those of a window are no copies.
+        replaces_source = table.alias.empty() || !best->is_from_star;
     }
+    if (found != nullptr && is_in_source && !replaces_source) return refuse_ambiguous(name, at);
     if (found != nullptr && is_in_schema && !replaces_schema) return refuse_ambiguous(name, at);
     if (found != nullptr) return use(*found);
     if (is_in_schema) return find_in_record(names, at);

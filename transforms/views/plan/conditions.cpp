@@ -29,14 +29,6 @@ bool passes_conditions(const plan_node& of) {
            of.kind == plan_kind::window;
 }
 
-void note_equality(plan& in, const expression& condition) {
-    if (comparison_of(condition) != "=" || !in.has_empty_input()) return;
-    const auto left = slots_read(condition.arguments[0]);
-    const auto right = slots_read(condition.arguments[1]);
-    in.may_hide_equality |= !left.empty() && !right.empty() &&
-                            in.places[left.front()].origin == in.places[right.front()].origin;
-}
-
 }  // namespace
 
 void add_condition(plan& in, plan_node*& place, expression condition) {
@@ -52,7 +44,6 @@ void add_condition(plan& in, plan_node*& place, expression condition) {
     if (passes_conditions(node) && in.provides(*node.inputs.front(), condition))
         return add_condition(in, node.inputs.front(), std::move(condition));
     if (node.kind == plan_kind::rank && limit_rank(node.rank, condition)) return;
-    note_equality(in, condition);
     if (place->kind != plan_kind::filter) in.add_above(place, plan_kind::filter, condition.at);
     place->conditions.push_back(std::move(condition));
 }
@@ -69,7 +60,6 @@ void add_join_condition(plan& in, plan_node& join, expression condition) {
         return add_condition(in, join.inputs[0], std::move(condition));
     if (kind != join_kind::full && in.provides(*join.inputs[1], condition))
         return add_condition(in, join.inputs[1], std::move(condition));
-    note_equality(in, condition);
     join.conditions.push_back(std::move(condition));
 }
 

@@ -146,6 +146,7 @@ result<void> plan_join(select_tree& tree, const sql::select_origin& origin, std:
     if (!origin.using_columns.empty()) return plan_using(tree, origin, tables);
     if (!origin.on) return {};
     if (kind == join_kind::inner) return plan_condition(tree, *origin.on, tree.plain, on_clause);
+    note_equality(tree.all, *origin.on);
     auto condition = tree.plain.bind_as(*origin.on, sql::boolean_type, on_clause);
     if (!condition) return std::unexpected(condition.error());
     if (tree.root != &join)

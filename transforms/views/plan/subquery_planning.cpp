@@ -55,7 +55,27 @@ result<void> plan_semi_join(select_tree& tree, const sql::syntax_node& of, join_
     return {};
 }
 
+// 0: it reads no column; 1: all have their table's name; 2: one has not.
+int unqualified_level(const sql::syntax_node& of) {
+    int out = of.kind != node_kind::column ? 0 : of.names.size() > 1 ? 1 : 2;
+    for (const auto& each : of.arguments)
+        out = std::max(out, unqualified_level(each));
+    return out;
+}
+
 }  // namespace
+
+void note_equality(plan& in, const sql::syntax_node& condition) {
+    const auto& sides = condition.arguments;
+    if (condition.kind == node_kind::logic_and) {
+        for (const auto& each : sides)
+            note_equality(in, each);
+    } else if (condition.kind == node_kind::operation && condition.text == "=") {
+        in.may_hide_equality |=
+            in.has_empty_input() &&
+            unqualified_level(sides.front()) + unqualified_level(sides.back()) > 2;
+    }
+}
 
 result<void> plan_condition(select_tree& tree, const sql::syntax_node& condition, sql::binder& with,
                             std::string_view what) {
@@ -73,6 +93,7 @@ result<void> plan_condition(select_tree& tree, const sql::syntax_node& condition
                       "NOT IN (SELECT ...) and ALL (SELECT ...) are not supported; use NOT EXISTS");
     if (is_in || is_topic_subquery(test, node_kind::exists))
         return plan_semi_join(tree, test, is_negated ? join_kind::anti : join_kind::semi, with);
+    note_equality(tree.all, condition);
     auto bound = with.bind_as(condition, sql::boolean_type, what);
     if (!bound) return std::unexpected(bound.error());
     if (tree.correlated != nullptr && !tree.all.provides(*tree.root, *bound)) {

@@ -5,6 +5,8 @@
 
 namespace weir::transforms::views {
 
+// Notes an equality whose sides are not known before the inputs have records.
+void note_equality(plan& in, const sql::syntax_node& condition);
 // Filters the root. `what` names the clause in messages.
 result<void> plan_condition(select_tree& tree, const sql::syntax_node& condition, sql::binder& with,
                             std::string_view what);

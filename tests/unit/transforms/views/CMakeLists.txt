@@ -1,0 +1,2 @@
+weir_test(views_test planning_test.cpp rebuild_test.cpp tables_test.cpp values_test.cpp
+  windows_test.cpp LINK weir_views)

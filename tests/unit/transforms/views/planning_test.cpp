@@ -1,0 +1,87 @@
+// Goal: unsupported SQL is refused by name and position, and keys follow the documented rules.
+// Method: statements with ^ at the expected position; one row in each of two tables.
+#include "tests/unit/transforms/views/view_rig.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+TEST(planning, refuses_by_name_and_position) {
+    const std::pair<std::string, const char*> cases[] = {
+        {"SELECT count(*) AS n FROM a WHERE at > ^now()", "now()"},
+        {"SELECT count(*) AS n FROM ^\"a*\"", "pattern"},
+        {"SELECT a.id FROM a JOIN ^b ON a.x < b.x", "equality"},
+        {"SELECT a.id FROM a JOIN ^b ON a.x = a.y", "equality"},
+        {"SELECT id FROM a WHERE id ^NOT IN (SELECT x FROM b)", "NOT IN"},
+        {"SELECT id FROM a WHERE x OR ^EXISTS (SELECT FROM b WHERE b.x = a.x)", "EXISTS"},
+        {"SELECT (SELECT max(y) FROM b WHERE b.x ^= a.x) AS m FROM a", "correlated"},
+        {"SELECT id, ^rank() OVER (ORDER BY x) AS r FROM a", "limits"},
+        {"SELECT id FROM a ORDER BY x LIMIT 1 OFFSET ^1", "OFFSET"},
+        {"SELECT x, ^max(y) AS _topic FROM a GROUP BY x", "_topic"},
+        {"SELECT x, ^y FROM a GROUP BY x", "GROUP BY"},
+        {"^SELECT count(*) AS n FROM a GROUP BY x", "must be selected"},
+        {"SELECT x FROM a ^UNION ALL SELECT x FROM b", "_key"},
+        {"SELECT count(*) AS n FROM a; ^SELECT x FROM a", "stateless"},
+        {"SELECT window_end FROM a, tumble(t, ^'1 month') GROUP BY 1", "months"},
+        {"SELECT window_end FROM a, tumble(t, '1 hour', ^zone => 'UTC') GROUP BY 1", "whole days"},
+        {"SELECT window_end FROM a, ^session(t, '1 hour') GROUP BY 1", "final"}};
+    for (auto [sql, reason] : cases) {
+        const auto at = sql.find('^');
+        const auto made = make_transform({.sql = sql.erase(at, 1), .to = "out"});
+        EXPECT_FALSE(made) << sql;
+        if (made) continue;
+        EXPECT_THAT(made.error().front().reason, HasSubstr(reason)) << sql;
+        EXPECT_EQ(made.error().front().at, static_cast<int>(at)) << sql;
+    }
+}
+
+TEST(planning, refuses_a_tree_that_doubles_with_each_query) {
+    std::string sql = "WITH q0 AS (SELECT x FROM a)";
+    for (int each = 1; each <= 40; ++each)
+        sql +=
+            fmt::format(", q{0} AS (SELECT x FROM q{1} UNION SELECT x FROM q{1})", each, each - 1);
+    const auto made = make_transform({.sql = sql + " SELECT x FROM q40", .to = "out"});
+    ASSERT_FALSE(made);
+    EXPECT_THAT(made.error().front().reason, HasSubstr("operators"));
+}
+
+TEST(planning, a_join_has_the_keys_that_its_condition_does_not_determine) {
+    const std::pair<const char*, const char*> cases[] = {
+        {"t1 JOIN t2 ON x = b", "{'a':1}"},
+        {"t2 JOIN t1 ON x = b", "{'a':1}"},
+        {"t2 JOIN t1 ON a = b", "{'b':1}"},
+        {"t1, t2 WHERE x = y", "{'a':1,'b':1}"},
+        {"t1 LEFT JOIN t2 ON x = b", "{'a':1}"},
+        {"t1 RIGHT JOIN t2 ON x = b", "{'a':1,'b':1}"},
+        {"t1 FULL JOIN t2 ON a = b", "{'a':1,'b':1}"}};
+    for (const auto& [from, key] : cases) {
+        view_rig view({.sql = fmt::format("SELECT a, b FROM {}", from)});
+        view.add("t1", "{'a':1}", "{'a':1,'x':1}");
+        EXPECT_THAT(view.put("t2", "{'b':1}", "{'b':1,'y':1}"),
+                    ElementsAre(fmt::format("{} {{'a':1,'b':1}}", key)))
+            << from;
+    }
+}
+
+TEST(planning, a_stream_is_checked_at_its_first_record) {
+    view_rig view({.sql = "SELECT k FROM s, tumble(_timestamp, '1 minute') GROUP BY k"});
+    EXPECT_THAT(view.step(), IsEmpty());
+    EXPECT_THAT(view.put("s", "", "{'k':1}"), ElementsAre(HasSubstr("must include window_start")));
+}
+
+TEST(planning, a_name_that_typed_and_untyped_records_have_is_ambiguous) {
+    view_rig view({.sql = "SELECT x FROM s JOIN t ON t.id = s.id"});
+    view.put("t", "{'id':1}",
+             "{'schema':{'type':'struct','fields':[{'field':'x','type':'int32'}]},"
+             "'payload':{'x':1}}");
+    EXPECT_THAT(view.put("s", "", "{'id':1,'x':2}"), ElementsAre(HasSubstr("ambiguous")));
+}
+
+TEST(planning, warns_of_names_that_no_record_has) {
+    view_rig view({.sql = "SELECT pge, max(who.nme) AS m FROM s GROUP BY pge"});
+    view.put("s", "", "{'page':1,'who':{'name':'a'}}");
+    EXPECT_THAT(view.transform().missing_columns().at(0).reason, HasSubstr("page"));
+    EXPECT_THAT(view.transform().missing_members().at(0).reason, HasSubstr("name"));
+}
+
+}  // namespace
+}  // namespace weir::transforms::views

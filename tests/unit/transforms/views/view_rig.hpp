@@ -1,0 +1,143 @@
+// view_rig: drives a stateful transform over topics in memory, and reports what it does as lines:
+// "KEY VALUE" with - for null, or a line that begins with bad, fatal, blocked, error or late.
+#pragma once
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "connect/data/memory_store.hpp"
+#include "transforms/views/view_transform.hpp"
+
+namespace weir::transforms::views {
+
+namespace data = connect::data;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using lines = std::vector<std::string>;
+
+inline constexpr std::int64_t second = 1'000'000;
+
+// Topics whose names begin with t are compacted. Texts have ' in place of ".
+class view_rig final : data::result_listener {
+  public:
+    explicit view_rig(const data::stream_definition& definition, int partitions = 1)
+        : partition_count_(partitions) {
+        restart(definition);
+    }
+
+    // Continues from what the last step has stored.
+    void restart(data::stream_definition definition) {
+        if (definition.to.empty()) definition.to = "out";
+        auto made = make_transform(definition);
+        if (!made) throw std::runtime_error(made.error().front().reason);
+        made_ = std::move(*made);
+        store = committed;
+        has_failed_ = false;
+        std::vector<data::partition_facts> facts;
+        for (const auto& each : made_->routes()) {
+            if (std::ranges::count(facts, each.from, &data::partition_facts::topic) > 0) continue;
+            for (int partition = 0; partition < partition_count_; ++partition)
+                facts.push_back({.topic = each.from,
+                                 .partition = partition,
+                                 .first_offset = first_offset,
+                                 .is_table = each.from.starts_with('t')});
+        }
+        if (!passes(transform().open(store, *this))) return;
+        if (const auto assigned = transform().assign(facts); passes(assigned))
+            partitions = *assigned;
+    }
+
+    // An empty key or value is null.
+    void add(const std::string& topic, std::string key, std::string value, int partition = 0) {
+        std::ranges::replace(key, '\'', '"');
+        std::ranges::replace(value, '\'', '"');
+        topics_[{topic, partition}].push_back({std::move(key), std::move(value), ++clock_ms_});
+    }
+    lines put(const std::string& topic, const std::string& key, const std::string& value) {
+        add(topic, key, value);
+        return step();
+    }
+
+    lines step() {
+        for (bool goes_on = true; goes_on && !has_failed_;) {
+            goes_on = transform().take_rewind();
+            for (auto* each : partitions)
+                goes_on = (each->topic.starts_with('t') && read(*each)) || goes_on;
+            for (auto* each : partitions)
+                goes_on = goes_on || read(*each);
+            if (!goes_on && passes(transform().publish(now_us)))
+                goes_on = transform().take_rewind();
+        }
+        if (const auto why = transform().status().blocked) note("blocked " + why->reason);
+        if (!has_failed_) committed = store;
+        return std::exchange(lines_, {});
+    }
+
+    data::stateful_transform& transform() { return *made_->stateful(); }
+
+    data::memory_store store;
+    data::memory_store committed;
+    std::vector<data::input_partition*> partitions;
+    std::int64_t now_us = 1'000'000 * second;
+    std::int64_t first_offset = 0;
+    int records_read = 0;
+    int rebuilds = 0;
+    std::function<void()> at_safe_point = [] {};
+
+  private:
+    struct stored_record {
+        std::string key;
+        std::string value;
+        std::int64_t timestamp_ms;
+    };
+
+    bool passes(const auto& outcome) {
+        if (outcome) return true;
+        has_failed_ = outcome.error().is_of_statement;
+        note((has_failed_ ? "fatal " : "bad ") + outcome.error().problem.reason);
+        return false;
+    }
+
+    bool read(data::input_partition& from) {
+        const auto& records = topics_[{from.topic, from.partition}];
+        const auto offset = from.next_offset;
+        if (has_failed_ || offset >= std::ssize(records)) return false;
+        const auto& [key, value, time_ms] = records[static_cast<std::size_t>(offset)];
+        data::topic_record record{from.topic, from.partition, offset, time_ms};
+        if (!key.empty()) record.key = key;
+        if (!value.empty()) record.value = value;
+        if (!passes(transform().inspect(from, record))) return true;
+        if (!transform().may_take(from, offset)) return false;
+        ++records_read;
+        if (!passes(transform().take(from, record, now_us))) transform().reach(from, offset + 1);
+        return true;
+    }
+
+    void note(std::string line) {
+        std::ranges::replace(line, '"', '\'');
+        lines_.push_back(std::move(line));
+    }
+    bool on_result(const data::topic_record& result) override {
+        note(fmt::format("{} {}", result.key.value_or("-"), result.value.value_or("-")));
+        return true;
+    }
+    void on_row_error(const data::row_error& error) override {
+        note(fmt::format("error {} {}", error.key, error.problem.reason));
+    }
+    void on_late(const data::topic_record&, std::int64_t grace_us) override {
+        note(fmt::format("late {}", grace_us / second));
+    }
+    void on_rebuild(std::string_view) override { ++rebuilds; }
+    void on_safe_point() override { at_safe_point(); }
+
+    int partition_count_;
+    std::unique_ptr<data::stream_transform> made_;
+    std::map<std::pair<std::string, int>, std::vector<stored_record>> topics_;
+    std::int64_t clock_ms_ = 0;
+    bool has_failed_ = false;
+    lines lines_;
+};
+
+}  // namespace weir::transforms::views
