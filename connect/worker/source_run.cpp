@@ -264,7 +264,7 @@ class source_run {
         // The abort may wait for the cluster, and a successor may wait for the connector's slot.
         plugin_.destroy();
         out_.abort();
-        return how;
+        return how.how == core::end_kind::may_heal ? out_.fenced_end().value_or(how) : how;
     }
 
     const task_setup& setup_;

@@ -68,6 +68,11 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
     return {.how = core::end_kind::may_heal, .reason = error.text, .is_denied = is_denied};
 }
 
+std::optional<run_end> topic_writer::fenced_end() const {
+    const auto fatal = producer_ ? producer_->fatal_error() : std::nullopt;
+    return fatal && fatal->fenced ? std::optional(end_of(*fatal)) : std::nullopt;
+}
+
 void topic_writer::on_delivery(const kafka::delivery& what) {
     if (what.error && !failed_) failed_ = what.error;
     if (!what.error && plan_.on_delivered) plan_.on_delivered(what);

@@ -54,6 +54,8 @@ class topic_writer {
     // Both do nothing when no transaction is open.
     write_result commit();
     void abort();
+    // Why the run ends, if another producer has fenced this one. Often only abort() finds that out.
+    std::optional<run_end> fenced_end() const;
     bool in_transaction() const { return in_transaction_; }
     const std::string& transactional_id() const { return plan_.transactional_id; }
 

@@ -71,6 +71,7 @@ read_result view_input::open_consumer() {
 }
 
 read_result view_input::start() {
+    committed_.clear();  // the partitions of a recreated topic lose their names
     const auto awaited = topics_.assign();
     if (!awaited) return std::unexpected(awaited.error());
     if (!awaited->empty()) {

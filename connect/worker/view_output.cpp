@@ -20,8 +20,8 @@ bool lists_topic(const std::vector<kafka::topic_info>& topics, const std::string
     return std::ranges::find(topics, name, &kafka::topic_info::name) != topics.end();
 }
 
-write_result result_deleted(const std::string& topic) {
-    return std::unexpected(may_heal("the result topic " + topic + " was deleted; restarting"));
+write_result topic_deleted(const std::string& topic) {
+    return std::unexpected(may_heal("the topic " + topic + " was deleted; restarting"));
 }
 
 }  // namespace
@@ -113,7 +113,7 @@ write_result view_output::check_listed(const std::vector<kafka::topic_info>& top
     for (auto& each : targets_) {
         const bool is_listed = lists_topic(topics, each.name);
         if (std::exchange(each.was_listed, is_listed) && !is_listed)
-            return result_deleted(each.name);
+            return topic_deleted(each.name);
     }
     return {};
 }
@@ -122,15 +122,21 @@ write_result view_output::check_ids() {
     std::vector<weir_partition> ids;
     for (const auto& each : targets_)
         ids.push_back({data::text_of(each.name), 0, 0, 0});
+    ids.push_back({data::text_of(state_topic_), 0, 0, 0});
     if (!set_topic_ids(setup_, ids)) return {};
+    // A broker may create a deleted state topic again for the next change, without the earlier
+    // ones.
+    if (const auto id = ids.back().topic_id; id != 0 && id != state_topic_id_) {
+        if (std::exchange(state_topic_id_, id) != 0) return topic_deleted(state_topic_);
+    }
     const bool has_ids = kafka::builtin::supports_admin(setup_.options->client_settings);
-    for (std::size_t index = 0; index < ids.size(); ++index) {
+    for (std::size_t index = 0; index < targets_.size(); ++index) {
         auto& each = targets_[index];
         std::int64_t id = ids[index].topic_id;
         // Any unused number tells the transform that the topic is a new one.
         if (!has_ids && each.was_missing && each.is_created && each.id == 0) id = base::wall_us();
         if (id == 0 || id == each.id) continue;
-        if (std::exchange(each.id, id) != 0) return result_deleted(each.name);
+        if (std::exchange(each.id, id) != 0) return topic_deleted(each.name);
         if (const auto set = transform_.set_result_id(each.name, id); !set)
             return std::unexpected(statement_failure(setup_, set.error()));
     }
@@ -144,10 +150,12 @@ write_result view_output::publish() {
     if (!published) return std::unexpected(statement_failure(setup_, published.error()));
     if (*published) cuts_.set_loading({});
     std::string problem;
-    if (const auto blocked = transform_.status().blocked) {
-        problem = setup_.component->describe(*blocked) +
-                  "; nothing is published until the data is repaired; to leave such rows out, set "
-                  "dlq or tolerance = \"all\"";
+    if (const auto status = transform_.status(); status.blocked) {
+        problem = setup_.component->describe(*status.blocked);
+        if (!status.misfit)
+            problem +=
+                "; nothing is published until the data is repaired; to leave such rows out, set "
+                "dlq or tolerance = \"all\"";
         if (!is_blocked_) base::log_warn("{}: {}", task_name(setup_), problem);
     }
     is_blocked_ = !problem.empty();
@@ -204,13 +212,15 @@ write_result view_output::reject(const data::topic_record& record,
 // The letter has a value, so that it does not look like a tombstone.
 void view_output::on_row_error(const data::row_error& error) {
     const auto key = error.key.empty() ? "{}" : std::string_view(error.key);
+    auto problem = error.problem;
+    if (!error.key.empty()) problem.reason += ", in the row " + error.key;
     auto settled = reject({.topic = error.topic,
                            .partition = -1,
                            .offset = -1,
                            .timestamp_ms = -1,
                            .key = key,
                            .value = key},
-                          error.problem);
+                          problem);
     if (outcome_) outcome_ = std::move(settled);
 }
 

@@ -75,6 +75,7 @@ class view_output final : public data::result_listener {
     cut_writer cuts_;
     transform_output records_;
     std::string state_topic_;
+    std::uint32_t state_topic_id_ = 0;
     std::vector<target> targets_;
     write_result outcome_;
     std::int64_t now_ms_ = 0;  // wall clock, as of the last send or publish

@@ -42,8 +42,9 @@ class view_run {
             if (went) went = std::move(done);
         }
         output_.writer().abort();
-        if (is_open_) report();
         metrics_.partitions = 0;
+        if (auto fenced = output_.writer().fenced_end()) return std::move(*fenced);
+        if (is_open_) report();
         return went ? asked() : went.error();
     }
 

@@ -46,6 +46,10 @@ weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync
 weir_integration_tests("sync;full_only" sync_versions)
 weir_integration_tests("sync;cluster;full_only" sync_cluster)
 weir_integration_tests("sync;kafka;full_only" sync_kafka sync_cuts)
+weir_integration_tests(views
+  views_tables views_cuts views_changes views_streams views_sink views_recovery views_lifecycle)
+weir_integration_tests("views;cluster;full_only" views_cluster)
+weir_integration_tests("views;kafka;full_only" views_kafka)
 weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
@@ -53,7 +57,7 @@ weir_integration_tests("pipeline;postgres;full_only" opensearch)
 weir_integration_tests(sql sql transform transform_postgres)
 weir_integration_tests("sql;full_only" captured_types)
 weir_integration_tests(pipeline pipeline_loss)
-weir_integration_tests(sql sql_output)
+weir_integration_tests(sql sql_output stateful_tools)
 weir_integration_tests(docs docs examples dashboards restore)
 # With --full, these also run Apache Kafka or its tools.
 weir_integration_tests("kafka;tools"
