@@ -120,6 +120,7 @@ write_result view_output::check_listed(const std::vector<kafka::topic_info>& top
 
 write_result view_output::check_ids() {
     std::vector<weir_partition> ids;
+    ids.reserve(targets_.size() + 1);
     for (const auto& each : targets_)
         ids.push_back({data::text_of(each.name), 0, 0, 0});
     ids.push_back({data::text_of(state_topic_), 0, 0, 0});

@@ -1,7 +1,6 @@
-"""Goal: a stateful transform follows what operators do to it and to its topics. Method: one count of
+"""Goal: a stateful transform follows what operators do to it and to its topics. Method: a count of
 events, compared with Postgres after each action."""
 import os
-import time
 
 from pipeline_process import Pipeline
 from sync_pair import full_scenario, scenario
@@ -99,7 +98,7 @@ def no_transactions_without_input(views):
     counting(views)
     committed(views, 3)
     before = commits()
-    time.sleep(1)
+    views.silent(seconds=1)
     assert commits() == before
 
 
