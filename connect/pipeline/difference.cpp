@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include "connect/pipeline/shared_options.hpp"
+
 namespace weir::connect::pipeline {
 namespace {
 
@@ -43,6 +45,8 @@ class describer {
         add("assignment", of.assignment);
         add("types_header", of.types_header ? fmt::to_string(*of.types_header) : "");
         if (of.kind == component_kind::transform) add_stream(of.stream);
+        for (auto& [name, value] : state_options(of))
+            add(name, std::move(value));
         add_steps(of);
         const auto shown = of.settings.shown();
         for (std::size_t index = 0; index < of.settings.all().size(); ++index) {

@@ -7,6 +7,7 @@
 
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
+#include "connect/pipeline/view_check.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
@@ -30,12 +31,14 @@ void check_names(reading& of) {
                                            key_of(other), other.place)});
             }
             if (!each.group.empty() && other.group == each.group && other.name != each.name) {
+                const auto* effect = each.is_stateful && other.is_stateful
+                                         ? "overwrite the state of the other"
+                                         : "get only part of the records";
                 of.errors.push_back(
                     {.place = each.place,
                      .key = key_of(each) + ".group",
-                     .reason = fmt::format("{} also uses the consumer group {}, so each would get "
-                                           "only part of the records",
-                                           key_of(other), each.group)});
+                     .reason = fmt::format("{} also uses the consumer group {}, so each would {}",
+                                           key_of(other), each.group, effect)});
             }
         }
     }
@@ -90,6 +93,7 @@ std::vector<std::string> written_topics(const pipeline& of) {
     std::vector<std::string> out;
     for (const auto& each : of.components) {
         if (!each.errors.dead_letter_topic.empty()) out.push_back(each.errors.dead_letter_topic);
+        if (!each.late_topic.empty()) out.push_back(each.late_topic);
         for (const auto& route : each.routes)
             out.push_back(route.to.empty() ? "*" : route.to);
         if (each.kind == component_kind::source) out.push_back(written_by(each));
@@ -124,7 +128,9 @@ bool reaches(const pipeline& of, const std::string& topic, const data::stream_ro
         if (patterns_meet(goal.from, current)) return true;
         for (const auto& each : of.components) {
             for (const auto& route : each.routes) {
-                if (patterns_meet(route.from, current)) next.push_back(route.to);
+                if (!patterns_meet(route.from, current)) continue;
+                next.push_back(route.to);
+                next.push_back(each.late_topic);
             }
         }
     }
@@ -150,17 +156,48 @@ void check_transforms(reading& of) {
             }
             if (route.needs_types.reason.empty()) continue;
             auto problem = each.sql_problem(route.needs_types);
-            const bool fails = is_untyped(of.result, route.from);
-            problem.reason +=
-                fails ? fmt::format(" ({} has no column types: add casts)", route.from)
-                      : fmt::format(" (unless {} has column types that fit)", route.from);
+            // A stateful statement may take the column from any of its inputs.
+            const bool joins = each.is_stateful && each.from.size() > 1;
+            const auto lacks_types = [&](const auto& topic) {
+                return is_untyped(of.result, topic);
+            };
+            const bool fails =
+                joins ? std::ranges::all_of(each.from, lacks_types) : lacks_types(route.from);
+            const auto input = joins ? "the input" : route.from;
+            problem.reason += fails ? fmt::format(" ({} has no column types: add casts)", input)
+                                    : fmt::format(" (unless {} has column types that fit)", input);
             (fails ? of.errors : of.warnings).push_back(std::move(problem));
         }
     }
 }
 
+// Why the transform may not write late records to its `late`; empty if it may.
+std::string late_conflict(const pipeline& of, const component& transform) {
+    const auto& topic = transform.late_topic;
+    for (const auto& route : transform.routes) {
+        if (reaches(of, topic, route))
+            return fmt::format("records would loop: {} leads back to the input {}", topic,
+                               route.from);
+    }
+    for (const auto& each : of.components) {
+        if (each.is_stateful && std::ranges::count(each.routes, topic, &data::stream_route::to) > 0)
+            return fmt::format("{} holds the result of {}", topic, key_of(each));
+    }
+    return {};
+}
+
+void check_late_topics(reading& of) {
+    for (const auto& each : of.result.components) {
+        const auto reason = each.late_topic.empty() ? "" : late_conflict(of.result, each);
+        if (reason.empty()) continue;
+        of.errors.push_back(
+            {each.place, key_of(each) + ".late", reason + "; choose another topic"});
+    }
+}
+
 void find_capturing_sources(pipeline& of) {
     for (auto& sink : of.components) {
+        if (sink.is_stateful) sink.captured_by = capturing_sources(of, sink);
         for (const auto& each : of.components) {
             if (each.kind != component_kind::source || each.type != sink.type) continue;
             const auto meets = [&](const auto& in) { return patterns_meet(written_by(each), in); };
@@ -191,6 +228,8 @@ void check_graph(reading& of) {
     check_dead_letters(of);
     check_exact_sources(of);
     check_transforms(of);
+    check_late_topics(of);
+    check_truncates(of);
     check_inputs(of);
     find_capturing_sources(of.result);
 }

@@ -89,6 +89,9 @@ struct component {
     data::stream_definition stream;
     std::vector<data::stream_route> routes;
     config::text_places sql_places;
+    bool is_stateful = false;  // its SQL groups, joins, ranks or removes duplicates
+    std::string late_topic;    // empty: late records are only counted
+    std::int64_t state_bytes_max = std::int64_t{16} << 30;
 
     bool writes_types() const { return types_header.value_or(value_converter.name == "auto"); }
     // "pipeline.toml:3:14: division by zero"

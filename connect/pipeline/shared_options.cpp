@@ -117,6 +117,16 @@ class applier {
         if (name == "input")
             to_.stream.input = data::stream_input_named(value.text).value_or(to_.stream.input);
         if (name == "missing_columns") to_.stream.missing_is_null = value.text == "null";
+        if (name == "emit") to_.stream.emits_final = value.text == "final";
+        if (name == "grace") to_.stream.grace_us = value.integer * 1000;
+        if (name == "idle") to_.stream.idle_us = value.integer * 1000;
+        if (name == "on_gap") to_.stream.accepts_gaps = value.text == "accept";
+        if (name == "state_max") to_.state_bytes_max = value.integer;
+        if (name == "late") {
+            if (auto reason = check_output_topic(value.text); !reason.empty())
+                return std::unexpected(std::move(reason));
+            to_.late_topic = value.text;
+        }
         return errors(value);
     }
 
@@ -242,6 +252,15 @@ class applier {
 
 std::span<const shared_option> shared_options() {
     return rows;
+}
+
+std::vector<std::pair<std::string, std::string>> state_options(const component& of) {
+    return {{"emit", of.stream.emits_final ? "final" : "changes"},
+            {"grace", fmt::format("{}ms", of.stream.grace_us / 1000)},
+            {"idle", fmt::format("{}ms", of.stream.idle_us / 1000)},
+            {"late", of.late_topic},
+            {"on_gap", of.stream.accepts_gaps ? "accept" : "refuse"},
+            {"state_max", fmt::to_string(of.state_bytes_max)}};
 }
 
 const shared_option* find_shared(component_kind kind, std::string_view name) {

@@ -34,6 +34,9 @@ std::span<const shared_option> shared_options();
 // Null when there is none for this kind.
 const shared_option* find_shared(component_kind kind, std::string_view name);
 
+// The options that only stateful transforms have, with their values.
+std::vector<std::pair<std::string, std::string>> state_options(const component& of);
+
 // What was read by the table, with the place of each.
 struct shared_setting {
     plugin::component_setting value;

@@ -26,6 +26,7 @@ struct test_case {
     std::string place;
     std::string component;  // its name; empty: all transforms, joined by their topics
     std::optional<std::string> now;
+    std::optional<std::vector<std::string>> tables;  // none: those that the file shows
     std::vector<test_record> input;
     std::vector<test_record> expected;
 };

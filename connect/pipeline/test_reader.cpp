@@ -13,7 +13,7 @@ using config::document_entry;
 using config::document_value;
 using config::value_kind;
 
-constexpr std::string_view case_keys[] = {"name", "component", "now", "input", "expect"};
+constexpr std::string_view case_keys[] = {"name", "component", "now", "tables", "input", "expect"};
 constexpr std::string_view record_keys[] = {"topic",     "key",     "value", "tombstone",
                                             "timestamp", "headers", "error"};
 
@@ -50,6 +50,7 @@ class test_reader {
             if (each.key == "name") out.name = content_of(each.value);
             if (each.key == "now") out.now = content_of(each.value);
             if (each.key == "component") out.component = component_named(each.value);
+            if (each.key == "tables") out.tables = read_tables(each.value);
             if (each.key == "input") out.input = read_records(each);
             if (each.key == "expect") out.expected = read_records(each);
         }
@@ -82,6 +83,22 @@ class test_reader {
               fmt::format("there is no component '{}'; the file has: {}", written.text,
                           fmt::join(names, ", ")));
         return {};
+    }
+
+    std::vector<std::string> read_tables(const document_value& from) {
+        if (from.kind != value_kind::list) error(from.place, "tables", "must be a list of topics");
+        std::vector<std::string> out;
+        for (const auto& item : from.items) {
+            const auto reads = [&](const component& each) {
+                // The topics of SQL with an error are not known.
+                if (each.kind == component_kind::transform && each.routes.empty()) return true;
+                return each.is_stateful && std::ranges::count(each.from, item.text) > 0;
+            };
+            if (std::ranges::none_of(into_.result.components, reads))
+                error(item.place, "tables", "no stateful transform reads the topic " + item.text);
+            out.push_back(item.text);
+        }
+        return out;
     }
 
     std::vector<test_record> read_records(const document_entry& from) {

@@ -37,8 +37,7 @@ std::string check_output_topic(std::string_view name) {
             "'{}' is not a valid topic name: use up to 249 letters, digits, . _ and -",
             base::to_valid_utf8(name.substr(0, shown_max)));
     }
-    if (name.starts_with("__") || name == "connect-offsets" || name == "weir-cuts")
-        return fmt::format("cannot write to the internal topic {}", name);
+    if (is_internal_topic(name)) return fmt::format("cannot write to the internal topic {}", name);
     return {};
 }
 

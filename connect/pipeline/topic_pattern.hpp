@@ -8,6 +8,15 @@
 
 namespace weir::connect::pipeline {
 
+// Followed by its group, this is the topic with the state of a stateful transform.
+inline constexpr std::string_view state_topic_prefix = "weir-state.";
+
+// Whether Kafka or Weir keeps its own data in the topic.
+constexpr bool is_internal_topic(std::string_view name) {
+    return name.starts_with("__") || name == "connect-offsets" || name == "weir-cuts" ||
+           name.starts_with(state_topic_prefix);
+}
+
 // Whether Kafka takes it for a topic's name.
 bool is_topic_name(std::string_view text);
 // The same with * and ? in it.

@@ -9,6 +9,27 @@
 #include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::connect::pipeline {
+namespace {
+
+// Why the option does not fit the kind of the SQL; empty if it does.
+std::string misfit_of(const component& of, std::string_view option) {
+    if (!of.is_stateful) {
+        for (const auto& [name, value] : state_options(of)) {
+            if (name == option) {
+                return "applies only to stateful SQL, which groups, joins, ranks or removes "
+                       "duplicates; this SQL handles each record by itself";
+            }
+        }
+        return {};
+    }
+    if (option == "tasks" && of.tasks > 1) {
+        return "tasks above 1 are not supported for stateful SQL, because one task reads all "
+               "partitions; to use more cores, use several transforms";
+    }
+    return {};
+}
+
+}  // namespace
 
 config::problem component::sql_problem(const data::stream_problem& what) const {
     return {.place = sql_places.at(static_cast<std::size_t>(what.at)).text(),
@@ -70,6 +91,14 @@ void read_sql(const config::document_entry& from, const component_context& conte
         for (const auto& each : made.error())
             errors.push_back(into.sql_problem(each));
         return;
+    }
+    into.is_stateful = (*made)->stateful() != nullptr;
+    for (const auto& each : config::flattened(from.value)) {
+        const auto* option = find_shared(into.kind, each.name);
+        if (option == nullptr) continue;
+        auto reason = misfit_of(into, option->same_as.empty() ? option->row.name : option->same_as);
+        if (!reason.empty())
+            errors.push_back({each.value->place, key + each.name, std::move(reason)});
     }
     into.routes = (*made)->routes();
     for (const auto& each : into.routes) {

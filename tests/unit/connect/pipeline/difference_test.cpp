@@ -38,6 +38,17 @@ TEST(difference, nothing_changes_when_only_places_and_spellings_do) {
     EXPECT_THAT(lines_of(found), ElementsAre("= source.a"));
 }
 
+TEST(difference, lists_the_options_of_a_stateful_transform) {
+    const std::string view = "[transform.v]\nsql = 'SELECT count(*) FROM t'\n";
+    const std::string options =
+        "emit = 'final'\ngrace = '1m'\nidle = '0s'\nlate = 'l'\non_gap = 'accept'\n"
+        "state_max = '1KiB'\n";
+    EXPECT_THAT(lines_of(between(view, view + options)),
+                ElementsAre("~ transform.v: emit: changes -> final; grace: 10000ms -> 60000ms; "
+                            "idle: 10000ms -> 0ms; late: - -> l; on_gap: refuse -> accept; "
+                            "state_max: 17179869184 -> 1024"));
+}
+
 TEST(difference, components_come_and_go) {
     EXPECT_THAT(lines_of(between(source, source + sink)), ElementsAre("= source.a", "+ sink.b"));
     EXPECT_THAT(lines_of(between(source + sink, source)), ElementsAre("- sink.b", "= source.a"));

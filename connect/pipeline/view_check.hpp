@@ -1,0 +1,20 @@
+// view_check: what a pipeline file shows about the tables that stateful transforms read. Pure.
+#pragma once
+
+#include "connect/pipeline/reader.hpp"
+
+namespace weir::connect::pipeline {
+
+// Whether a Postgres source or a component with `compact` writes the topic.
+bool is_table_topic(const pipeline& of, const std::string& topic);
+
+// The exactly_once sources that may write unchanged change events to the inputs of a transform.
+std::vector<std::string> capturing_sources(const pipeline& of, const component& view);
+
+// Warns of sources whose truncates a stateful transform would miss.
+void check_truncates(reading& of);
+
+// One sentence for each stateful transform whose tables have no common cuts.
+std::vector<std::string> consistency_notes(const pipeline& of);
+
+}  // namespace weir::connect::pipeline
