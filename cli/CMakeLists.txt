@@ -5,10 +5,10 @@ add_subdirectory(pipeline_tools)
 weir_library(weir_config_files COLD config_files.cpp LINK weir_config)
 weir_library(weir_broker_verb COLD broker.cpp process.cpp LINK weir_config_files weir_server)
 weir_library(weir_loading COLD pipeline/loading.cpp
-  LINK weir_config_files weir_pipeline weir_smt weir_streams)
+  LINK weir_config_files weir_pipeline weir_smt weir_views)
 
 add_executable(weir main.cpp tool.cpp
-  pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp
+  pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp pipeline/test_view.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/run_signals.cpp
   pipeline/component_placer.cpp pipeline/running.cpp pipeline/pages.cpp)

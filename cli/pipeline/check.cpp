@@ -8,6 +8,7 @@
 #include "cli/pipeline/loading.hpp"
 #include "cli/verb.hpp"
 #include "connect/kafka/consumer.hpp"
+#include "connect/pipeline/view_check.hpp"
 
 namespace weir::cli {
 namespace {
@@ -112,6 +113,8 @@ int check_pipeline(const arguments& given) {
     if (reachable) ask_cluster(read, asked.path);
     if (read.errors.empty()) {
         for (const auto& note : check_columns(read, asked.connect))
+            fmt::print(stderr, "note: {}\n", note);
+        for (const auto& note : connect::pipeline::consistency_notes(read.result))
             fmt::print(stderr, "note: {}\n", note);
     }
     print(read, asked);

@@ -7,8 +7,10 @@
 
 #include "base/time/clock.hpp"
 #include "cli/pipeline/loading.hpp"
+#include "cli/pipeline_tools/local_run.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
-#include "transforms/streams/sql_transform.hpp"
+#include "connect/pipeline/view_check.hpp"
+#include "transforms/views/view_transform.hpp"
 
 namespace weir::cli {
 namespace {
@@ -18,37 +20,99 @@ using connect::data::topic_record;
 constexpr std::int64_t sampled_records = 500;  // of each partition
 constexpr std::chrono::milliseconds local_patience{1000};
 
-// `sample` is newest first. Only a topic's newest schema has to fit: older rows may be done with.
-void try_on_sample(const connect::pipeline::component& of, const std::vector<topic_record>& sample,
-                   connect::pipeline::reading& into) {
-    const auto transform = transforms::streams::make_sql_transform(of.stream);
-    if (!transform) return;
-    const auto report = [&](connect::data::stream_problem what, auto& list) {
-        what.reason = weir::config::without_secrets(std::move(what.reason), into.secrets);
-        list.push_back(of.sql_problem(what));
-    };
-    std::set<std::string_view> topics;
-    std::vector<connect::data::stream_problem> failures;
-    connect::data::arena memory;
-    for (const auto& each : sample) {
-        std::vector<topic_record> results;
-        const auto done = (*transform)->apply(each, base::wall_ms() * 1000, memory, results);
-        const bool is_newest = topics.insert(each.topic).second;
-        if (!done && is_newest && done.error().is_of_statement)
-            return report(done.error().problem, into.errors);
-        if (!done) failures.push_back(done.error().problem);
-        memory.clear();
+// Tries the SQL of one transform on a sample, which is newest first. Only a topic's newest schema
+// has to fit: older rows may be done with.
+class sample_trial {
+  public:
+    sample_trial(const connect::pipeline::component& of, const std::vector<topic_record>& sample,
+                 connect::pipeline::reading& into)
+        : of_(of), sample_(sample), into_(into) {}
+
+    void run_stateless(connect::data::stream_transform& transform) {
+        std::set<std::string_view> topics;
+        connect::data::arena memory;
+        for (const auto& each : sample_) {
+            std::vector<topic_record> results;
+            const auto done = transform.apply(each, base::wall_ms() * 1000, memory, results);
+            const bool is_newest = topics.insert(each.topic).second;
+            if (!done && is_newest && done.error().is_of_statement)
+                return report(done.error().problem, into_.errors);
+            if (!done) failures_.push_back(done.error().problem);
+            memory.clear();
+        }
+        report_findings(transform);
     }
-    for (const auto& each : (*transform)->missing_columns())
-        report(each, into.errors);
-    for (const auto& each : (*transform)->missing_members())
-        report(each, into.warnings);
-    for (const auto& each : (*transform)->take_warnings())
-        report(each, into.warnings);
-    if (failures.empty()) return;
-    report({failures.front().at, fmt::format("{} of the last {} records fail: {}", failures.size(),
-                                             sample.size(), failures.front().reason)},
-           into.warnings);
+
+    // The sample is only a part of each table, so the rows that result from it are not judged.
+    void run_stateful(pipeline_tools::local_run& run,
+                      std::span<const connect::data::partition_facts> facts) {
+        auto fits = run.assign(facts);
+        if (fits) fits = run.inspect(sample_);
+        if (!fits) return report(fits.error().problem, into_.errors);
+        if (const auto planned = run.publish(base::wall_us()); !planned)
+            return report(planned.error().problem, into_.errors);
+        for (auto each : sample_) {
+            auto& from = **std::ranges::find(run.partitions(), each.topic,
+                                             &connect::data::input_partition::topic);
+            each.partition = from.partition;
+            each.offset = from.next_offset;
+            const auto done = run.take(from, each, base::wall_us());
+            if (!done && done.error().is_of_statement) return;
+            if (!done) failures_.push_back(done.error().problem);
+        }
+        report_findings(run.transform());
+    }
+
+  private:
+    void report(connect::data::stream_problem what,
+                std::vector<weir::config::problem>& list) const {
+        what.reason = weir::config::without_secrets(std::move(what.reason), into_.secrets);
+        list.push_back(of_.sql_problem(what));
+    }
+
+    void report_findings(connect::data::stream_transform& transform) const {
+        for (const auto& each : transform.missing_columns())
+            report(each, into_.errors);
+        for (const auto& each : transform.missing_members())
+            report(each, into_.warnings);
+        for (const auto& each : transform.take_warnings())
+            report(each, into_.warnings);
+        if (failures_.empty()) return;
+        const auto& first = failures_.front();
+        report({first.at, fmt::format("{} of the last {} records fail: {}", failures_.size(),
+                                      sample_.size(), first.reason)},
+               into_.warnings);
+    }
+
+    const connect::pipeline::component& of_;
+    const std::vector<topic_record>& sample_;
+    connect::pipeline::reading& into_;
+    std::vector<connect::data::stream_problem> failures_;
+};
+
+void try_on_sample(const connect::pipeline::component& of, const std::vector<topic_record>& sample,
+                   std::span<const connect::data::partition_facts> facts,
+                   connect::pipeline::reading& into) {
+    auto transform = transforms::views::make_transform(of.stream);
+    if (!transform) return;
+    sample_trial trial(of, sample, into);
+    if (!of.is_stateful) return trial.run_stateless(**transform);
+    pipeline_tools::local_run run(std::move(*transform));
+    trial.run_stateful(run, facts);
+}
+
+// The latest records of the plan's topic. For stateful SQL, it also sets `facts.is_table`.
+pipeline_tools::text_result<std::vector<topic_record>> sample_input(
+    const connect::pipeline::component& of, const pipeline_tools::read_plan& plan,
+    connect::data::partition_facts& facts, connect::data::arena& memory) {
+    if (of.is_stateful && !facts.is_table) {
+        const auto reader = pipeline_tools::topic_reader::open(plan);
+        if (!reader) return std::unexpected(reader.error());
+        const auto is_compacted = (*reader)->is_compacted(facts.topic);
+        if (!is_compacted) return std::unexpected(is_compacted.error());
+        facts.is_table = *is_compacted;
+    }
+    return sample_topics(plan, memory);
 }
 
 // The records answer what the file alone left open.
@@ -81,11 +145,14 @@ std::vector<std::string> check_columns(connect::pipeline::reading& of, bool conn
         if (!can_read) can_read = pipeline.broker ? is_running() : connect;
         connect::data::arena memory;
         std::vector<topic_record> all;
+        std::vector<connect::data::partition_facts> facts;
         for (const auto& topic : each.from) {
+            facts.push_back({.topic = topic, .is_table = is_table_topic(pipeline, topic)});
             plan.topics = {topic};
             const std::string obstacle =
                 pipeline.broker ? "the pipeline is not running" : "add --connect";
-            const auto sample = *can_read ? sample_topics(plan, memory) : std::unexpected(obstacle);
+            const auto sample = *can_read ? sample_input(each, plan, facts.back(), memory)
+                                          : std::unexpected(obstacle);
             if (sample && !sample->empty()) {
                 all.insert(all.end(), sample->begin(), sample->end());
                 drop_doubts(each, topic, of.warnings);
@@ -95,7 +162,7 @@ std::vector<std::string> check_columns(connect::pipeline::reading& of, bool conn
                                         each.name, topic,
                                         sample ? "it has no records" : sample.error()));
         }
-        try_on_sample(each, all, of);
+        try_on_sample(each, all, facts, of);
     }
     return notes;
 }

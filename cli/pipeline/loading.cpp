@@ -13,7 +13,7 @@
 #include "cli/config_files.hpp"
 #include "config/broker_config.hpp"
 #include "transforms/smt/chain.hpp"
-#include "transforms/streams/sql_transform.hpp"
+#include "transforms/views/view_transform.hpp"
 
 namespace weir::cli {
 namespace {
@@ -93,14 +93,14 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
     const auto document = connect::pipeline::read_files(files);
     connectors_.scan(connect::plugin::search_path(std::getenv("WEIR_PLUGIN_PATH"),
                                                   connect::pipeline::plugin_path(document)));
-    auto out = connect::pipeline::read_pipeline(document,
-                                                {.connectors = connectors_,
-                                                 .transforms = transforms::smt::make_chain,
-                                                 .streams = transforms::streams::make_sql_transform,
-                                                 .own_files = log_files(),
-                                                 .home = home_directory(),
-                                                 .reach = reach,
-                                                 .environment = environ});
+    auto out =
+        connect::pipeline::read_pipeline(document, {.connectors = connectors_,
+                                                    .transforms = transforms::smt::make_chain,
+                                                    .streams = transforms::views::make_transform,
+                                                    .own_files = log_files(),
+                                                    .home = home_directory(),
+                                                    .reach = reach,
+                                                    .environment = environ});
     for (auto& each : out.result.components)
         each.file = whole_path(weir::config::file_place::parse(each.place).file);
     out.errors.insert(out.errors.begin(), failed.errors.begin(), failed.errors.end());

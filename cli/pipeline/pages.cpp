@@ -5,6 +5,7 @@
 
 #include "base/time/clock.hpp"
 #include "cli/pipeline/running.hpp"
+#include "connect/pipeline/shared_options.hpp"
 
 namespace weir::cli {
 namespace {
@@ -30,6 +31,9 @@ connect::http::text_pairs config_of(const component& of) {
     if (of.kind == component_kind::source && !of.topic.empty()) out.emplace_back("topic", of.topic);
     if (of.kind == component_kind::transform) out.emplace_back("sql", of.stream.sql);
     if (!of.stream.to.empty()) out.emplace_back("to", of.stream.to);
+    for (auto& each : connect::pipeline::state_options(of)) {
+        if (of.is_stateful && !each.second.empty()) out.push_back(std::move(each));
+    }
     if (of.kind != component_kind::source) {
         out.emplace_back("topics", fmt::format("{}", fmt::join(of.from, ",")));
         out.emplace_back("tasks.max", std::to_string(of.tasks));

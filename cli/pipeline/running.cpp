@@ -14,7 +14,7 @@
 #include "connect/http/rest.hpp"
 #include "connect/stores/component_store.hpp"
 #include "transforms/smt/chain.hpp"
-#include "transforms/streams/sql_transform.hpp"
+#include "transforms/views/view_transform.hpp"
 
 namespace weir::cli {
 namespace {
@@ -111,7 +111,7 @@ std::expected<void, std::string> running_pipeline::start_worker() {
     options.producer = of.producer;
     options.consumer = of.consumer;
     options.transforms = transforms::smt::make_chain;
-    options.streams = transforms::streams::make_sql_transform;
+    options.streams = transforms::views::make_transform;
     if (node_ == nullptr) options.worker_id = worker_id_of(of);
     if (node_ != nullptr) options.cluster_id = node_->cluster_id();
     if (node_ != nullptr && node_->is_clustered()) {
@@ -119,6 +119,7 @@ std::expected<void, std::string> running_pipeline::start_worker() {
         options.replication_min = replication_for(*of.broker);
     }
     options.data_dir = worker_directory(of);
+    options.node_dir = of.data_dir;
     options.resolve = [from = secret_sources(directory_of(loader_.path()))](
                           const std::string& written) -> std::optional<std::string> {
         auto made = weir::config::substitute(written, from);
@@ -272,7 +273,7 @@ void running_pipeline::forget(const component& gone, const absent_component& fou
     if (auto kept = worker_->assign(id_of(gone), found.file); !kept) {
         base::log_warn("{}", kept.error());
     }
-    if (connector_of(gone.kind, gone.type) == nullptr) {
+    if (gone.kind != component_kind::transform && connector_of(gone.kind, gone.type) == nullptr) {
         base::log_warn(
             "{} was removed from the pipeline file, but cannot be cleaned up: connector {} is not "
             "installed",
@@ -357,7 +358,7 @@ void running_pipeline::apply(const connect::pipeline::difference& changes,
             if (placed_here != nullptr) placed_here->erase(key);
         }
         if (was != nullptr && now != nullptr && was->stream.sql != now->stream.sql &&
-            was->stream.to == now->stream.to) {
+            was->stream.to == now->stream.to && !(was->is_stateful && now->is_stateful)) {
             base::log_warn(
                 "{}: results of the previous SQL stay in the output. To rebuild a view of a "
                 "table, give it a new output topic and a new group",

@@ -8,13 +8,15 @@
 #include "base/text/glob.hpp"
 #include "base/text/numbers.hpp"
 #include "base/time/clock.hpp"
+#include "cli/pipeline/test_view.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
+#include "connect/pipeline/view_check.hpp"
 #include "connect/worker/record_decoder.hpp"
 #include "transforms/smt/chain.hpp"
 #include "transforms/sql/column_decoder.hpp"
-#include "transforms/streams/sql_transform.hpp"
+#include "transforms/views/view_transform.hpp"
 
 namespace weir::cli {
 namespace {
@@ -28,6 +30,8 @@ using data::topic_record;
 using step_result = std::expected<void, std::string>;
 
 constexpr int chain_max = 32;
+// The clock of windows in a case without `now`: the year 10000, so that no event is in the future.
+constexpr std::int64_t distant_time_us = 253'402'300'800'000'000;
 
 bool reads(const component& of, std::string_view topic) {
     return std::ranges::any_of(of.from,
@@ -49,17 +53,50 @@ kafka::message message_of(const topic_record& from, data::arena& memory) {
                 .data = sent.headers.data(), .size = sent.headers.size(), .parse = copy_headers}};
 }
 
+// The transforms, each after those that write its input. In a cycle, the file's order decides.
+std::vector<const component*> writers_first(const connect::pipeline::pipeline& of) {
+    std::vector<const component*> order;
+    for (const auto& each : of.components) {
+        if (each.kind == component_kind::transform) order.push_back(&each);
+    }
+    for (auto next = order.begin(); next != order.end(); ++next) {
+        const auto is_ready = [&](const component* reader) {
+            return std::none_of(next, order.end(), [&](const component* writer) {
+                const auto is_read = [&](const auto& route) { return reads(*reader, route.to); };
+                return writer != reader &&
+                       (std::ranges::any_of(writer->routes, is_read) ||
+                        std::ranges::count(reader->from, writer->late_topic) > 0);
+            });
+        };
+        const auto ready = std::find_if(next, order.end(), is_ready);
+        if (ready != order.end()) std::rotate(next, ready, ready + 1);
+    }
+    return order;
+}
+
 class case_run {
   public:
-    case_run(const connect::pipeline::pipeline& of, const std::string& name, std::int64_t now_ms)
-        : now_ms_(now_ms) {
+    case_run(const connect::pipeline::pipeline& of, const connect::pipeline::test_case& test,
+             std::int64_t now_ms)
+        : now_ms_(now_ms), name_(test.component) {
         for (const auto& each : of.components) {
             const bool is_transform = each.kind == component_kind::transform;
-            if (name.empty() ? !is_transform : each.name != name) continue;
+            if (name_.empty() ? !is_transform : each.name != name_) continue;
             auto& added = stages_.emplace_back(&each);
             // The file has been checked.
-            if (is_transform)
-                added.sql = std::move(*transforms::streams::make_sql_transform(each.stream));
+            if (is_transform && !each.is_stateful)
+                added.sql = std::move(*transforms::views::make_transform(each.stream));
+        }
+        if (test.tables) tables_ = *test.tables;
+        const auto clock_us = test.now ? now_ms * 1000 : distant_time_us;
+        for (const auto* each : writers_first(of)) {
+            if (!each->is_stateful) continue;
+            // One that is not tested still shows whether its result is a table.
+            if (is_tested(*each) || !test.tables)
+                views_.emplace_back(each, std::make_unique<test_view>(*each, memory_, clock_us));
+            for (const auto& topic : each->from) {
+                if (!test.tables && is_table_topic(of, topic)) tables_.push_back(topic);
+            }
         }
     }
 
@@ -86,7 +123,19 @@ class case_run {
         });
         if (!is_read)
             return std::unexpected(fmt::format("no tested component reads the topic {}", topic));
-        return stages_.front().sql ? run_sql(record, 0) : run_steps(*stages_.front().of, record);
+        if (input.key) keyed_inputs_.insert(topic);
+        const auto& first = *stages_.front().of;
+        if (first.kind != component_kind::transform) return run_steps(first, record);
+        if (auto passed = run_sql(record, 0); !passed) return passed;
+        return run_views();
+    }
+
+    step_result close_windows() {
+        for (const auto& each : views_) {
+            each.run->end();
+            if (auto done = run_views(); !done) return done;
+        }
+        return {};
     }
 
     test_records take() { return std::move(out_); }
@@ -94,8 +143,14 @@ class case_run {
   private:
     struct stage {
         const component* of;
-        std::unique_ptr<data::stream_transform> sql = {};
+        std::unique_ptr<data::stream_transform> sql = {};  // if it is stateless
     };
+    struct view {
+        const component* of;
+        std::unique_ptr<test_view> run;
+    };
+
+    bool is_tested(const component& of) const { return name_.empty() || of.name == name_; }
 
     // The one topic that the tested components read and do not write; empty if there is none.
     std::string default_topic() const {
@@ -107,6 +162,7 @@ class case_run {
         for (const auto& each : stages_) {
             for (const auto& route : each.of->routes)
                 topics.erase(route.to);
+            topics.erase(each.of->late_topic);
         }
         return topics.size() == 1 && connect::pipeline::is_topic_name(*topics.begin())
                    ? *topics.begin()
@@ -132,7 +188,11 @@ class case_run {
 
     step_result run_sql(const topic_record& record, int depth) {
         if (depth > chain_max) return std::unexpected("the records loop between transforms");
+        for (const auto& [of, run] : views_) {
+            if (is_tested(*of)) run->add(record);
+        }
         for (const auto& [of, sql] : stages_) {
+            if (!sql) continue;
             std::vector<topic_record> results;
             const auto done = sql->apply(record, now_ms_ * 1000, memory_, results);
             auto reason = done ? std::string() : of->describe(done.error().problem);
@@ -143,10 +203,45 @@ class case_run {
                 note_error(*of, record, std::move(reason));
                 continue;
             }
-            for (auto& each : results) {
-                each.offset = offsets_[std::string(each.topic)]++;
-                note(each);
-                if (auto passed = run_sql(each, depth + 1); !passed) return passed;
+            for (const auto& each : results) {
+                if (auto passed = write(each, depth + 1); !passed) return passed;
+            }
+        }
+        return {};
+    }
+
+    step_result write(topic_record result, int depth) {
+        result.offset = offsets_[std::string(result.topic)]++;
+        note(result);
+        return run_sql(result, depth);
+    }
+
+    // A reader takes all results of its writer's step in one step of its own.
+    step_result run_views() {
+        const auto has_work = [](const view& each) { return each.run->has_work(); };
+        for (int round = 0; std::ranges::any_of(views_, has_work); ++round) {
+            auto tables = tables_;
+            for (const auto& each : views_) {
+                if (auto done = step(each, tables, round); !done) return done;
+                for (const auto& result : each.run->results(tables)) {
+                    // A kind that is only assumed counts if the case itself writes rows there.
+                    const bool counts = result.is_certain || keyed_inputs_.contains(result.name);
+                    if (counts && result.kind != data::result_kind::stream)
+                        tables.push_back(result.name);
+                }
+            }
+        }
+        return {};
+    }
+
+    step_result step(const view& next, const std::vector<std::string>& tables, int depth) {
+        if (!next.run->has_work()) return {};
+        for (auto& [record, error] : next.run->step(tables)) {
+            if (record.timestamp_ms < 0) record.timestamp_ms = now_ms_;
+            if (!error.empty()) {
+                note_error(*next.of, record, std::move(error));
+            } else if (auto passed = write(record, depth); !passed) {
+                return passed;
             }
         }
         return {};
@@ -183,9 +278,13 @@ class case_run {
     }
 
     std::int64_t now_ms_;
+    std::string name_;
     std::vector<stage> stages_;
+    std::vector<std::string> tables_;
+    std::set<std::string> keyed_inputs_;
     std::map<std::string, std::int64_t> offsets_;
     data::arena memory_;
+    std::vector<view> views_;  // writers first
     test_records out_;
 };
 
@@ -206,11 +305,13 @@ std::expected<test_records, std::string> run_test_case(const connect::pipeline::
                                                        const connect::pipeline::test_case& test) {
     const auto now_ms = test.now ? test_time_ms(*test.now) : base::wall_ms();
     if (!now_ms) return std::unexpected(fmt::format("{}: now: {}", test.place, now_ms.error()));
-    case_run run(of, test.component, *now_ms);
+    case_run run(of, test, *now_ms);
     for (const auto& each : test.input) {
         if (auto fed = run.feed(each); !fed)
             return std::unexpected(fmt::format("{}: {}", each.place, fed.error()));
     }
+    if (auto closed = run.close_windows(); !closed)
+        return std::unexpected(fmt::format("{}: {}", test.place, closed.error()));
     return run.take();
 }
 

@@ -7,6 +7,7 @@ weir_library(weir_pipeline_forms
 weir_library(weir_pipeline_tools
   COLD command.cpp option_table.cpp dlq.cpp dlq_list.cpp dlq_replay.cpp dlq_show.cpp sql.cpp
   tap.cpp top.cpp last_records.cpp terminal.cpp topic_reader.cpp topic_sample.cpp csv_spool.cpp
-  later_records.cpp input_mark.cpp snapshot.cpp verify.cpp
+  later_records.cpp input_mark.cpp snapshot.cpp verify.cpp local_run.cpp operator_query.cpp
+  query_printer.cpp
   LINK weir_pipeline_forms weir_config weir_help weir_http weir_kafka weir_loading
        weir_regex weir_tools weir_worker)

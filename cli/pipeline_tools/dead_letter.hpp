@@ -24,6 +24,8 @@ struct dead_letter {
     bool empty() const { return fields.empty(); }
     // Where the record came from: "logs-0@17"; "-" when the headers do not say.
     std::string origin() const;
+    // It describes a row of a stateful transform, and is not a copy of an input record.
+    bool is_of_row() const { return field("class.name") == "sql" && field("offset") == "-1"; }
     // The class of the exception without its package.
     std::string_view exception() const;
 };

@@ -54,6 +54,7 @@ struct tally {
     std::int64_t not_chosen = 0;
     std::int64_t without_origin = 0;
     std::int64_t incomplete = 0;  // their value was cut to fit
+    std::int64_t rows = 0;        // of stateful transforms; not sent
     std::int64_t outdated = 0;    // changes of rows that have changed again; not sent
     std::int64_t reordered = 0;   // other records that were sent behind a later one of their key
 
@@ -222,6 +223,10 @@ void replay::take(const message& what) {
         ++round_.incomplete;
         return;
     }
+    if (how_.to.empty() && letter.is_of_row()) {
+        ++round_.rows;
+        return;
+    }
     const bool has_later = later_.exist_for(what, letter);
     const bool is_outdated = has_later && is_row_change(what);
     if (!how_.dry_run) begin();
@@ -304,6 +309,7 @@ text_result<void> replay::one_round() {
     counted_.not_chosen += round_.not_chosen;
     counted_.without_origin += round_.without_origin;
     counted_.incomplete += round_.incomplete;
+    counted_.rows += round_.rows;
     counted_.outdated += round_.outdated;
     counted_.reordered += round_.reordered;
     return {};
@@ -329,6 +335,7 @@ void print_json(const replay& of, const replay_options& how, tools::output& to) 
     }
     to.print(R"(}},"replayed_before":{},"not_chosen":{},"without_origin":{},"incomplete":{})",
              counted.before, counted.not_chosen, counted.without_origin, counted.incomplete);
+    if (counted.rows > 0) to.print(R"(,"rows":{})", counted.rows);
     if (counted.outdated > 0) to.print(R"(,"outdated":{})", counted.outdated);
     if (counted.reordered > 0) to.print(R"(,"reordered":{})", counted.reordered);
     to.put("}\n");
@@ -349,6 +356,10 @@ void print_text(const replay& of, const replay_options& how, tools::output& to) 
     if (counted.incomplete > 0) {
         to.print("  {:>8} skipped: the value was truncated (use --to to replay them anyway)\n",
                  counted.incomplete);
+    }
+    if (counted.rows > 0) {
+        to.print("  {:>8} skipped: rows of a view, which return when their data is repaired\n",
+                 counted.rows);
     }
     if (counted.outdated > 0) {
         to.print("  {:>8} skipped: the topic has a later record of the same row\n",

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/text/ascii.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -209,9 +210,35 @@ std::vector<capture_figures> captures_of(const reading& now) {
     return out;
 }
 
+// Adds the entry if there is none.
+template <class Figures>
+Figures& entry_named(std::vector<Figures>& all, std::string_view name) {
+    const auto found = std::ranges::find(all, name, &Figures::name);
+    return found != all.end() ? *found : all.emplace_back(std::string(name));
+}
+
+std::vector<state_figures> states_of(const reading& now) {
+    std::vector<state_figures> out;
+    for (const auto& each : now.samples) {
+        constexpr std::string_view prefix = "weir_transform_";
+        if (!each.name.starts_with(prefix) || !std::isfinite(each.value)) continue;
+        const auto name = std::string_view(each.name).substr(prefix.size());
+        auto& of = entry_named(out, each.label("connector"));
+        if (name == "state_keys" || name == "state_bytes") {
+            auto& part = entry_named(of.operators, each.label("operator"));
+            (name == "state_keys" ? part.keys : part.bytes) += each.value;
+        }
+        if (name == "watermark_seconds") of.watermark_seconds = each.value;
+        if (name == "watermark_holder" && each.value != 0)
+            of.holder.assign(each.label("topic")).append("-").append(each.label("partition"));
+        if (name == "late_records_total") of.late_records += each.value;
+        if (name == "rebuilds_total") of.rebuilds += each.value;
+    }
+    return out;
+}
+
 bool is_internal(const topic_figures& topic) {
-    return topic.name.starts_with("__") || topic.name == "connect-offsets" ||
-           topic.name == "weir-cuts";
+    return connect::pipeline::is_internal_topic(topic.name);
 }
 
 bool is_about(std::string_view problem, const connector_figures& connector) {
@@ -262,6 +289,7 @@ figures figures_of(const reading& now, const reading* before) {
     out.problems = now.problems;
     out.total = total_of(out.connectors);
     out.captures = captures_of(now);
+    out.states = states_of(now);
     out.topics = topics_of(now, between);
     out.bytes_in = between.of("kafka_server_broker_topic_metrics_bytes_in_total", "", "");
     out.bytes_out = between.of("kafka_server_broker_topic_metrics_bytes_out_total", "", "");

@@ -40,6 +40,22 @@ struct capture_figures {
     bool snapshot_running = false;
 };
 
+struct operator_figures {
+    std::string name;  // such as "join 2"
+    double keys = 0;
+    double bytes = 0;
+};
+
+// Of a stateful transform.
+struct state_figures {
+    std::string name;
+    std::vector<operator_figures> operators;  // in the order of the metrics
+    std::optional<double> watermark_seconds;
+    std::string holder;  // of the watermark: "clicks-2"; empty: none
+    double late_records = 0;
+    double rebuilds = 0;
+};
+
 struct topic_figures {
     std::string name;
     double partitions = 0;
@@ -50,7 +66,8 @@ struct topic_figures {
 struct figures {
     std::vector<connector_figures> connectors;  // by name
     std::vector<capture_figures> captures;      // by name
-    std::vector<topic_figures> topics;          // internal ones last; by rate, then by name
+    std::vector<state_figures> states;
+    std::vector<topic_figures> topics;  // internal ones last; by rate, then by name
     std::vector<std::string> problems;
     connector_figures total;
     std::optional<double> bytes_in;  // of the broker, per second

@@ -192,6 +192,33 @@ grid captures_grid(const figures& what) {
     return out;
 }
 
+grid states_grid(const figures& what) {
+    grid out;
+    out.rows.push_back({{"STATE", "KEYS", "BYTES"}, inverse});
+    for (const auto& each : what.states) {
+        for (const auto& part : each.operators) {
+            out.rows.push_back({.cells = {escaped(each.name + ": " + part.name),
+                                          number_form(part.keys), number_form(part.bytes)}});
+        }
+    }
+    return out;
+}
+
+grid watermarks_grid(const figures& what) {
+    constexpr double seconds_max = 253'402'300'799;  // the end of the year 9999
+    grid out{.text_columns = 3};
+    out.rows.push_back({{"WINDOWS", "WATERMARK", "HELD BY", "LATE"}, inverse});
+    for (const auto& each : what.states) {
+        if (!each.watermark_seconds && each.holder.empty() && each.late_records == 0) continue;
+        const auto seconds = std::clamp(each.watermark_seconds.value_or(-1), -1.0, seconds_max);
+        out.rows.push_back(
+            {{escaped(each.name), utc_text(std::llround(seconds * 1000)),
+              each.holder.empty() ? "-" : escaped(each.holder), number_form(each.late_records)},
+             each.late_records > 0 ? yellow : ""});
+    }
+    return out;
+}
+
 std::string topics_text(const figures& what, const table_options& how) {
     grid table;
     table.rows.push_back({{"TOPIC", "PARTITIONS", "IN/s", "BYTES"}, inverse});
@@ -224,18 +251,36 @@ std::string json_of(const topic_figures& of) {
                        json_number(of.bytes));
 }
 
+std::string json_of(const operator_figures& of) {
+    return fmt::format(R"({{"name":{},"keys":{},"bytes":{}}})", json_string(of.name),
+                       json_number(of.keys), json_number(of.bytes));
+}
+
+std::string json_of(const state_figures& of);
+
 template <class Items>
 std::string json_list(const Items& items) {
     const auto out = base::join(items, ",", [](const auto& each) { return json_of(each); });
     return fmt::format("[{}]", out);
 }
 
+std::string json_of(const state_figures& of) {
+    return fmt::format(R"({{"name":{},"operators":{},"watermark_seconds":{},"watermark_holder":{},)"
+                       R"("late_records":{},"rebuilds":{}}})",
+                       json_string(of.name), json_list(of.operators),
+                       json_number(of.watermark_seconds),
+                       of.holder.empty() ? "null" : json_string(of.holder),
+                       json_number(of.late_records), json_number(of.rebuilds));
+}
+
 }  // namespace
 
 std::string table_of(const figures& what, const table_options& how) {
     std::string out;
-    for (const auto& part : {grid_text(connectors_grid(what), how), problems_text(what, how),
-                             grid_text(captures_grid(what), how), topics_text(what, how)}) {
+    for (const auto& part :
+         {grid_text(connectors_grid(what), how), problems_text(what, how),
+          grid_text(captures_grid(what), how), grid_text(watermarks_grid(what), how),
+          grid_text(states_grid(what), how), topics_text(what, how)}) {
         if (!out.empty() && !part.empty()) out += '\n';
         out += part;
     }
@@ -248,11 +293,12 @@ std::string table_of(const figures& what, const table_options& how) {
 
 std::string json_of(const figures& what) {
     return fmt::format(R"({{"connectors":{},"total":{},"captures":{},"topics":{},"problems":{},)"
-                       R"("broker":{{"bytes_in_per_second":{},"bytes_out_per_second":{}}}}})"
+                       R"("broker":{{"bytes_in_per_second":{},"bytes_out_per_second":{}}},)"
+                       R"("states":{}}})"
                        "\n",
                        json_list(what.connectors), json_of(what.total), json_list(what.captures),
                        json_list(what.topics), json_list(what.problems), json_number(what.bytes_in),
-                       json_number(what.bytes_out));
+                       json_number(what.bytes_out), json_list(what.states));
 }
 
 }  // namespace weir::cli::pipeline_tools

@@ -1,6 +1,5 @@
-// weir sql: queries the records of a topic.
+// weir sql: queries the records of topics.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -9,30 +8,23 @@
 #include <iterator>
 #include <sstream>
 
-#include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
 #include "cli/pipeline_tools/command.hpp"
-#include "cli/pipeline_tools/csv_spool.hpp"
-#include "cli/pipeline_tools/query_rows.hpp"
-#include "cli/pipeline_tools/text_form.hpp"
+#include "cli/pipeline_tools/operator_query.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/output.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/record_views.hpp"
-#include "transforms/sql/characters.hpp"
 #include "transforms/sql/parser.hpp"
+#include "transforms/views/view_transform.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
 
 using connect::data::stream_input;
 using connect::kafka::message;
-using std::chrono::steady_clock;
-using transforms::sql::byte_of_character;
-using transforms::sql::count_characters;
 using transforms::sql::query;
 
 struct sql_options {
@@ -51,7 +43,7 @@ struct sql_options {
 std::optional<int> parse_sql(const arguments& given, sql_options& into) {
     const verb_title title{
         "weir sql",
-        "Queries a topic in PostgreSQL's dialect of SQL. For example: weir sql 'SELECT status, "
+        "Queries topics in PostgreSQL's dialect of SQL. For example: weir sql 'SELECT status, "
         "count(*) FROM \"shop.orders\" GROUP BY status'"};
     const std::initializer_list<verb_option> table = {
         {"query", &into.text, "The query, or - to read it from standard input", "QUERY"},
@@ -74,163 +66,53 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
     return parse_options(given, title, table);
 }
 
-// The line of the query with a mark under the place.
-std::string shown_problem(const std::string& text, const transforms::sql::problem& what) {
-    if (what.at < 0) return what.text;
-    const auto at = std::min(static_cast<std::size_t>(what.at), text.size());
-    const auto before = text.rfind('\n', at == 0 ? 0 : at - 1);
-    const auto begin = before == text.npos || at == 0 ? 0 : before + 1;
-    const auto end = std::min(text.find('\n', at), text.size());
-    constexpr std::size_t context_max = 100;
-    const auto front = text.substr(begin, at - begin);
-    const auto back = text.substr(at, end - at);
-    const auto count = count_characters(front);
-    const auto first = byte_of_character(front, count - std::min(count, context_max));
-    const auto last = byte_of_character(back, context_max);
-    const auto line = 1 + std::ranges::count(text.substr(0, at), '\n');
-    auto shown = fmt::format("LINE {}: {}{}", line, first > 0 ? "..." : "", front.substr(first));
-    const auto column = count_characters(shown);
-    shown += back.substr(0, last) + (last < back.size() ? "..." : "");
-    std::ranges::replace_if(shown, base::is_whitespace, ' ');
-    return fmt::format("{}\n{}\n{}^", what.text, shown, std::string(column, ' '));
-}
-
-rows_style style_of(const sql_options& options, const query& asked) {
-    rows_style out{.escapes_formulas = !options.keeps_formulas};
-    if (options.csv || options.format == "csv") out.format = rows_format::csv;
-    if (options.json || options.format == "json") out.format = rows_format::json;
-    out.defers_heading = out.format == rows_format::csv && !options.follow &&
-                         std::ranges::any_of(asked.columns(), &query::column::is_all);
+printer_options printing_of(const sql_options& options) {
+    printer_options out{.style = {.escapes_formulas = !options.keeps_formulas},
+                        .follows = options.follow,
+                        .skips_errors = options.skip_errors,
+                        .is_quiet = options.quiet};
+    if (options.csv || options.format == "csv") out.style.format = rows_format::csv;
+    if (options.json || options.format == "json") out.style.format = rows_format::json;
     return out;
 }
 
-// Reads, asks, prints.
-class sql_run {
-  public:
-    sql_run(const sql_options& options, query& asked)
-        : options_(options),
-          query_(asked),
-          style_(style_of(options, asked)),
-          rows_(asked.columns(), style_) {}
-
-    int run(topic_reader& reader);
-
-  private:
-    void take(const message& record);
-    bool give(std::span<const transforms::sql::datum> row);
-    void print(std::string_view text);
-    void print_rows(bool all);
-    void print_last_rows();
-    void show_progress(const topic_reader& reader);
-    int finish();
-
-    const sql_options& options_;
-    query& query_;
-    rows_style style_;
-    query_rows rows_;
-    csv_spool spool_;
-    bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
-    tools::output to_{STDOUT_FILENO};
-    connect::data::arena memory_;
-    std::optional<std::string> failure_;
-    std::int64_t records_ = 0;
-    std::int64_t skipped_ = 0;
-    bool wants_more_ = true;
-    bool has_progress_ = false;
-    steady_clock::time_point began_ = steady_clock::now();
-    steady_clock::time_point shown_at_ = began_;
-};
-
-bool sql_run::give(std::span<const transforms::sql::datum> row) {
-    if (auto added = rows_.add(row, memory_); !added) failure_ = added.error();
-    return !failure_;
-}
-
-void sql_run::take(const message& record) {
-    if (!wants_more_ || failure_) return;
-    ++records_;
-    const auto from = connect::kafka::topic_record_of(record, memory_);
-    const auto taken = query_.take(from, memory_, [this](auto row) { return give(row); });
-    memory_.clear();
-    if (taken) {
-        wants_more_ = *taken;
-    } else if (options_.skip_errors) {
-        ++skipped_;
-    } else {
-        failure_ = fmt::format("{}-{}@{}: {} (--skip-errors skips such records)", record.topic,
-                               record.partition, record.offset, taken.error());
-    }
-}
-
-void sql_run::print(std::string_view text) {
-    if (!is_terminal_) return to_.put(text);
-    to_.put(escaped_lines(style_.format == rows_format::json ? terminal_json(text) : text));
-}
-
-void sql_run::print_rows(bool all) {
-    const auto rows = rows_.take(all);
-    if (!style_.defers_heading) return print(rows);
-    if (auto kept = spool_.add(rows); !kept && !failure_) failure_ = kept.error();
-}
-
-void sql_run::print_last_rows() {
-    print_rows(true);
-    if (!style_.defers_heading) return;
-    print(rows_.heading());
-    const auto done = spool_.replay(rows_.column_count(), [this](auto row) { print(row); });
-    if (!done && !failure_) failure_ = done.error();
-}
-
-void sql_run::show_progress(const topic_reader& reader) {
-    const auto now = steady_clock::now();
-    if (options_.quiet || options_.follow || now - shown_at_ < std::chrono::seconds(1)) return;
-    if (::isatty(STDERR_FILENO) != 1) return;
-    shown_at_ = now;
-    has_progress_ = true;
-    const auto seconds = std::chrono::duration<double>(now - began_).count();
-    fmt::print(stderr, "\r{:3.0f} %  {} records, {:.0f}/s \x1b[K", reader.done() * 100, records_,
-               static_cast<double>(records_) / seconds);
-}
-
-int sql_run::finish() {
-    if (has_progress_) fmt::print(stderr, "\r\x1b[K");
-    if (!failure_) {
-        const auto done = query_.finish(memory_, [this](auto row) { return give(row); });
-        if (!done && !failure_) failure_ = done.error();
-    }
-    if (!failure_ || rows_.count() > 0) print_last_rows();
-    if (style_.format == rows_format::table && !failure_)
-        to_.put(fmt::format("({} row{})\n", rows_.count(), rows_.count() == 1 ? "" : "s"));
-    to_.flush();
-    if (!failure_ && records_ > 0) {
-        const auto& row = query_.row();
-        for (const auto& problems : {row.warnings(), row.missing(), row.missing_members()})
-            for (const auto& each : problems)
-                fmt::print(stderr, "weir sql: {}\n", escaped(each.text));
-    }
-    if (skipped_ > 0) fmt::print(stderr, "weir sql: {} records were skipped\n", skipped_);
-    return failure_ ? fail("sql", *failure_) : exit_ok;
-}
-
-int sql_run::run(topic_reader& reader) {
+// Passes each record to the query, and prints its rows.
+int scan(query& asked, topic_reader& reader, query_printer& printer, bool follows) {
     constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
     constexpr std::size_t batch = 10'000;
-    while (wants_more_ && !failure_ && !tools::console::stop_requested()) {
-        const auto came =
-            reader.poll(interval, batch, [this](const auto& record) { take(record); });
+    connect::data::arena memory;
+    bool wants_more = true;
+    const query::row_function give = [&](auto row) { return printer.add(row); };
+    const auto take = [&](const message& record) {
+        if (!wants_more || printer.has_failed()) return;
+        const auto from = connect::kafka::topic_record_of(record, memory);
+        const auto taken = asked.take(from, memory, give);
+        wants_more = taken.value_or(true);
+        if (!taken) printer.reject(from, taken.error());
+        memory.clear();
+    };
+    printer.set_columns(asked.columns());
+    while (wants_more && !printer.has_failed() && !tools::console::stop_requested()) {
+        const auto came = reader.poll(interval, batch, take);
         if (!came) {
-            failure_ = came.error();
+            printer.fail_with(came.error());
             break;
         }
-        print_rows(options_.follow && rows_.count() > 0);
-        // Whoever read this has enough.
-        if (!to_.flush()) return exit_ok;
+        // The reader of the output has closed it.
+        if (!printer.flush()) return exit_ok;
+        printer.show_progress(*came, reader.done());
         if (reader.at_end()) break;
-        show_progress(reader);
     }
     // Groups over a part of the topic would look like a result.
-    if (tools::console::stop_requested() && !options_.follow && !failure_) failure_ = "interrupted";
-    return finish();
+    if (tools::console::stop_requested() && !follows) printer.fail_with("interrupted");
+    if (printer.has_failed()) return printer.finish();
+    if (const auto done = asked.finish(memory, give); !done) printer.fail_with(done.error());
+    const auto& row = asked.row();
+    for (const auto& problems : {row.warnings(), row.missing(), row.missing_members()}) {
+        for (const auto& each : problems)
+            printer.warn(each.text);
+    }
+    return printer.finish();
 }
 
 std::expected<void, std::string> begin_at(topic_reader& reader, std::int64_t from_us) {
@@ -251,7 +133,7 @@ std::expected<void, std::string> begin_at(topic_reader& reader, std::int64_t fro
 // The column types that the topic's newest row declares. Several topics have none in common.
 text_result<transforms::sql::schema_pointer> latest_schema(read_plan plan, stream_input input) {
     if (base::is_glob(plan.topics.front())) return nullptr;
-    plan.number = 16;
+    plan.number = schema_sample_records;
     connect::data::arena memory;
     const auto sample = sample_topics(std::move(plan), memory);
     if (!sample) return std::unexpected(sample.error());
@@ -278,8 +160,7 @@ int run_sql(const arguments& given) {
     if (const auto ended = parse_sql(given, options)) return *ended;
     const auto text = query_text(options.text);
     const auto refuse = [&](const transforms::sql::problem& what) {
-        fmt::print(stderr, "weir sql: {}\n", escaped_lines(shown_problem(text, what)));
-        return exit_usage;
+        return refuse_query(text, what);
     };
     const auto parsed = transforms::sql::parse(text);
     if (!parsed) return refuse(parsed.error());
@@ -287,6 +168,18 @@ int run_sql(const arguments& given) {
     const auto now_us = base::wall_us();
     const auto& statement = parsed->front();
     const auto input = connect::data::stream_input_named(options.input).value_or(stream_input{});
+    std::signal(SIGPIPE, SIG_IGN);
+    query_printer printer(printing_of(options));
+    if (transforms::views::needs_operators(statement)) {
+        if (options.follow) {
+            return refuse({.at = -1,
+                           .text = "--follow cannot be used with joins, unions, ranks or windows; "
+                                   "a [transform] keeps such a result current"});
+        }
+        return run_operator_query(
+            {.sql = text, .input = input, .is_tolerant = options.skip_errors, .accepts_gaps = true},
+            options.broker, printer);
+    }
     auto asked = query::prepare(statement, now_us, {.input = input});
     if (!asked && !asked.error().depends_on_columns) return refuse(asked.error());
     auto cluster = cluster_of(options.broker);
@@ -300,7 +193,6 @@ int run_sql(const arguments& given) {
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
         return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});
-    std::signal(SIGPIPE, SIG_IGN);
     tools::console::watch_stop_signals();
     const auto from = (*asked)->from_us();
     plan.start = options.follow && !from ? start_at::end : start_at::beginning;
@@ -309,7 +201,7 @@ int run_sql(const arguments& given) {
     if (from) {
         if (auto begun = begin_at(**reader, *from); !begun) return fail("sql", begun.error());
     }
-    return sql_run(options, **asked).run(**reader);
+    return scan(**asked, **reader, printer, options.follow);
 }
 
 }  // namespace weir::cli::pipeline_tools

@@ -7,6 +7,8 @@
 
 #include "base/text/glob.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/kafka/producer.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -66,8 +68,10 @@ text_result<std::unique_ptr<topic_reader>> topic_reader::open(read_plan plan) {
 
 bool topic_reader::wants(const std::string& topic) const {
     return std::ranges::any_of(plan_.topics, [&](const std::string& each) {
-        // A pattern leaves Kafka's own topics out; who names one gets it.
+        // A pattern skips Kafka's own topics and the binary state of transforms.
         if (!base::is_glob(each)) return each == topic;
+        constexpr auto state = connect::pipeline::state_topic_prefix;
+        if (topic.starts_with(state) && !each.starts_with(state)) return false;
         return !topic.starts_with("__") && base::glob_matches(each, topic);
     });
 }
@@ -165,6 +169,14 @@ bool topic_reader::note(const connect::kafka::message& record) {
     reached_[place] = record.offset + 1;
     if (record.offset + 1 >= part->second.end) open_.erase(place);
     return record.offset < part->second.end;
+}
+
+text_result<bool> topic_reader::is_compacted(const std::string& topic) {
+    const auto rules = consumer_->rules_of(topic, answer_timeout);
+    if (rules) return rules->is_compacted;
+    return std::unexpected(
+        fmt::format("cannot read cleanup.policy of {}, which decides whether it is a table: {}",
+                    topic, rules.error().text));
 }
 
 double topic_reader::done() const {

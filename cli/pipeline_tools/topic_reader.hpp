@@ -61,6 +61,8 @@ class topic_reader {
     // How much of what is to be read is read, from 0 to 1; only with to_end.
     double done() const;
 
+    text_result<bool> is_compacted(const std::string& topic);
+
     // What is read of each partition. It may be changed before the first poll(). With to_end, an
     // empty range is not read.
     ranges& parts() { return parts_; }

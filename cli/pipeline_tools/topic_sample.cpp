@@ -12,9 +12,11 @@ using connect::data::topic_record;
 constexpr int sampled_partitions_max = 8;
 constexpr std::size_t sample_bytes_max = std::size_t{256} << 20;
 
-topic_record copy_of(const connect::kafka::message& from, connect::data::arena& memory) {
+}  // namespace
+
+topic_record copy_of(const topic_record& from, connect::data::arena& memory) {
     const auto copy = [&](std::string_view text) { return memory.copy(text); };
-    auto out = connect::kafka::topic_record_of(from, memory);
+    auto out = from;
     out.topic = copy(out.topic);
     out.key = out.key.transform(copy);
     out.value = out.value.transform(copy);
@@ -24,8 +26,6 @@ topic_record copy_of(const connect::kafka::message& from, connect::data::arena& 
     out.headers = headers;
     return out;
 }
-
-}  // namespace
 
 text_result<std::vector<topic_record>> sample_topics(read_plan plan, connect::data::arena& memory) {
     plan.start = start_at::last;
@@ -39,7 +39,8 @@ text_result<std::vector<topic_record>> sample_topics(read_plan plan, connect::da
     }
     std::vector<topic_record> out;
     const auto keep = [&](const connect::kafka::message& each) {
-        if (each.value) out.push_back(copy_of(each, memory));
+        if (each.value)
+            out.push_back(copy_of(connect::kafka::topic_record_of(each, memory), memory));
     };
     while (!(*reader)->at_end() && memory.size_bytes() < sample_bytes_max) {
         const auto came = (*reader)->poll(std::chrono::milliseconds(100), 100, keep);

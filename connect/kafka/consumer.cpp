@@ -253,4 +253,8 @@ client_result<std::vector<topic_info>> consumer::all_topics(milliseconds timeout
     return state_->client->all_topics(timeout);
 }
 
+client_result<topic_rules> consumer::rules_of(const std::string& topic, milliseconds timeout) {
+    return state_->client->rules_of(topic, timeout);
+}
+
 }  // namespace weir::connect::kafka

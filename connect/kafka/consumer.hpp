@@ -10,6 +10,8 @@ struct rd_kafka_s;
 
 namespace weir::connect::kafka {
 
+struct topic_rules;
+
 // Where to begin in a partition: an offset, or one of these.
 inline constexpr std::int64_t from_beginning = -2;
 inline constexpr std::int64_t from_end = -1;
@@ -85,6 +87,7 @@ class consumer {
 
     client_result<topic_info> topic(const std::string& name, milliseconds timeout);
     client_result<std::vector<topic_info>> all_topics(milliseconds timeout);
+    client_result<topic_rules> rules_of(const std::string& topic, milliseconds timeout);
 
     rd_kafka_s* native() const;  // of the gateway
 

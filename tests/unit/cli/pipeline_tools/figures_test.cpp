@@ -174,5 +174,29 @@ TEST(figures, the_json_says_null_where_nothing_is_known) {
     EXPECT_TRUE(text.ends_with("}\n"));
 }
 
+TEST(figures, show_the_state_and_the_watermark_of_a_transform) {
+    const auto page = read(R"(
+weir_transform_state_bytes{connector="pages",task="0",operator="aggregate 1"} 25000
+weir_transform_state_keys{connector="pages",task="0",operator="aggregate 1"} 300
+weir_transform_watermark_seconds{connector="pages",task="0"} 1772359200.5
+weir_transform_watermark_holder{connector="pages",task="0",topic="clicks",partition="2"} 1
+weir_transform_watermark_holder{connector="pages",task="0",topic="clicks",partition="3"} 0
+weir_transform_late_records_total{connector="pages",task="0"} 7
+weir_transform_rebuilds_total{connector="spent",task="0"} 1
+)",
+                           0);
+    const auto made = figures_of(page, nullptr);
+    EXPECT_EQ(table_of(made, {}),
+              "WINDOWS WATERMARK                HELD BY    LATE\n"
+              "pages   2026-03-01T10:00:00.500Z clicks-2      7\n\n"
+              "STATE                KEYS  BYTES\n"
+              "pages: aggregate 1    300  25.0k\n");
+    EXPECT_TRUE(json_of(made).contains(
+        R"("states":[{"name":"pages","operators":[{"name":"aggregate 1","keys":300,)"
+        R"("bytes":25000}],"watermark_seconds":1772359200.5,"watermark_holder":"clicks-2",)"
+        R"("late_records":7,"rebuilds":0},{"name":"spent","operators":[],)"
+        R"("watermark_seconds":null,"watermark_holder":null,"late_records":0,"rebuilds":1}])"));
+}
+
 }  // namespace
 }  // namespace weir::cli::pipeline_tools
