@@ -1,4 +1,4 @@
-# Sourced by the run.sh of this example and of examples/sync. On exit, it stops the processes in
+# Sourced by the run.sh of this example and of others. On exit, it stops the processes in
 # `pids` and the private server, and removes the temporary directory `place`.
 weir=${WEIR_BIN:-build/release/bin/weir}
 place=$(mktemp -d "${TMPDIR:-/tmp}/weir-postgres.XXXXXX")

@@ -1,7 +1,8 @@
 """Goal: the pipelines of examples/ are right, and run as they stand. Method: `weir check` on each;
 examples/kafka is examples/logs but for its cluster, and runs against a node beside it, on logs of
 our own: each line comes into the topic and into the files once; examples/postgres
-captures its shop, and examples/sync copies it."""
+captures its shop, examples/sync copies it, and examples/views and examples/clicks pass their
+[[test]] cases and show each result."""
 import glob
 import json
 import os
@@ -28,10 +29,12 @@ def is_the_same_but_for_the_cluster():
 
 def checks():
     for path in ("examples/logs/pipeline.toml", "examples/kafka/pipeline.toml",
-                 "examples/postgres", "examples/sync"):
+                 "examples/postgres", "examples/sync", "examples/views", "examples/clicks"):
         done = subprocess.run([WEIR, "check", path], capture_output=True, text=True, timeout=60,
                               check=False)
         assert done.returncode == 0 and "warning" not in done.stdout, done.stdout + done.stderr
+    for path in ("examples/views", "examples/clicks"):
+        subprocess.run([WEIR, "test", path], timeout=60, check=True)
 
 
 def in_files(place):
@@ -89,6 +92,16 @@ def has_copied(place):
     return re.search(r"^(order \d+ +sent .*\d) +\1$", read_text(f"{place}/shop.out"), re.M)
 
 
+def has_views(place):
+    rows = (r"^ Customer \d+ +\| +[1-9]", r"\| Customer \d+ +\| open +\| tea$", r"^ tea +\| +3 \|")
+    return all(re.search(row, read_text(f"{place}/shop.out"), re.M) for row in rows)
+
+
+def has_click_results(place):
+    found = re.findall(r"^ clicks\.(\w+) +\| +\d+$", read_text(f"{place}/shop.out"), re.M)
+    return set(found) == {"per_minute", "active", "visits", "unique", "titled", "converted"}
+
+
 def runs_on_a_shop(place, script, has_result):
     """Runs the script as at a terminal, until Ctrl-C."""
     os.chmod(place, 0o711)  # Postgres runs as another user than root
@@ -126,6 +139,8 @@ def main():
             runs_beside(node, place)
         runs_on_a_shop(place, "examples/postgres/run.sh", has_captured)
         runs_on_a_shop(place, "examples/sync/run.sh", has_copied)
+        runs_on_a_shop(place, "examples/views/run.sh", has_views)
+        runs_on_a_shop(place, "examples/clicks/run.sh", has_click_results)
     finally:
         shutil.rmtree(place, ignore_errors=True)
     print("examples/kafka: each line once in the topic and in the files; "
