@@ -7,7 +7,7 @@ packages=(
   clang-19 lld-19 cmake ninja-build pkg-config python3 dpkg-dev file
   libboost1.81-dev libtomlplusplus-dev prometheus-cpp-dev libgtest-dev libgmock-dev
   libbenchmark-dev librdkafka-dev libre2-dev libsimdjson-dev zlib1g-dev libpg-query-dev tzdata
-  libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev libisal-dev libsodium-dev
+  libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev libisal-dev libsodium-dev liblmdb-dev
   libssl-dev libcurl4-openssl-dev libfmt-dev libspdlog-dev libcli11-dev libpq-dev libpqxx-dev
   nlohmann-json3-dev openssl kcat curl postgresql-15 postgresql-client-15
 )
