@@ -11,12 +11,12 @@ import time
 TITLES = {"/": "Home", "/tea": "Tea", "/cups": "Cups"}
 
 
-def write(name, **event):
+def write(name: str, **event: object) -> None:
     with open(os.path.join(sys.argv[1], f"{name}.jsonl"), "a", encoding="utf-8") as file:
         print(json.dumps(event), file=file)
 
 
-def main():
+def main() -> None:
     os.makedirs(sys.argv[1], exist_ok=True)
     for page, title in TITLES.items():
         write("edits", page=page, title=title)

@@ -153,7 +153,7 @@ def answers_queries(node):
         assert out.split() == lines.split(), (query, out)
     has(sql(spent, "--follow", code=2), "--follow cannot be used")
     has(sql(spent.replace("orders", "nothing"), code=1), "topic 'nothing' does not exist")
-    has(sql(spent.replace("o.customer =", "uper(o.customer) ="), code=2), "did you mean upper", "LINE 2")
+    has(sql(spent.replace("o.customer =", "uper(o.customer) ="), code=2), "upper?", "LINE 2")
     has(sql(spent.replace("amount", "amuont")), '"amuont"')
     ratio = "SELECT 9 / (o.amount::int - 7) r FROM orders o JOIN customers c ON c.id = o.customer"
     has(sql(ratio, code=1), "division by zero")
