@@ -1,9 +1,11 @@
 // Any SQL as a transform over any record: the binder, JSON access, schemas and the types header.
 // The outcome is a reason, or results whose values are valid JSON. Input: SQL, value, types.
+// Stateful SQL also gets a delete and a restart, and its state must stay consistent.
 #include "connect/converters/json_reader.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/data/memory_store.hpp"
 #include "tests/fuzz/target.hpp"
-#include "transforms/streams/sql_transform.hpp"
+#include "transforms/views/view_transform.hpp"
 
 namespace weir::fuzz {
 
@@ -15,7 +17,17 @@ std::vector<base::bytes> seeds() {
         "SELECT a, b AS _key FROM t WHERE a > 1; INSERT INTO u SELECT _op, b::text FROM t",
         "SELECT x.c, x->'c'->>0 AS d, n FROM t, unnest(b) WITH ORDINALITY u(x, n)",
         "SELECT f.*, f.ts AS _timestamp, _headers AS _headers FROM t, parse_logfmt(message) f",
-        "SELECT (parse_json(_value)).*, 'x' || a AS _topic FROM t"};
+        "SELECT (parse_json(_value)).*, 'x' || a AS _topic FROM t",
+        "SELECT b, sum(a) FILTER (WHERE a > 1), jsonb_agg(DISTINCT b ORDER BY b) FROM t GROUP BY 1",
+        "SELECT t.a, u.a x, min(u.b) FROM t FULL JOIN (t u JOIN v USING (b)) ON t.b = u.b GROUP BY "
+        "1, 2",
+        "SELECT * FROM (SELECT *, rank() OVER (PARTITION BY b ORDER BY a) n FROM t) s WHERE n < 3",
+        "WITH w AS (SELECT DISTINCT ON (b) a FROM t) SELECT a _key FROM w UNION SELECT 1 LIMIT 2",
+        "SELECT a, (SELECT max(b) FROM t) FROM t WHERE NOT EXISTS (SELECT FROM u WHERE u.b = t.a)",
+        "SELECT window_end, count(*) FROM t, hop(_timestamp, '2 min', '1 min') GROUP BY 1",
+        "SELECT window_end, a, max(b) FROM t, session(_timestamp, '1 s', a) GROUP BY 1, 2",
+        "SELECT t.a, u.b FROM t LEFT JOIN u ON t.a = u.a AND u._timestamp BETWEEN t._timestamp "
+        "AND t._timestamp + interval '1 s'"};
     const std::pair<std::string_view, std::string_view> values[] = {
         {R"({"a":"C7c=","b":[19000,null]})", "n2[d"},
         {R"({"a":"low","b":["1.5"]})", "e(8)low,high!o[D2;o(1)c;p(3)low"},
@@ -39,11 +51,75 @@ std::vector<base::bytes> seeds() {
 
 namespace {
 
+class checked_results final : public data::result_listener {
+    bool on_result(const data::topic_record& result) override {
+        require(!result.topic.empty());
+        require(result.value ? connect::converters::json_reader().is_document(*result.value)
+                             : result.key.has_value());
+        return true;
+    }
+    void on_row_error(const data::row_error& error) override {
+        require(!error.problem.reason.empty());
+    }
+    void on_late(const data::topic_record&, std::int64_t) override {}
+    void on_rebuild(std::string_view) override {}
+    void on_safe_point() override {}
+};
+
+template <class Outcome>
+bool may_continue(const Outcome& done) {
+    if (done) return true;
+    const auto& reason = done.error().problem.reason;
+    require(!reason.empty() && !reason.starts_with("the state is inconsistent"));
+    return !done.error().is_of_statement;
+}
+
+// Every input has the records of `log`. False: the transform has failed.
+bool run_step(data::stateful_transform& view, data::memory_store& store,
+              std::span<const data::topic_record> log) {
+    constexpr std::int64_t now_us = 2'000'000'000'000'000;
+    checked_results results;
+    std::vector<data::partition_facts> facts;
+    for (const auto& each : view.routes()) {
+        if (std::ranges::count(facts, each.from, &data::partition_facts::topic) == 0)
+            facts.push_back({.topic = each.from});
+    }
+    require(view.open(store, results));
+    const auto inputs = view.assign(facts);
+    if (!may_continue(inputs)) return false;
+    for (bool has_taken = true; std::exchange(has_taken, false);) {
+        for (auto* each : *inputs) {
+            has_taken |= view.take_rewind();
+            const auto offset = each->next_offset;
+            if (offset >= std::ssize(log) || !view.may_take(*each, offset)) continue;
+            auto record = log[offset];
+            record.topic = each->topic;
+            record.offset = offset;
+            if (!may_continue(view.take(*each, record, now_us))) return false;
+            view.reach(*each, offset + 1);
+            has_taken = true;
+        }
+    }
+    if (!log.back().value) view.end_input();
+    return may_continue(view.publish(now_us));
+}
+
+void run_view(const data::stream_definition& definition, const data::topic_record& record) {
+    data::topic_record log[] = {record, record, {.key = record.key}};
+    log[1].key = R"({"a":2})";
+    data::memory_store store;
+    for (const std::size_t size : {2, 3}) {
+        const auto made = transforms::views::make_transform(definition);
+        if (!run_step(*(*made)->stateful(), store, std::span(log).first(size))) return;
+    }
+}
+
 void transform(const data::stream_definition& definition, const data::topic_record& record) {
-    const auto made = transforms::streams::make_sql_transform(definition);
+    const auto made = transforms::views::make_transform(definition);
     if (!made)
         return require(!made.error().at(0).reason.empty() &&
                        made.error()[0].at <= std::ssize(definition.sql));
+    if ((*made)->stateful() != nullptr) return run_view(definition, record);
     data::arena memory;
     std::vector<data::topic_record> results;
     const auto done = (*made)->apply(record, 0, memory, results);
@@ -69,7 +145,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     types.replace(types.size() - 2, 2, base::as_text(in.take_piece()));
     const record_header headers[] = {{types_header, types}};
     for (const auto format : {stream_format::rows, stream_format::debezium})
-        fuzz::transform({.sql = sql, .to = "out", .format = format},
+        fuzz::transform({.sql = sql,
+                         .to = "out",
+                         .format = format,
+                         .is_tolerant = sql.size() % 2 == 0,
+                         .emits_final = sql.contains("session")},
                         {.topic = "t", .key = R"({"a":1})", .value = value, .headers = headers});
     return 0;
 }

@@ -39,7 +39,8 @@ dataflow::dataflow(run_context& in, result_topics& results, const query_output& 
     for (const auto& each : all.places)
         in.types.push_back(each.type);
     const auto caches = static_cast<std::size_t>(std::ranges::count_if(all.nodes, has_cache));
-    in.cache_bytes_max = std::max(cache_bytes / caches, cache_bytes_min);
+    in.cache_bytes_max =
+        all.options.cache_bytes.value_or(std::max(cache_bytes / caches, cache_bytes_min));
     for (const auto* each : all.roots)
         add(*each, {}, false);
 }

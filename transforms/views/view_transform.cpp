@@ -185,11 +185,17 @@ data::made_stream make_view(view_definition definition) {
 }  // namespace
 
 data::made_stream make_transform(const data::stream_definition& definition) {
+    return make_transform_with_cache(definition, std::nullopt);
+}
+
+data::made_stream make_transform_with_cache(const data::stream_definition& definition,
+                                            std::optional<std::size_t> cache_bytes) {
     auto parsed = sql::parse(definition.sql);
     const auto is_stateful = [](const auto& each) { return traits_of(each).is_stateful; };
     if (!parsed || std::ranges::none_of(*parsed, is_stateful))
         return streams::make_sql_transform(definition);
-    return make_view({.options = {definition}, .statements = std::move(*parsed)});
+    return make_view({.options = {.definition = definition, .cache_bytes = cache_bytes},
+                      .statements = std::move(*parsed)});
 }
 
 bool needs_operators(const sql::select_statement& query) {

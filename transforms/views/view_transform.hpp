@@ -10,6 +10,10 @@ namespace weir::transforms::views {
 
 // The transform for any SQL of a [transform.NAME], with or without state.
 connect::data::made_stream make_transform(const connect::data::stream_definition& definition);
+// The same with a limit for the changes that each operator gathers in memory, so that a test
+// reaches that limit with a few rows.
+connect::data::made_stream make_transform_with_cache(
+    const connect::data::stream_definition& definition, std::optional<std::size_t> cache_bytes);
 
 // Receives the result of a query within the publish() that follows end_input().
 struct query_output {

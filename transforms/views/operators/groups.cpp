@@ -16,7 +16,11 @@ class group_operator final : public row_operator {
         // Other columns that it passes on are determined by the keys, but can change.
         add_slots(columns_, passed_slots(*in_.running, node_));
         if (const auto& window = node_.input().window) add_slots(columns_, {window->end});
-        keys_ = without_window(columns_, node_.input());
+        for (const auto each : without_window(columns_, node_.input())) {
+            const bool is_dependent = node_.clause == "GROUP BY" && !contains(node_.group, each) &&
+                                      in_.running->places[each].origin->kind == plan_kind::scan;
+            (is_dependent ? dependent_ : keys_).push_back(each);
+        }
         for (std::size_t index = 0; index < node_.aggregates.size(); ++index) {
             stores_values_ |= functions_.emplace_back(in_, node_, index).stores_values();
             results_.push_back(node_.aggregates[index].into);
@@ -117,6 +121,7 @@ class group_operator final : public row_operator {
     group& find_group() {
         begin_key(node_.input(), key_);
         in_.append_key(keys_, key_);
+        in_.append_row(dependent_, key_);
         const auto number = index_.insert(key_);
         if (number < cached_.size()) return cached_[number];
         auto& out = cached_.emplace_back(read_group(in_.store.get(key_), memory_));
@@ -201,6 +206,9 @@ class group_operator final : public row_operator {
 
     slots columns_;
     slots keys_;
+    // Columns of a table whose key is grouped. They are compared exactly, so that an update to an
+    // equal value, such as the citext Ann for ann, reaches the result.
+    slots dependent_;
     slots results_;
     std::vector<aggregate_function> functions_;
     bool stores_values_ = false;

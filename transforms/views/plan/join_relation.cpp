@@ -31,7 +31,8 @@ class join_derivation {
                                     !all_.options.is_query && !all_.may_hide_equality;
         if (join_.keys[0].empty() && needs_equality)
             return refuse(node_.at, fmt::format("{} without an equality between its two sides is "
-                                                "not supported; add one, such as a.id = b.a_id",
+                                                "not supported; add one, such as a.id = b.a_id. "
+                                                "Tables are joined in the order of FROM",
                                                 node_.clause));
         derive_kind();
         derive_keys();

@@ -246,6 +246,7 @@ struct plan_options {
     data::stream_definition definition;
     bool is_query = false;
     assumption empty_input = assumption::stream_if_timed;
+    std::optional<std::size_t> cache_bytes = {};  // of each operator, instead of its share
 };
 
 class plan {

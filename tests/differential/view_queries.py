@@ -1,0 +1,396 @@
+"""Random queries over the tables of view_inputs.py. Each has only one right result.
+
+In the SQL, «x¦y» is x for Weir and y for PostgreSQL."""
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from view_inputs import COLUMNS, KEYS
+
+ORDERED = ["int", "numeric", "text", "float", "time", "date", "interval", "enum"]
+EXPRESSIONS = {
+    "int": ["({int} + {int})", "({int} % 2)", "coalesce({int}, 1)", "length({text})",
+            "nullif({int}, 1)", "CASE WHEN {bool} THEN {int} ELSE 0 END",
+            "({json} ->> 'x')::numeric::int"],
+    "numeric": ["({numeric} * {int})", "({numeric} + 0.50)"],
+    "text": ["lower({text})", "coalesce({text}, 'a')", "({text} || 'b')"],
+    "float": ["(- {float})"],
+    "time": ["date_trunc('minute', {time})", "({time} + {interval}::interval)"],
+    "bool": ["({int} <= {int})", "({int} > 0)", "({int} <> 1)", "({text} < 'b')", "({any} IS NULL)",
+             "({any} IS NOT NULL)", "({int} IS DISTINCT FROM {int})", "({bool} OR {int} IN (0, 2))",
+             "({numeric} >= {int})", "(coalesce({int}, 0) < 2)", "({enum} > 'low')"],
+}
+# The kind of the result, and the call. @ is the place of FILTER, and ? that of DISTINCT.
+AGGREGATES = [
+    ("int", "count(*)@"), ("int", "count(*)@"), ("int", "count(?{any})@"),
+    ("int", "(sum(?{int})@)::bigint"), ("numeric", "sum(?{int})@"), ("numeric", "sum(?{numeric})@"),
+    ("numeric", "round(avg(?{int})@, 6)"), ("float", "sum(?{float})@"),
+    ("numeric", "round(avg(?{numeric} % 7)@, 6)"), ("float", "floor(avg({float})@ * 8)"),
+    ("interval", "sum(?{interval})@"), ("interval", "avg({interval})@"),
+    ("bool", "bool_and({bool})@"), ("bool", "bool_or({bool})@"),
+    ("text", "string_agg(DISTINCT {text}, ',')@"), ("array", "array_agg(DISTINCT {int}::int)@"),
+    ("text", "string_agg({text}, '-' ORDER BY {order}, {first} DESC)@"),
+    ("array", "array_agg({int}::int ORDER BY {order}, {first})@"),
+    ("json", "jsonb_agg({text} ORDER BY {order}, {first} NULLS FIRST)@"),
+    ("json", "jsonb_agg(DISTINCT {numeric} ORDER BY {first} DESC)@"),
+    ("json", "jsonb_object_agg(coalesce({int}, 0)::int, {first} ORDER BY {first})@"),
+    ("float", "percentile_cont(0.25) WITHIN GROUP (ORDER BY {int})@"),
+    ("interval", "percentile_cont(0.5) WITHIN GROUP (ORDER BY {interval} DESC)@"),
+    ("text", "percentile_disc(0.5) WITHIN GROUP (ORDER BY {text} DESC)@"),
+    ("array", "percentile_disc(ARRAY[0.1, 0.9]) WITHIN GROUP (ORDER BY {int}::int)@"),
+    *[(kind, f"{name}({{{kind}}})@") for kind in ORDERED for name in ("min", "max")],
+]
+WINDOWS = ["tumble({}, '1 minute')", "tumble({}, '35 seconds')",
+           "hop({}, '1 minute', '20 seconds')", "hop({}, '50 seconds', '30 seconds')"]
+FUNCTIONS = """
+CREATE FUNCTION hop(t timestamptz, size interval, every interval)
+RETURNS TABLE (window_start timestamptz, window_end timestamptz) LANGUAGE sql STABLE AS $$
+  SELECT s, s + size
+  FROM generate_series(date_bin(every, t - size, '2001-01-01') - every, t, every) s
+  WHERE s + size > t $$;
+CREATE FUNCTION tumble(t timestamptz, size interval, zone text = 'UTC')
+RETURNS TABLE (window_start timestamptz, window_end timestamptz) LANGUAGE sql STABLE AS $$
+  SELECT window_start::timestamp AT TIME ZONE zone, window_end::timestamp AT TIME ZONE zone
+  FROM hop(t AT TIME ZONE zone, size, size) $$;
+"""
+IDIOMS = re.sub("--.*", "", Path(__file__).with_name("view_idioms.sql").read_text("utf-8"))
+
+
+def for_weir(sql):
+    return re.sub("«(.*?)¦(.*?)»", r"\1", sql)
+
+
+def for_postgres(sql):
+    return re.sub("«(.*?)¦(.*?)»", r"\2", sql)
+
+
+@dataclass
+class Rows:
+    """An item of FROM, or a select. Both have at least one integer column."""
+    sql: str
+    columns: dict  # expression: kind
+    key: list      # columns that include the key; None if no key follows
+    key_has_nulls: bool = False
+
+
+@dataclass
+class Query:
+    sql: str
+    failing: str = ""  # finds the rows that have an error
+    is_tolerant: bool = False
+    is_sorted: bool = False
+    key: set = None  # the names in the record's key, if they are checked
+    has_total: bool = False  # an aggregate without GROUP BY
+    # Over streams.
+    emits_once: bool = False
+    is_stream: bool = False
+    is_timed: bool = False
+
+
+def idioms(seed):
+    """The default seeds cover all of them."""
+    return [Query(" ".join(each.split()), has_total=True)
+            for each in IDIOMS.split(";")[seed % 8:-1:8]]
+
+
+class QueryMaker:
+    def __init__(self, random, typed):
+        self.random, self.typed = random, typed
+        self.pick = random.choice
+        self.names = 0
+        self.has_total = False
+        self.common = []  # the queries of WITH: (name, select)
+
+    def chance(self, share):
+        return self.random.random() < share
+
+    def name(self, prefix):
+        self.names += 1
+        return f"{prefix}{self.names}"
+
+    def fill(self, template, rows):
+        """Nothing if the rows lack a kind that the template needs."""
+        known = {"any", "order", "first", *rows.columns.values()}
+        if set(re.findall(r"{(\w+)}", template)) - known:
+            return None
+        chosen = []
+
+        def part(match):
+            chosen.append(chosen[0] if match[1] == "first" else
+                          self.order(rows) if match[1] == "order" else
+                          self.value(rows, match[1])[0])
+            return chosen[-1]
+        return re.sub(r"{(\w+)}", part, template)
+
+    def value(self, rows, kind="any"):
+        column, kind = self.pick([each for each in rows.columns.items()
+                                  if kind in ("any", each[1])])
+        is_computed = kind in EXPRESSIONS and self.chance(0.2)
+        return is_computed and self.fill(self.pick(EXPRESSIONS[kind]), rows) or column, kind
+
+    def values(self, rows, counts):
+        return dict(self.value(rows, self.pick(["int", "any"])) for _ in range(self.pick(counts)))
+
+    def condition(self, rows):
+        return self.fill(self.pick(EXPRESSIONS["bool"]), rows) or self.condition(rows)
+
+    def order(self, rows):
+        return self.value(rows)[0] + self.pick(["", " DESC", " NULLS FIRST", " DESC NULLS LAST"])
+
+    def aggregates(self, rows):
+        found = {}
+        while not found or self.chance(0.6):
+            kind, template = self.pick(AGGREGATES)
+            if call := self.fill(template, rows):
+                only = f" FILTER (WHERE {self.condition(rows)})" if self.chance(0.2) else ""
+                found[call.replace("@", only).replace("?", self.pick(["", "", "DISTINCT "]))] = kind
+        return found if "int" in found.values() else {**found, "count(*)": "int"}
+
+    def equality(self, left, right):
+        kinds = [kind for kind in left.columns.values() if kind in right.columns.values()]
+        kinds = [self.pick(["int", self.pick(kinds)])] * 2
+        if kinds[0] == "numeric" and self.chance(0.5):
+            kinds[1] = "int"
+        sides = [self.value(left, kinds[0])[0], self.value(right, kinds[1])[0]]
+        return " = ".join(self.random.sample(sides, 2))
+
+    def match(self, left, right):
+        parts = [self.equality(left, right) for _ in range(self.pick([1, 1, 1, 1, 2]))]
+        if self.chance(0.35):
+            parts.append(self.condition(Rows("", {**left.columns, **right.columns}, None)))
+        return " AND ".join(parts)
+
+    def topic(self, name, may_nest=False):
+        alias, columns = self.name("t"), {}
+        for column, (kind, sql_type, *_) in COLUMNS.items():
+            if name in self.typed or kind in ("int", "numeric", "text", "bool"):
+                columns[f"{alias}.{column}"] = kind
+            elif kind != "enum":
+                columns[f"({alias}.{column}::{sql_type})"] = kind
+        key = [f"{alias}.{each}" for each in KEYS[name]] if name in KEYS else None
+        if may_nest and self.chance(0.15):
+            name = f"(SELECT * FROM {name}{self.pick(['', ' WHERE n <> 2'])})"
+        return Rows(f"{name} {alias}", columns, key)
+
+    def nested(self, select, name=None):
+        if not name and self.chance(0.25):
+            name = self.name("w")
+            self.common.append((name, select))
+        alias = self.name("q")
+        return Rows(f"{name or f'({select.sql})'} {alias}",
+                    {f"{alias}.{column}": kind for column, kind in select.columns.items()},
+                    select.key and [f"{alias}.{each}" for each in select.key], select.key_has_nulls)
+
+    def source(self, size):
+        """An item of FROM with about `size` operators."""
+        if size <= 0 and self.common and self.chance(0.2):
+            return self.nested(*reversed(self.pick(self.common)))
+        if size <= 0:
+            return self.topic(self.pick(list(KEYS)), may_nest=True)
+        if self.chance(0.45):
+            return self.nested(self.select(size - 1))
+        return self.expanded(self.source(size - 1)) if self.chance(0.15) else self.join(size - 1)
+
+    def join(self, size):
+        share = self.random.randint(0, size)
+        left, right = self.source(share), self.source(size - share)
+        kind = self.pick(["INNER", "INNER", "LEFT", "LEFT", "RIGHT", "FULL"])
+        condition = f"ON {self.match(left, right)}"
+        if re.fullmatch(r"(\w t\d+){2}", left.sql + right.sql) and self.chance(0.2):
+            condition = f"USING ({self.pick(['id', 'k', 's', 'id, k'])})"
+        has_nulls = left.key_has_nulls or right.key_has_nulls
+        # Unmatched rows of both sides could have the same key of nulls.
+        is_keyless = left.key is None or right.key is None or (kind == "FULL" and has_nulls)
+        return Rows(f"({left.sql} {kind} JOIN {right.sql} {condition})",
+                    {**left.columns, **right.columns},
+                    None if is_keyless else left.key + right.key, has_nulls)
+
+    def expanded(self, rows):
+        alias = self.name("x")
+        if "time" in rows.columns.values() and self.chance(0.6):
+            window = self.pick([*WINDOWS, "tumble({}, '1 day', zone => 'Europe/Berlin')"])
+            join = f"CROSS JOIN {window.format(self.value(rows, 'time')[0])} {alias}"
+            added = {f"{alias}.window_start": "time", f"{alias}.window_end": "time"}
+        else:
+            array = self.fill("{array}", rows) or self.fill("ARRAY[{int}::int, 1]", rows)
+            join = (f"{self.pick(['', 'LEFT '])}JOIN unnest({array}) WITH ORDINALITY "
+                    f"{alias}(item, place) ON true")
+            added = {f"{alias}.place": "int", f"{alias}.item": "int"}
+        return Rows(f"({rows.sql} {join})", {**rows.columns, **added},
+                    None if rows.key is None else rows.key + list(added)[:1], rows.key_has_nulls)
+
+    def where(self, rows, *parts):
+        parts = [*parts, self.condition(rows)] if self.chance(0.3) else parts
+        return f"FROM {rows.sql}" + (f" WHERE {' AND '.join(parts)}" if parts else "")
+
+    def listed(self, values, rest, key, key_has_nulls=True, head="SELECT"):
+        self.has_total |= key is not None and not key
+        names = {value: self.name("c") for value in values}
+        items = ", ".join(f"{value} AS {name}" for value, name in names.items())
+        return Rows(f"{head} {items} {rest}", {names[each]: kind for each, kind in values.items()},
+                    None if key is None else [names[each] for each in key], key_has_nulls)
+
+    def with_key(self, rows):
+        """Some values of the rows, with their key and an integer."""
+        return {**{each: rows.columns[each] for each in rows.key or []},
+                **dict([self.value(rows, "int")]), **self.values(rows, [1, 2, 4])}
+
+    def projected(self, rows, *conditions):
+        return self.listed(self.with_key(rows), self.where(rows, *conditions), rows.key,
+                           rows.key_has_nulls)
+
+    def grouped(self, rows, keys=None):
+        keys = {**(keys or {}), **self.values(rows, [0, 1, 1, 1, 2])}
+        rest = self.where(rows) + (f" GROUP BY {', '.join(keys)}" if keys else "")
+        if self.chance(0.2):
+            rest += f" HAVING {self.condition(Rows('', {**keys, **self.aggregates(rows)}, None))}"
+        return self.listed({**keys, **self.aggregates(rows)}, rest, keys)
+
+    def grouped_by_key(self, rows):
+        """The other columns of a table depend on its key."""
+        table = self.topic(self.pick("ab"))
+        rest = (f"FROM {table.sql} LEFT JOIN {rows.sql} ON {self.match(table, rows)} "
+                f"GROUP BY {table.key[0]}")
+        return self.listed({**self.with_key(table), **self.aggregates(rows)}, rest, table.key)
+
+    def distinct(self, rows, keys=None):
+        values = {**(keys or {}), **dict([self.value(rows, "int")]), **self.values(rows, [0, 1])}
+        return self.listed(values, self.where(rows), values, head="SELECT DISTINCT")
+
+    def total_order(self, rows, values):
+        """Weir itself breaks the ties of a table by its key."""
+        if re.fullmatch(r"\w t\d+", rows.sql):
+            return f"{self.order(rows)}«¦, {', '.join(rows.key)}»"
+        return ", ".join([self.order(rows), *values])
+
+    def limited(self, rows):
+        values = self.with_key(rows)
+        rest = f"ORDER BY {self.total_order(rows, values)} LIMIT {self.pick([0, 1, 1, 2, 3, 3, 5])}"
+        return self.listed(values, f"{self.where(rows)} {rest}", rows.key)
+
+    def distinct_on(self, rows, keys=None):
+        keys = {**(keys or {}), **self.values(rows, [1, 1, 2])}
+        values = {**keys, **self.with_key(rows)}
+        rest = f"{self.where(rows)} ORDER BY {', '.join(keys)}, {self.total_order(rows, values)}"
+        return self.listed(values, rest, keys, head=f"SELECT DISTINCT ON ({', '.join(keys)})")
+
+    def ranked(self, rows, keys=()):
+        function, values = self.pick(["row_number", "rank", "dense_rank"]), self.with_key(rows)
+        keys = [*keys, *self.values(rows, [0, 1, 1])]
+        window = (f"PARTITION BY {', '.join(keys)} " if keys else "") + "ORDER BY " + (
+            self.total_order(rows, values) if function == "row_number" else self.order(rows))
+        over, named = self.pick([(f"({window})", ""), ("w", f" WINDOW w AS ({window})")])
+        inner = self.listed({**values, f"{function}() OVER {over}": "int"},
+                            self.where(rows) + named, rows.key)
+        inner = self.nested(inner, f"({inner.sql})")
+        limit = self.pick(["{} = 1", "{} = 2", "{} <= 1", "{} <= 3", "{} < 3", "2 >= {}"])
+        return self.projected(inner, limit.format(list(inner.columns)[-1]))
+
+    def with_subquery(self, rows):
+        inner = self.source(self.pick([0, 0, 1]))
+        if self.chance(0.5):
+            test = f"EXISTS (SELECT 1 {self.where(inner, self.match(rows, inner))})"
+            return self.projected(rows, self.pick(["", "NOT "]) + test)
+        value, item = self.value(rows, "int")[0], self.value(inner, "int")[0]
+        if self.chance(0.5):
+            rest = self.where(inner, *self.pick([[], [self.match(rows, inner)]]))
+            return self.projected(rows, f"{value} IN (SELECT {item} {rest})")
+        self.has_total = True
+        scalar = f"(SELECT {self.pick(['min', 'max', 'count'])}({item}) {self.where(inner)})"
+        if self.chance(0.5):
+            return self.projected(rows, f"{value} {self.pick(['=', '<', '>='])} {scalar}")
+        return self.listed({**self.with_key(rows), scalar: "int"}, self.where(rows), rows.key)
+
+    def comma_join(self, rows):
+        other = self.source(0)
+        conditions = [self.match(rows, other)]
+        if self.chance(0.3):
+            other = self.nested(self.listed(self.aggregates(other), self.where(other), []))
+            conditions = []
+        key = None if None in (rows.key, other.key) else rows.key + other.key
+        both = Rows(f"{rows.sql}, {other.sql}", {**rows.columns, **other.columns}, key, True)
+        return self.projected(both, *conditions)
+
+    def united(self, rows, other=None):
+        other = other or self.source(self.pick([0, 0, 1]))
+        values = {value: kind for value, kind in self.with_key(rows).items()
+                  if kind in other.columns.values()}
+        items = ", ".join(self.value(other, kind)[0] for kind in values.values())
+        word, key = self.pick([("UNION", values), ("UNION ALL", None)])
+        return self.listed(values, f"{self.where(rows)} {word} SELECT {items} {self.where(other)}",
+                           key)
+
+    def select(self, size):
+        if self.chance(0.25):
+            return self.projected(self.join(size))
+        return self.pick([self.grouped, self.grouped, self.grouped, self.grouped_by_key,
+                          self.distinct, self.limited, self.distinct_on, self.ranked, self.ranked,
+                          self.with_subquery, self.with_subquery, self.comma_join,
+                          self.united])(self.source(size))
+
+    def keyed(self, select):
+        if select.key is not None:
+            return select
+        rows = self.nested(select)
+        return self.listed({**rows.columns, "count(*)": "int"},
+                           f"FROM {rows.sql} GROUP BY {', '.join(rows.columns)}", rows.columns)
+
+    def statement(self, sql):
+        common = ", ".join(f"{name} AS ({select.sql})" for name, select in self.common)
+        return f"WITH {common} {sql}" if common else sql
+
+    def foreign_keys(self):
+        """Joins on whole keys, whose result has the key of one table."""
+        rows = self.topic(self.pick(list(KEYS)), may_nest=True)
+        for _ in range(self.pick([1, 2, 3])):
+            other = self.topic(self.pick(list(KEYS)), may_nest=True)
+            references = [each for each in rows.columns if each.endswith((".k", ".n"))]
+            condition = " AND ".join(f"{each} = {self.pick(references)}" for each in other.key)
+            join = self.pick(["{} JOIN {}", "{} LEFT JOIN {}",
+                              "{1} JOIN {0}", "{1} RIGHT JOIN {0}"])
+            rows = Rows(f"({join.format(rows.sql, other.sql)} ON {condition})",
+                        {**rows.columns, **other.columns}, rows.key)
+        select = self.projected(rows)
+        return Query(select.sql, key=set(select.key))
+
+    def view(self):
+        if self.chance(0.08):
+            return self.foreign_keys()
+        select = self.keyed(self.select(self.pick([0, 0, 1, 1, 2, 3])))
+        sql = self.statement(select.sql)
+        if self.chance(0.1):
+            other = self.keyed(self.select(0))
+            sql += f"«; INSERT INTO other {for_weir(self.statement(other.sql))}¦»"
+        return Query(sql, has_total=self.has_total)
+
+    def failing_view(self):
+        """A division by zero or a duplicate _key, where no plan can avoid it."""
+        rows = self.nested(self.keyed(self.select(self.pick([0, 0, 1]))))
+        value = self.value(rows, "int")[0]
+        if self.chance(0.3):
+            key = f"coalesce({value}::int, 0)"
+            sql = f"SELECT «{key} AS _key, ¦»{', '.join(rows.columns)} FROM {rows.sql}"
+            failing = f"SELECT FROM {rows.sql} GROUP BY {key} HAVING count(*) > 1"
+            return Query(self.statement(sql), self.statement(failing), has_total=self.has_total)
+        quotient = f"60 / «¦nullif»({value}::int - 2«¦, 0»)"
+        items = self.pick([", ".join([*rows.columns, quotient]), f"count(*), sum({quotient})"])
+        sql = f"SELECT {items} AS share FROM {rows.sql}"
+        if self.chance(0.3):
+            # LIMIT keeps the condition from meeting rows that the subquery rejects.
+            sql = (f"SELECT * FROM (SELECT * FROM {rows.sql} LIMIT 1000000) {rows.sql.split()[-1]} "
+                   f"WHERE {quotient} < 30")
+        else:
+            sql += f"«¦ WHERE {value} IS DISTINCT FROM 2»"
+        failing = f"SELECT FROM {rows.sql} WHERE {value} = 2"
+        return Query(self.statement(sql), self.statement(failing), self.chance(0.5),
+                     has_total=self.has_total or items.startswith("count"))
+
+    def query(self):
+        """For `weir sql`: it needs no key, and it can have an order and OFFSET."""
+        select = self.select(self.pick([0, 1, 2]))
+        if self.chance(0.5):
+            return Query(self.statement(select.sql))
+        rows = self.nested(select)
+        sql = (f"SELECT * FROM {rows.sql} ORDER BY {self.total_order(rows, rows.columns)}" +
+               self.pick(["", " LIMIT 3", " OFFSET 1", " LIMIT 2 OFFSET 2"]))
+        return Query(self.statement(sql), is_sorted=True)
