@@ -129,12 +129,31 @@ class evolution_planner {
         }
         if (former_key == nullptr) return;
         for (const auto& name : former_key->columns) {
-            if (std::ranges::count(in_.now.key, name) == 0) allow_null(name);
+            if (needs_null_key() || std::ranges::count(in_.now.key, name) == 0) allow_null(name);
         }
+    }
+
+    bool needs_null_key() const { return in_.now.is_view && in_.now.has_nullable_key; }
+
+    // A primary key cannot hold the group of nulls. After an edit of the view's key, tombstones
+    // have removed all rows; if rows remain, the record is just unlike the others.
+    const unique_index* outdated_key_of_view() const {
+        const auto& table = *in_.table;
+        const auto* index = table.index_for(in_.now.key);
+        const auto is_required = [&](const std::string& name) {
+            return table.columns[*table.index_of(name)].is_required;
+        };
+        if (in_.is_empty && in_.before != nullptr && index == nullptr)
+            index = table.index_for(in_.before->key);
+        else if (index == nullptr || !needs_null_key() ||
+                 !std::ranges::all_of(index->columns, is_required))
+            return nullptr;
+        return index == nullptr || index->constraint.empty() ? nullptr : index;
     }
 
     // The constraint on the earlier key, unless it will also cover the new one.
     const unique_index* outdated_key() const {
+        if (in_.now.is_view) return outdated_key_of_view();
         if (!is_exact_) return nullptr;
         const auto* index = in_.table->index_for(in_.before->key);
         if (index == nullptr || index->constraint.empty()) return nullptr;
@@ -255,6 +274,12 @@ class evolution_planner {
         const auto name = quote(column.name);
         const auto change = alter_ + "ALTER COLUMN " + name + " TYPE " + type + " USING ";
         const auto cast = change + name + "::" + type;
+        // A view's column is jsonb while its input has no record that would give its type.
+        if (in_.now.is_view && earlier.type == "jsonb" && existing.declared_type == "jsonb") {
+            out_.steps.push_back({{change + "(" + name + " #>> '{}')::" + type,
+                                   alter_ + "ALTER COLUMN " + name + " TYPE jsonb"}});
+            return;
+        }
         if (!is_full_ || (!is_exact_ && !widens({existing.declared_type, type}))) {
             out_.warnings.push_back(
                 described(column) + " changed from " + earlier.type + " to " + column.type +
@@ -288,7 +313,11 @@ class evolution_planner {
             if (in_.now.find(each.name) != nullptr || stored(each.name) == nullptr) continue;
             const bool is_key = std::ranges::count(in_.before->key, each.name) > 0;
             if (!is_key) allow_null(each.name);
-            if (!in_.now.is_exact)
+            if (in_.now.is_view)
+                out_.warnings.push_back(described(each) +
+                                        " is no longer in the view and keeps its values; run: " +
+                                        alter_ + "DROP COLUMN " + quote(each.name) + ";");
+            else if (!in_.now.is_exact)
                 out_.warnings.push_back(
                     described(each) +
                     " is no longer in the records. If it was renamed, old rows "

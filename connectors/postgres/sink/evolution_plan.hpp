@@ -29,6 +29,7 @@ struct evolution_input {
     evolution_mode mode;
     std::function<std::string(const outline_column&)> type_of;  // in the target
     std::string parent = {};  // quoted: the target's partitioned table that a new one belongs to
+    bool is_empty = false;    // the table is known to have no rows
 };
 
 evolution_plan plan_evolution(const evolution_input& input);

@@ -30,6 +30,7 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
     table_outline out{.id = definition["oid"].integer().value_or(0),
                       .is_exact = !definition["inferred"].is_true(),
                       .has_nullable_key = definition["nullable_key"].is_true(),
+                      .is_view = definition["view"].is_true(),
                       .key = strings_in(definition["key"])};
     for (const auto& each : definition["columns"].items()) {
         outline_column column{.name = std::string(each["name"].string()),
@@ -69,6 +70,7 @@ std::string outline_json(const table_outline& outline) {
         columns.push_back(value::object({{"name", each.name}, {"type", each.type}}));
     return value::object({{"version", 1},
                           {"inferred", true},
+                          {"view", outline.is_view},
                           {"key", value::array_of(outline.key)},
                           {"columns", columns}})
         .dump();

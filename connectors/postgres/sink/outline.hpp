@@ -28,6 +28,7 @@ struct table_outline {
     std::int64_t id = 0;    // the source table's OID
     bool is_exact = false;  // from a definition; otherwise types are coarse
     bool has_nullable_key = false;
+    bool is_view = false;  // of the rows of a transform
     std::vector<std::string> key;
     std::vector<outline_column> columns;
     target_name parent = {};  // of a partition

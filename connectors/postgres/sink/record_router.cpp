@@ -22,6 +22,14 @@ bool lacks_value(sink_row row, const std::vector<std::size_t>& columns) {
                                [&](std::size_t each) { return row[each].is != cell_state::text; });
 }
 
+bool is_view_with_null_key(const weir_record& record) {
+    const row_form value(record.value);
+    const row_form key(record.key);
+    return value.is_of_view() && !value.is_absent() && !key.is_absent() &&
+           std::ranges::any_of(data::items(key.row()),
+                               [](const weir_value& each) { return data::is_null(each); });
+}
+
 // With REPLICA IDENTITY USING INDEX, a delete has only that index's columns.
 std::vector<std::size_t> unique_columns_in(sink_row row, const target_table& table) {
     for (const auto& index : table.unique_indexes) {
@@ -127,16 +135,19 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     const row_form value(input.record.value);
     if (!data::is_null(value.row())) feed.last_schema = value.row().schema;
     const auto keys = keys_for(input);
+    const bool has_null_key = keys == key_mode::record_key && options_.key_fields.empty() &&
+                              is_view_with_null_key(input.record);
     for (auto each = feed.mappings.begin(); each != feed.mappings.end(); ++each) {
         const auto& shape = each->shape();
         if (shape.schema != feed.last_schema || shape.keys != keys ||
-            !has_key_of(shape, input.record, options_))
+            shape.has_null_key != has_null_key || !has_key_of(shape, input.record, options_))
             continue;
         feed.mappings.splice(feed.mappings.begin(), feed.mappings, each);
         return &*each;
     }
     record_shape shape{feed.last_schema, row_form(input.record.key).row().schema, keys,
                        key_columns_of(input.record, keys, options_), feed.has_events};
+    shape.has_null_key = has_null_key;
     if (keys == key_mode::record_key && shape.key.empty() && !feed.has_events)
         return bad_record(
             "the record has no key, which primary.key.mode = \"record_key\" requires");
@@ -163,6 +174,8 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     row_write write{.after = *row, .is_fresh = !is_update && (value.op() != 0 || key.empty())};
     const auto keys = mapping.shape().keys;
     if (keys == key_mode::kafka) write.is_fresh = true;
+    // A unique constraint would not reject a second row with this key.
+    if (mapping.shape().has_null_key) write.is_fresh = false;
     if (!value.is_event() || options_.inserts == insert_mode::insert || keys == key_mode::kafka)
         return queue(input, write, key);
     const auto& old = moved_from != nullptr ? *moved_from : input.record;

@@ -38,7 +38,9 @@ std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys
 }
 
 table_outline outline_of(const record_shape& shape, const weir_record& record) {
-    table_outline out{.key = shape.key};
+    table_outline out{.has_nullable_key = shape.has_null_key,
+                      .is_view = !shape.is_event && row_form(record.value).is_of_view(),
+                      .key = shape.key};
     const auto types = types_in(shape.schema);
     for (const auto& [name, type] : types.columns)
         out.columns.push_back({name, coarse_type(type, types.is_exact)});

@@ -16,6 +16,7 @@ struct record_shape {
     key_mode keys = key_mode::none;
     std::vector<std::string> key;  // the columns; empty: none
     bool is_event = false;
+    bool has_null_key = false;  // a row of a view, such as the group of nulls
 };
 
 // A member of an event's `source`, as text; empty if there is none.

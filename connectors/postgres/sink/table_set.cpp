@@ -34,7 +34,8 @@ database_result<void> table_set::load() {
         if (!outline) return obstacle(options_.state_schema + ".tables: " + outline.error());
         if (std::exchange(each.target, target) != target)
             each.definition.clear();  // store it again
-        add_feed(std::move(each), true).outline = std::move(*outline);
+        const bool has_events = !outline->is_view;
+        add_feed(std::move(each), has_events).outline = std::move(*outline);
     }
     return {};
 }
@@ -169,6 +170,13 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (!table.writer && !feed.stored.definition.empty())
         host_.warn("table " + table.name.text() +
                    " is gone with its rows; to get them again, run weir snapshot");
+    bool is_empty = false;
+    if (now.is_view && table.writer && knows_before && before.key != now.key) {
+        const auto rows = database_.session().query("SELECT FROM " +
+                                                    table.writer->table().reference + " LIMIT 1");
+        if (!rows) return std::unexpected(rows.error());
+        is_empty = rows->empty();
+    }
     const auto changed = evolve(database_,
                                 {table.name,
                                  table.writer ? &table.writer->table() : nullptr,
@@ -176,7 +184,8 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                                  now,
                                  options_.evolution,
                                  {},
-                                 *parent},
+                                 *parent,
+                                 is_empty},
                                 host_);
     if (!changed) return std::unexpected(changed.error());
     return *changed ? reload(table) : database_result<void>();
@@ -195,7 +204,8 @@ database_result<void> table_set::remember(table_feed& feed, table_outline outlin
                                           std::string definition) {
     feed.outline = std::move(outline);
     has_new_outline_ = true;
-    if (!feed.has_events || definition == feed.stored.definition) return {};
+    const bool is_stored = feed.has_events || feed.outline->is_view;
+    if (!is_stored || definition == feed.stored.definition) return {};
     feed.stored.definition = std::move(definition);
     return database_.store_table(feed.stored);
 }
