@@ -26,7 +26,7 @@ def toml(value):
 def component(role, name, options, kind="postgres"):
     """A component's table; keys with dots are quoted, as Debezium's are."""
     rows = "".join(f"{json.dumps(key)} = {toml(value)}\n" for key, value in options.items())
-    return f"[{role}.{name}]\ntype = \"{kind}\"\n{rows}"
+    return f"[{role}.{name}]\n" + (f'type = "{kind}"\n' if kind else "") + rows
 
 
 def source(name, options, kind="postgres"):
@@ -180,4 +180,4 @@ class TopicReader:
 def is_internal(topic):
     """What the broker and the worker keep for themselves."""
     return topic.startswith(("__consumer", "__transaction", "connect-", "__connect", "__weir",
-                             "weir-cuts"))
+                             "weir-cuts", "weir-state."))

@@ -90,10 +90,12 @@ class Database:
 
 class Sync:
     """The source is named `shop`, and the sink `copy`."""
+    has_one_server = False
 
     def __init__(self, servers, name):
         self.name = name
-        self.source, self.target = (Database(each, name) for each in servers)
+        self.source = Database(servers[0], name)
+        self.target = Database(servers[1], name + "_copy" if self.has_one_server else name)
         self.weir = Capture({})
 
     def both(self, text):
@@ -164,11 +166,12 @@ class Sync:
             self.until(lambda: any(text.encode() in (each.value() or b"")
                                    for each in reader.poll()), f"an event with {text}")
 
-    def check_running(self):
+    def check_running(self, may_fail=()):
         self.weir.alive()
         for name, each in json.loads(self.weir.page("/connectors?expand=status")).items():
             for task in each["status"]["tasks"]:
-                assert task["state"] != "FAILED", f"{name} failed: {task.get('trace')}"
+                assert task["state"] != "FAILED" or name in may_fail, (
+                    f"{name} failed: {task.get('trace')}")
 
     def until(self, condition, what, seconds=SECONDS):
         return wait_for(lambda: condition() or self.check_running(), seconds, what)
@@ -294,7 +297,9 @@ def run(functions, source=BIN, target=BIN, fixture=Sync):
     """Runs scenarios on servers of these programs. Returns the names of those that failed."""
     needs_postgres()
     failed = []
-    with Postgres(programs=source) as first, Postgres(programs=target) as second:
+    with Postgres(programs=source) as first, (
+            contextlib.nullcontext(first) if fixture.has_one_server
+            else Postgres(programs=target)) as second:
         for function in functions:
             name, began = function.__name__, time.monotonic()
             try:

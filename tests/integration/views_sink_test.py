@@ -1,0 +1,100 @@
+"""Goal: with the Postgres sink, a view is a table in another database.
+Method: a sink without options reads the views; its tables are compared with the source's answer."""
+from sync_pair import full_scenario, scenario
+from views_bank import Bank
+from views_pipeline import main
+from views_shop import ITEMS, SUMS, Shop
+
+
+def start(views, **options):
+    views.more = views.sink("copy", {"from": list(views.views), **options})
+    views.run()
+
+
+def copied(views, *transactions):
+    for each in transactions or ["select"]:
+        views.source(each)
+        for view in views.views.values():
+            views.source(f"create temp view shape as {view.sql}")
+            cells = ", ".join(f'"{name}"' + ("::text" if kind.endswith(("[]", "jsonb")) else "")
+                              for name, kind in views.source.columns("shape").items())
+            views.expect(f"select {cells} from {view.name}",
+                         *views.source(f"select {cells} from shape"))
+            views.source("drop view shape")
+
+
+@scenario
+def null_and_empty_keys(views):
+    views.source(ITEMS)
+    views.add("sums", "kind", SUMS)
+    views.add("total", "", "select count(*) as n, max(kind) as kind from items")
+    start(views)
+    copied(views)
+    assert views.target.key("sums") == [("PRIMARY KEY (kind)",)]
+    copied(views, "update items set kind = null where id > 1", "update items set n = n + 1")
+    views.crash_weir()
+    copied(views, "delete from items where kind is null", "delete from items")
+
+
+@full_scenario
+def views_of_the_shop(views):
+    shop = Shop(views)
+    shop.add("spent", "totals", "groups", "expressions", "ordered", "inner_join", "full_join",
+             "pairs", "appended", "sliding", partitions=2)
+    start(views)
+    for _ in range(2):
+        copied(views, *(shop.transaction(20) for _ in range(4)))
+        views.crash_weir()
+    copied(views, "delete from orders")
+
+
+@full_scenario
+def input_that_is_empty_at_first(views):
+    views.source(ITEMS + "create table sales(id int primary key, day date, amount numeric(8,2))")
+    views.add("sold", "id", """select i.id, s.day, s.amount from items i
+        left join sales s on s.id = i.id""")
+    views.add("total", "", "select sum(amount) as amount, max(day) as day from sales")
+    start(views)
+    copied(views)
+    views.crash_weir()
+    copied(views, "insert into sales values (1, '2024-02-03', 1.25)")
+
+
+@full_scenario
+def edited_view(views):
+    views.source(ITEMS)
+    view = views.add("sums", "_key", SUMS, partitions=3)
+    start(views, **{"schema.evolution": "full"})
+    copied(views)
+    for sql in ("select kind, avg(n) as n, count(*) as members from items group by kind",
+                "select id, kind, avg(n) as n from items group by id, kind",
+                "select avg(n) as n from items", SUMS):
+        views.weir.stop()
+        view.sql = sql
+        views.run()
+        copied(views, "select", "update items set n = n + 1")
+    assert views.target.key("sums") == [("PRIMARY KEY (kind)",)]
+
+
+@full_scenario
+def whole_steps(views):
+    bank = Bank(views)
+    start(views)
+    copied(views)
+    seen = set()
+
+    def has_seen_enough():
+        (total, moves), = views.target("select sum(balance), sum(moves) from owners")
+        assert total == bank.accounts * 200, total
+        seen.add(moves)
+        return len(seen) > 20
+
+    with bank.busy():
+        with views.holding("owners", 1):
+            wanted = len(bank.total.records) + 10
+            views.until(lambda: has_seen_enough() or len(bank.total.records) > wanted, "steps")
+        views.until(has_seen_enough, "the table changes")
+    copied(views)
+
+
+main()
