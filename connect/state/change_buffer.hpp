@@ -32,6 +32,16 @@ using change_list = std::vector<cell_change*>;
 
 void sort_by_key(change_list& changes);
 
+// For a loop over a sorted list, whose changes are scattered in memory.
+inline cell_change* at_with_prefetch(const change_list& changes, std::size_t index) {
+    if (index + 4 < changes.size()) {
+        const auto* ahead = reinterpret_cast<const char*>(changes[index + 4]);
+        __builtin_prefetch(ahead);
+        __builtin_prefetch(ahead + 64);
+    }
+    return changes[index];
+}
+
 class change_buffer {
   public:
     explicit change_buffer(std::size_t bytes_max) : bytes_max_(bytes_max) { clear(); }

@@ -86,7 +86,8 @@ void logged_map::write_to_file(change_list& changes) {
     if (changes.empty()) return;
     sought_key_.clear();
     sort_by_key(changes);
-    for (auto* change : changes) {
+    for (std::size_t index = 0; index < changes.size(); ++index) {
+        auto* change = at_with_prefetch(changes, index);
         change->is_pending = false;
         if (!change->is_written) {
             if (!change->differs) continue;

@@ -57,7 +57,8 @@ class topic_replay {
     void write_buffer() {
         auto changes = buffer_.changes();
         sort_by_key(changes);
-        for (const auto* change : changes) {
+        for (std::size_t index = 0; index < changes.size(); ++index) {
+            const auto* change = at_with_prefetch(changes, index);
             file_.write(change->key(), change->value());
             if (file_.is_full()) file_.commit();
         }

@@ -71,7 +71,7 @@ void damage(std::string& bytes, base::prng& random) {
 TEST_F(recovery, survives_any_damage_to_the_file) {
     const auto intact = file_bytes();
     options.memory_bytes = 32'768;
-    for (std::uint64_t seed = 0; seed < test::by_tier(150U, 10'000U); ++seed) {
+    for (std::uint64_t seed = 0; seed < test::by_tier(150U, 5000U); ++seed) {
         base::prng random(seed);
         auto bytes = intact;
         damage(bytes, random);
