@@ -7,9 +7,9 @@ add_executable(weir_floor floor.cpp)
 target_link_libraries(weir_floor PRIVATE weir_base)
 find_package(benchmark REQUIRED)
 add_executable(weir_micro micro/input.cpp micro/batches.cpp micro/connectors.cpp micro/messages.cpp
-  micro/sql.cpp micro/transforms.cpp)
+  micro/sql.cpp micro/state.cpp micro/transforms.cpp)
 target_link_libraries(weir_micro PRIVATE weir_log weir_connector_file weir_connector_generator
-  weir_smt weir_streams weir_converters benchmark::benchmark_main)
+  weir_smt weir_state weir_streams weir_converters benchmark::benchmark_main)
 add_executable(weir_postgres_events micro/postgres_events.cpp)
 target_link_libraries(weir_postgres_events PRIVATE weir_connector_postgres weir_converters
   benchmark::benchmark_main)
@@ -51,6 +51,7 @@ weir_bench_test(bench_capture ${python} tests/bench/capture.py --quick
                 --directory ${results}/capture)
 weir_bench_test(bench_sync ${python} tests/bench/sync.py --quick --directory ${results}/sync)
 weir_bench_test(bench_three_nodes ${python} tests/bench/three_nodes.py --quick --without-kafka)
+weir_bench_test(bench_views ${python} tests/bench/views.py --quick --directory ${results}/views)
 weir_bench_test(bench_tools ${python} tests/bench/tools.py --runs 1)
 weir_bench_test(bench_transforms ${python} tests/bench/transforms.py --records 20000
                 --repetitions 1)

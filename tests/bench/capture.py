@@ -310,7 +310,7 @@ class Bench:
                 self.with_capture(self.measure_latency, delivery)
             self.with_debezium(self.measure_latency)
 
-    def measure_latency(self, mover):
+    def measure_latency(self, mover, topic=LIVE):
         mover.start("live", "never")
         mover.wait_streaming()
         self.quiet()
@@ -322,9 +322,9 @@ class Bench:
                 "bootstrap.servers": mover.address, "group.id": "none", "log_level": 0,
                 "isolation.level": "read_committed", "fetch.wait.max.ms": 100,
                 "topic.metadata.refresh.interval.ms": 100})
-            if not machine.wait_until(lambda: movers.end_of(mover.address, LIVE) > 0, 30):
+            if not machine.wait_until(lambda: movers.end_of(mover.address, topic) > 0, 30):
                 raise RuntimeError(f"{mover.label}: nothing came")
-            consumer.assign([confluent_kafka.TopicPartition(LIVE, 0, confluent_kafka.OFFSET_END)])
+            consumer.assign([confluent_kafka.TopicPartition(topic, 0, confluent_kafka.OFFSET_END)])
             warm, end = time.monotonic() + 2, time.monotonic() + 2 + self.options.seconds
             cpu = None
             while time.monotonic() < end:
@@ -334,7 +334,8 @@ class Bench:
                     continue
                 if cpu is None:
                     cpu, begin = mover.cpu(), time.monotonic()
-                row = json.loads(message.value())["after"]
+                value = json.loads(message.value())
+                row = value["after"] if topic == LIVE else value
                 ages.append((now - row["stamp"]) / 1e6)
                 # The writer may be told of its commit later than the consumer of the change.
                 after.append(max(0, now - writer.ends.get(row["id"], now)) / 1e6)

@@ -31,7 +31,8 @@ HEADINGS = {
     "peak_mib": "peak memory, MiB", "resident_mib": "memory, MiB", "startup_s": "start-up, s",
     "p50_ms": "p50, ms", "p99_ms": "p99, ms", "commit_p50_ms": "commit p50, ms",
     "after_commit_p50_ms": "after commit p50, ms", "after_commit_p99_ms": "after commit p99, ms",
-    "first_event_ms": "first event, ms",
+    "first_event_ms": "first event, ms", "anonymous_mib": "peak anonymous memory, MiB",
+    "file_mib": "file, MiB", "mean_mib": "mean memory, MiB",
 }
 
 

@@ -26,9 +26,9 @@ SQL = ("SELECT id, host, msg AS message, status, (resp->>'ms')::float8 / 1000 AS
        "FROM logs WHERE level = 'error' AND status >= 500")
 
 
-def create(node, topic):
+def create(node, topic, partitions=PARTITIONS, config=None):
     admin = AdminClient({"bootstrap.servers": node.address})
-    admin.create_topics([NewTopic(topic, PARTITIONS, 1)])[topic].result()
+    admin.create_topics([NewTopic(topic, partitions, 1, config=config or {})])[topic].result()
 
 
 def fill(node, count):
@@ -53,11 +53,11 @@ def run_weir(node, name):
 
 
 @contextlib.contextmanager
-def run_streams(node, name):
+def run_streams(node, name, program="Errors"):
     kafka, classes = subprocess.check_output(
         [f"{HERE}/../peers/java_classes.sh", "streams", f"{HERE}/streams"], text=True).splitlines()
     with subprocess.Popen(["java", "-Xmx1g", f"-Djava.io.tmpdir={node.directory}", "-cp",
-                           f"{classes}:{kafka}/libs/*", "Errors", node.address, name]) as java:
+                           f"{classes}:{kafka}/libs/*", program, node.address, name]) as java:
         try:
             yield java.pid
         finally:
@@ -115,4 +115,5 @@ def main():
         pipelines.write_docs(options, text, "transforms", BEGIN, END)
 
 
-main()
+if __name__ == "__main__":
+    main()
