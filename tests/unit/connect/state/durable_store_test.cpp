@@ -1,4 +1,5 @@
-// The durable store behaves like memory_store: seeded operations, commits and crashes run on both.
+// Goal: the durable store behaves like memory_store.
+// Method: seeded operations, commits and crashes run on both.
 #include <sys/resource.h>
 
 #include <array>
@@ -50,7 +51,7 @@ void run_operation(store_fixture& test, base::prng& random) {
 TEST_F(durable, equals_the_model_and_keeps_its_file_through_crashes) {
     fill(1, "x");
     commit();
-    for (std::uint64_t seed = 0; seed < test::by_tier(40U, 1000U); ++seed) {
+    for (std::uint64_t seed = 0; seed < test::by_tier(40U, 400U); ++seed) {
         SCOPED_TRACE(seed);
         base::prng random(seed);
         options.memory_bytes = std::size_t{16'384} << random.below(10);

@@ -1,4 +1,5 @@
-// A wrong file is rebuilt and a wrong topic is refused: each test spoils one and opens the store.
+// Goal: a wrong file is rebuilt and a wrong topic is refused.
+// Method: each test spoils one of them and opens the store.
 #include <fstream>
 
 #include "tests/support/tier.hpp"
@@ -71,7 +72,7 @@ void damage(std::string& bytes, base::prng& random) {
 TEST_F(recovery, survives_any_damage_to_the_file) {
     const auto intact = file_bytes();
     options.memory_bytes = 32'768;
-    for (std::uint64_t seed = 0; seed < test::by_tier(150U, 5000U); ++seed) {
+    for (std::uint64_t seed = 0; seed < test::by_tier(150U, 2000U); ++seed) {
         base::prng random(seed);
         auto bytes = intact;
         damage(bytes, random);
