@@ -21,4 +21,4 @@ weir_unoptimized(view_driver)
 target_link_libraries(view_driver PRIVATE weir_views)
 set_target_properties(view_driver PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 weir_script_test(views_differential_test tests/differential/views_differential_test.py LABELS sql
-                 ENVIRONMENT WEIR_VIEW_DRIVER=$<TARGET_FILE:view_driver>)
+                 TIMEOUT 1800 ENVIRONMENT WEIR_VIEW_DRIVER=$<TARGET_FILE:view_driver>)

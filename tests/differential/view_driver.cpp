@@ -48,7 +48,7 @@ class scenario final : data::result_listener {
         const data::stream_definition definition{.sql = std::string(command["sql"].string()),
                                                  .to = "out",
                                                  .is_tolerant = command["is_tolerant"].is_true(),
-                                                 .emits_final = command["emits_once"].is_true(),
+                                                 .emits_once = command["emits_once"].is_true(),
                                                  .grace_us = *command["grace_us"].integer()};
         const query_output output{
             .on_columns = [this](auto columns) { columns_.assign(columns.begin(), columns.end()); },

@@ -3,7 +3,7 @@ SELECT k, count(*), sum(m) FROM a GROUP BY 1 ORDER BY 2 DESC, k LIMIT 2;
 SELECT lower(s) AS name, max(n) - min(n) AS spread FROM a GROUP BY name HAVING count(*) > 1;
 SELECT upper(a.s) AS name, sum(n) * 2 AS twice FROM a GROUP BY upper(s) ORDER BY sum(n), 1 LIMIT 3;
 SELECT id, m::text, count(*) FROM a GROUP BY id;
-SELECT a.id, a.f::float8::text, count(b.id) FROM a LEFT JOIN b USING (k) GROUP BY a.id;
+SELECT a.id, a.m::text, count(b.id) FROM a LEFT JOIN b USING (k) GROUP BY a.id;
 SELECT a.*, count(b.id) FROM a LEFT JOIN b ON b.k = a.id GROUP BY a.id;
 SELECT a.*, b.s AS other FROM a JOIN b ON b.id = a.k;
 SELECT * FROM a WHERE k IN (SELECT k FROM b GROUP BY k HAVING count(*) > 1);

@@ -8,6 +8,7 @@ from pathlib import Path
 from view_inputs import COLUMNS, KEYS
 
 ORDERED = ["int", "numeric", "text", "float", "time", "date", "interval", "enum"]
+# Intervals have a cast in arithmetic. Without it, the transform waits until it knows their type.
 EXPRESSIONS = {
     "int": ["({int} + {int})", "({int} % 2)", "coalesce({int}, 1)", "length({text})",
             "nullif({int}, 1)", "CASE WHEN {bool} THEN {int} ELSE 0 END",
@@ -26,7 +27,7 @@ AGGREGATES = [
     ("int", "(sum(?{int})@)::bigint"), ("numeric", "sum(?{int})@"), ("numeric", "sum(?{numeric})@"),
     ("numeric", "round(avg(?{int})@, 6)"), ("float", "sum(?{float})@"),
     ("numeric", "round(avg(?{numeric} % 7)@, 6)"), ("float", "floor(avg({float})@ * 8)"),
-    ("interval", "sum(?{interval})@"), ("interval", "avg({interval})@"),
+    ("interval", "sum(?{interval}::interval)@"), ("interval", "avg({interval}::interval)@"),
     ("bool", "bool_and({bool})@"), ("bool", "bool_or({bool})@"),
     ("text", "string_agg(DISTINCT {text}, ',')@"), ("array", "array_agg(DISTINCT {int}::int)@"),
     ("text", "string_agg({text}, '-' ORDER BY {order}, {first} DESC)@"),
@@ -35,7 +36,7 @@ AGGREGATES = [
     ("json", "jsonb_agg(DISTINCT {numeric} ORDER BY {first} DESC)@"),
     ("json", "jsonb_object_agg(coalesce({int}, 0)::int, {first} ORDER BY {first})@"),
     ("float", "percentile_cont(0.25) WITHIN GROUP (ORDER BY {int})@"),
-    ("interval", "percentile_cont(0.5) WITHIN GROUP (ORDER BY {interval} DESC)@"),
+    ("interval", "percentile_cont(0.5) WITHIN GROUP (ORDER BY {interval}::interval DESC)@"),
     ("text", "percentile_disc(0.5) WITHIN GROUP (ORDER BY {text} DESC)@"),
     ("array", "percentile_disc(ARRAY[0.1, 0.9]) WITHIN GROUP (ORDER BY {int}::int)@"),
     *[(kind, f"{name}({{{kind}}})@") for kind in ORDERED for name in ("min", "max")],

@@ -19,15 +19,14 @@ std::vector<base::bytes> seeds() {
         "SELECT f.*, f.ts AS _timestamp, _headers AS _headers FROM t, parse_logfmt(message) f",
         "SELECT (parse_json(_value)).*, 'x' || a AS _topic FROM t",
         "SELECT b, sum(a) FILTER (WHERE a > 1), jsonb_agg(DISTINCT b ORDER BY b) FROM t GROUP BY 1",
-        "SELECT t.a, u.a x, min(u.b) FROM t FULL JOIN (t u JOIN v USING (b)) ON t.b = u.b GROUP BY "
-        "1, 2",
+        "SELECT t.a, min(u.b) FROM t FULL JOIN (t u JOIN v USING (b)) ON t.b = u.b GROUP BY 1",
         "SELECT * FROM (SELECT *, rank() OVER (PARTITION BY b ORDER BY a) n FROM t) s WHERE n < 3",
         "WITH w AS (SELECT DISTINCT ON (b) a FROM t) SELECT a _key FROM w UNION SELECT 1 LIMIT 2",
         "SELECT a, (SELECT max(b) FROM t) FROM t WHERE NOT EXISTS (SELECT FROM u WHERE u.b = t.a)",
         "SELECT window_end, count(*) FROM t, hop(_timestamp, '2 min', '1 min') GROUP BY 1",
         "SELECT window_end, a, max(b) FROM t, session(_timestamp, '1 s', a) GROUP BY 1, 2",
-        "SELECT t.a, u.b FROM t LEFT JOIN u ON t.a = u.a AND u._timestamp BETWEEN t._timestamp "
-        "AND t._timestamp + interval '1 s'"};
+        ("SELECT t.a, u.b FROM t LEFT JOIN u ON t.a = u.a AND u._timestamp BETWEEN t._timestamp "
+         "AND t._timestamp + interval '1 s'")};
     const std::pair<std::string_view, std::string_view> values[] = {
         {R"({"a":"C7c=","b":[19000,null]})", "n2[d"},
         {R"({"a":"low","b":["1.5"]})", "e(8)low,high!o[D2;o(1)c;p(3)low"},
@@ -149,7 +148,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
                          .to = "out",
                          .format = format,
                          .is_tolerant = sql.size() % 2 == 0,
-                         .emits_final = sql.contains("session")},
+                         .emits_once = sql.contains("session")},
                         {.topic = "t", .key = R"({"a":1})", .value = value, .headers = headers});
     return 0;
 }

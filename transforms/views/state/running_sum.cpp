@@ -114,8 +114,8 @@ double running_sum::special_sum() const {
 bool running_sum::decimal_sum(sql::call_context& in, sql::datum& result) const {
     const auto word_base = wide_decimal(__int128{1} << 64, 0);
     result = sql::decimal_of(0);
-    for (auto index = size_; index-- > 0 && parts()[index].place >= 0;) {
-        const auto& each = parts()[index];
+    for (auto index = size_; index > 0 && parts()[index - 1].place >= 0;) {
+        const auto& each = parts()[--index];
         const auto term = wide_decimal(each.sum, each.place % places_per_word);
         if (!sql::add_decimals(in, sql::datum(result), term, result)) return false;
         const auto next_word = index == 0 ? 0 : parts()[index - 1].place / places_per_word;
