@@ -56,6 +56,8 @@ QUERIES = {
         right join orders o on o.customer_id = c.id"""),
     "full_join": ("id order_id", """select c.id, o.id as order_id, c.name, o.qty
         from customers c full join orders o on o.customer_id = c.id"""),
+    "whole_rows": ("id product", """select c.id, p.id as product, to_jsonb(c) as c, to_jsonb(p) as p
+        from customers c full join products p on p.id = c.boss"""),
     "comma_join": ("id", """select o.id, c.name, p.price from orders o, customers c, products p
         where c.id = o.customer_id and p.id = o.product_id and o.amount > p.price"""),
     "many_to_many": ("a b", """select a.id as a, b.id as b from customers a

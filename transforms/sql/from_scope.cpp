@@ -25,6 +25,18 @@ bool has_in_source(const from_table& table, std::string_view name) {
     });
 }
 
+// Whether only an input without records may have the column.
+bool is_only_assumed(std::span<const from_table> tables, std::string_view name) {
+    auto best = column_match::none;
+    for (const auto& table : tables) {
+        for (const auto& each : table.columns) {
+            if (each.name == name) return false;
+            if (each.source != nullptr) best = std::max(best, each.source->match(name));
+        }
+    }
+    return best == column_match::assumed;
+}
+
 result<found_column> found_value(result<expression> value, bool is_outer = false) {
     if (!value) return std::unexpected(value.error());
     return found_column{.value = std::move(*value), .is_outer = is_outer};
@@ -224,6 +236,8 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
     }
     const auto* table = table_named(name);
     if (table != nullptr && names.size() > 1) return find_qualified(*table, names, at);
+    if (table != nullptr && is_only_assumed(tables_, name) && !is_only_assumed({table, 1}, name))
+        return find_table_row(*table, at);
     for (auto* each = this; each != nullptr; each = each->outer) {
         if (auto found = find_known(each->tables_, names, at)) return std::move(*found);
     }

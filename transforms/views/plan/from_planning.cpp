@@ -131,12 +131,25 @@ result<void> plan_using(select_tree& tree, const sql::select_origin& origin, joi
     return {};
 }
 
+// Where an outer join has no match, the whole row of these tables is null, not a row of nulls.
+void mark_presence(plan& in, plan_node*& side, std::span<sql::from_table> tables) {
+    const auto mark = in.compute(
+        side, sql::constant_expression(sql::boolean_type, side->at, sql::boolean_datum(true)));
+    for (auto& each : tables) {
+        if (!each.number) each.number = sql::table_column{.value = in.read(mark)};
+    }
+}
+
 result<void> plan_join(select_tree& tree, const sql::select_origin& origin, std::size_t first) {
     const joined_tables tables{.left = first, .right = tree.names.tables().size()};
     auto* left = std::exchange(tree.root, nullptr);
     tree.forget_values();
     if (auto planned = plan_first_item(tree, origin); !planned) return planned;
     tree.forget_values();
+    const std::span known(tree.names.tables());
+    if (origin.is_outer) mark_presence(tree.all, tree.root, known.subspan(tables.right));
+    if (origin.is_preserved)
+        mark_presence(tree.all, left, known.first(tables.right).subspan(tables.left));
     const auto kind = origin.is_outer && origin.is_preserved   ? join_kind::full
                       : origin.is_outer || origin.is_preserved ? join_kind::left
                                                                : join_kind::inner;
