@@ -115,6 +115,18 @@ def edits_through_every_kind_of_view(views):
 
 
 @full_scenario
+def view_of_an_edited_view(views):
+    views.source(ITEMS)
+    first = views.add("sums", "_key", SUMS, partitions=3)
+    second = views.add("total", "", "select sum(n) as n, count(*) as members from sums")
+    for sql in SUMS, "select id, avg(n) as n from items group by id", "select max(n) n from items":
+        first.sql, second.oracle = sql, f"with sums as ({sql}) {second.sql}"
+        views.run()
+        views.commit("select", "update items set n = n + 1")
+    assert len(second.records) == 6, second.values()
+
+
+@full_scenario
 def edit_while_stopped(views):
     views.source(ITEMS)
     view = views.add("sums", "kind", "select kind, count(*) as n from items group by kind")

@@ -3,6 +3,7 @@ Method: transfers keep a total constant (views_bank.py), while parts of the inpu
 import contextlib
 
 from pipeline_process import weir
+from postgres_capture import source
 from sync_pair import full_scenario, scenario
 from views_bank import Bank
 from views_pipeline import main
@@ -92,6 +93,23 @@ def added_table(views):
         views.capture["tables"] = ["public.*"]
         views.run()
     bank.check()
+
+
+@full_scenario
+def two_sources_are_right_once_quiet(views):
+    bank = Bank(views)
+    views.capture["tables"] = ["public.checking"]
+    views.more = source("other", {
+        "dsn": views.source.dsn, "slot.name": "other", "publication.name": "other",
+        "topic": "{table}", "tables": ["public.savings"]})
+    views.add("with_its_view", "id", """select c.id, o.moves from checking c
+        join owners o on o.branch = c.id % 10""")
+    views.run()
+    with bank.busy():
+        bank.progress()
+        views.crash_weir()
+        bank.progress()
+    views.agree()
 
 
 @full_scenario

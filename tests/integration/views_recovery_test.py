@@ -44,6 +44,28 @@ def every_kind_of_view(views):
 
 
 @full_scenario
+def compacted_topics(views):
+    def is_compacted():
+        views.commit("update items set n = n + 1; update items set id = id + 1 where kind = 'b'")
+        return all(views.records(each, 1)[0].offset() > 0 for each in topics)
+
+    topics = "items", "weir-state.connect-sums", "weir-cuts"
+    views.source(ITEMS)
+    views.weir.broker, views.capture = '"log.cleaner.backoff.ms" = 100\n', None
+    views.run()
+    for each in topics:
+        views.create(each, cleanup_policy="compact", segment_ms=100, min_cleanable_dirty_ratio=0)
+    views.capture = {}
+    views.add("sums", "kind", SUMS)
+    views.run()
+    views.until(is_compacted, "compaction")
+    lose_state(views)
+    views.add("later", "kind", SUMS)
+    views.run()
+    views.commit("delete from items where id = 1")
+
+
+@full_scenario
 def killed_broker(views):
     with Node() as broker:
         views.weir.bootstrap = broker.address

@@ -6,7 +6,7 @@ import time
 
 from confluent_kafka.admin import NewPartitions
 
-from node import Node
+from node import Node, wait_for
 from pipeline_process import weir
 from sync_pair import full_scenario, scenario
 from views_clicks import COUNTS, EVENT, MATCHES, Clicks
@@ -54,7 +54,8 @@ def every_kind_of_window_and_join(views):
         assert views.settings(name)["cleanup.policy"] == policy, name
     assert json.loads(views.views["hopping"].records[0].key()).keys() == {"page", "window_end"}
     for name in "changing", "hopping", "sessions", "converted":
-        views.until(lambda of=views.views[name]: views.metric(of, "state_keys") < 15,
+        watermark(views, views.views[name], clicks.sent + 999 - 10)
+        views.until(lambda of=views.views[name]: 0 < views.metric(of, "state_keys") < 15,
                     f"{name} removes the state of closed windows")
 
 
@@ -111,6 +112,20 @@ def silence_closes_the_last_window(views):
 
 
 @full_scenario
+def silence_ends_sessions_and_joins(views):
+    options = {"grace": "500ms", "idle": "500ms"}
+    sessions = start(views, """select window_end, count(*) as n
+        from clicks, session(ts, '1 second') group by window_end""", **options)
+    unmatched = views.add("unmatched", None, MATCHES.format("left").replace("9 s", "1 s"),
+                          **options)
+    views.create("buys", 1, EVENT)
+    views.run()
+    click(views, 0.5, 1)
+    views.shows(sessions, [{"window_end": at(2), "n": 2}])
+    views.agree(unmatched)
+
+
+@full_scenario
 def time_of_the_record(views):
     view = start(views, """select window_start, count(*) as n
         from clicks, tumble(_timestamp, '1 second') group by window_start""", grace="1s", idle="1s")
@@ -152,10 +167,12 @@ def lost_broker_is_not_idleness(views):
             for partition in range(2):
                 click(views, number + 0.5, partition=partition)
             watermark(views, view, number + 0.5)
+            closed(views, view, number)
             process.send_signal(signal.SIGSTOP)
-            time.sleep(5)
+            end = now() + 5
+            wait_for(lambda end=end: now() > end, 60, "the outage is longer than `idle`")
             process.send_signal(signal.SIGCONT)
-            time.sleep(0.5)
+            views.silent()
             click(views, number + 0.6)
         views.agree()
 
