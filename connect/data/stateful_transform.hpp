@@ -1,9 +1,10 @@
 // stateful_transform: a transform that groups, joins or ranks, as its driver sees it.
 // transforms/views implements it. Pure; one thread at a time.
 //
-// Everything durable, also the input offsets, is in the store. After save() or publish(), the driver
-// commits the changes of the store together with what the listener has received. After an error
-// with `is_of_statement`, or a failure of the store, it commits nothing and destroys the transform.
+// Everything durable, also the input offsets, is in the store. After save() or publish(), the
+// driver commits the changes of the store together with what the listener has received. After an
+// error with `is_of_statement`, or a failure of the store, it commits nothing and destroys the
+// transform.
 #pragma once
 
 #include "connect/data/state_store.hpp"
@@ -15,7 +16,8 @@ inline constexpr std::int64_t no_time = INT64_MIN;
 
 // How the driver reads a topic.
 enum class input_role : std::uint8_t {
-    unknown,  // no row yet: inspect() the next record, and take() it at once if that changes nothing
+    unknown,  // no row yet: inspect() the next record, and take() it at once if that changes
+              // nothing
     table,    // from cut to cut
     stream    // only while the tables are loaded and stand at a cut
 };
@@ -90,8 +92,7 @@ struct transform_status {
     std::optional<stream_problem> misfit = {};
 };
 
-// apply() only checks the statements against the types and the key of a record. It is for a
-// transform that is never opened.
+// take() replaces apply(), which it refuses.
 class stateful_transform : public stream_transform {
   public:
     using outcome = std::expected<void, stream_error>;

@@ -36,7 +36,8 @@ struct stream_definition {
     stream_input input = stream_input::automatic;
     bool is_tolerant = false;  // a bad record does not stop the task
     // For SQL that keeps state.
-    bool emits_final = false;
+    bool emits_once = false;  // emit = "final"
+    bool copies_late = false;
     std::int64_t grace_us = 10'000'000;
     std::int64_t idle_us = 10'000'000;  // 0: a partition is never idle
     bool accepts_gaps = false;
@@ -60,6 +61,7 @@ struct stream_route {
     int at = -1;
     // Why the statement cannot run on records without column types; empty reason: it can.
     stream_problem needs_types = {};
+    bool is_log = false;  // stateful SQL reads the changes of `from` as a stream
 };
 
 class stateful_transform;

@@ -117,7 +117,7 @@ class applier {
         if (name == "input")
             to_.stream.input = data::stream_input_named(value.text).value_or(to_.stream.input);
         if (name == "missing_columns") to_.stream.missing_is_null = value.text == "null";
-        if (name == "emit") to_.stream.emits_final = value.text == "final";
+        if (name == "emit") to_.stream.emits_once = value.text == "final";
         if (name == "grace") to_.stream.grace_us = value.integer * 1000;
         if (name == "idle") to_.stream.idle_us = value.integer * 1000;
         if (name == "on_gap") to_.stream.accepts_gaps = value.text == "accept";
@@ -126,6 +126,7 @@ class applier {
             if (auto reason = check_output_topic(value.text); !reason.empty())
                 return std::unexpected(std::move(reason));
             to_.late_topic = value.text;
+            to_.stream.copies_late = !value.text.empty();
         }
         return errors(value);
     }
@@ -255,7 +256,7 @@ std::span<const shared_option> shared_options() {
 }
 
 std::vector<std::pair<std::string, std::string>> state_options(const component& of) {
-    return {{"emit", of.stream.emits_final ? "final" : "changes"},
+    return {{"emit", of.stream.emits_once ? "final" : "changes"},
             {"grace", fmt::format("{}ms", of.stream.grace_us / 1000)},
             {"idle", fmt::format("{}ms", of.stream.idle_us / 1000)},
             {"late", of.late_topic},

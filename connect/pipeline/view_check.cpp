@@ -106,6 +106,7 @@ void check_truncates(reading& of) {
         if (!view.is_stateful) continue;
         std::set<std::string> reported;
         for (const auto& route : view.routes) {
+            if (route.is_log) continue;
             for (const auto* source : writers_of(of.result, route.from)) {
                 const auto remedy = truncate_remedy(*source);
                 if (remedy.empty() || !reported.insert(source->name).second) continue;

@@ -155,7 +155,8 @@ write_result view_output::publish() {
         problem = setup_.component->describe(*status.blocked);
         if (!status.misfit)
             problem +=
-                "; nothing is published until the data is repaired; to leave such rows out, set "
+                "; nothing is published until the data or the SQL is repaired; to leave such rows "
+                "out, set "
                 "dlq or tolerance = \"all\"";
         if (!is_blocked_) base::log_warn("{}: {}", task_name(setup_), problem);
     }

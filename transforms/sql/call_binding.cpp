@@ -29,6 +29,9 @@ std::string_view table_name(std::string_view name) {
 
 std::string suggestion_for(std::string_view name) {
     if (!functions_named(name).empty()) return {};
+    if (name == "tumble" || name == "hop" || name == "session")
+        return "; a window belongs in FROM: FROM clicks, tumble(ts, '1 minute') GROUP BY "
+               "window_start";
     if (name == "ifnull" || name == "nvl") return "; did you mean coalesce?";
     std::vector<std::string_view> names = {
         "coalesce", "nullif",   "greatest",    "least",

@@ -83,6 +83,15 @@ const from_table* from_scope::table_named(std::string_view name) const {
     return outer == nullptr ? nullptr : outer->table_named(name);
 }
 
+const from_table* from_scope::qualifier_named(std::string_view name) const {
+    if (const auto* found = table_named(name)) return found;
+    for (const auto* each = this; each != nullptr; each = each->outer) {
+        if (std::ranges::count(each->tables_, name, &from_table::short_alias) == 1)
+            return &*std::ranges::find(each->tables_, name, &from_table::short_alias);
+    }
+    return nullptr;
+}
+
 // The columns of a call such as jsonb_each(x) in a select list.
 std::optional<std::vector<table_column>> from_scope::row_fields(const syntax_node& of) const {
     const auto* known = of.kind == node_kind::column ? reference_of(of.names.front()) : nullptr;
@@ -96,7 +105,7 @@ std::optional<std::vector<table_column>> from_scope::star_columns(const syntax_n
         return std::nullopt;
     tables_view tables = tables_;
     if (of.names.size() == 2) {
-        const auto* table = table_named(of.names.front());
+        const auto* table = qualifier_named(of.names.front());
         if (table == nullptr) return std::nullopt;
         if (table->kind == table_kind::value) {
             const auto is = table->columns.front().value.type;
@@ -234,7 +243,7 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
         out.names_used = field == fields.end() ? 2 : 3;
         return out;
     }
-    const auto* table = table_named(name);
+    const auto* table = names.size() > 1 ? qualifier_named(name) : table_named(name);
     if (table != nullptr && names.size() > 1) return find_qualified(*table, names, at);
     if (table != nullptr && is_only_assumed(tables_, name) && !is_only_assumed({table, 1}, name))
         return find_table_row(*table, at);
@@ -353,6 +362,11 @@ from_scope::lookup from_scope::find_in_sources(tables_view tables, names_view na
     }
     // Only each row can tell whether the object or the record has the member.
     if (best == nullptr || (has_object && !name.starts_with('_'))) return std::nullopt;
+    if (has_rival && least == column_match::possible)
+        return refuse(at,
+                      fmt::format("\"{0}\" is no alias, and no column of the first record of an "
+                                  "input; if later records have it, write alias.{0}",
+                                  name));
     if (has_rival && least != column_match::assumed) return refuse_ambiguous(name, at);
     auto out = best->find(names, at);
     if (out) out->is_outer = use({.value = *out->value}).is_outer;

@@ -95,6 +95,7 @@ struct from_table {
     bool has_alias = true;  // false: `alias` is the name of the topic or the function
     std::vector<table_column> columns = {};
     std::optional<table_column> number = {};  // of an outer join: null in its row of nulls
+    std::string short_alias = {};             // "orders" for the topic shop.public.orders
 };
 
 class from_scope final : public scope {
@@ -150,6 +151,8 @@ class from_scope final : public scope {
     result<found_column> find_in_record(names_view names, int at);
     result<found_column> find_table_row(const from_table& table, int at);
     const from_table* table_named(std::string_view name) const;
+    // For the first part of a longer name.
+    const from_table* qualifier_named(std::string_view name) const;
     const reference* reference_of(std::string_view name) const;
     std::optional<std::vector<table_column>> row_fields(const syntax_node& of) const;
     bool schema_has(std::string_view name) const;

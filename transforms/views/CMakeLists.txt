@@ -10,5 +10,6 @@ weir_library(weir_views
   operators/row_errors.cpp plan/conditions.cpp plan/from_planning.cpp plan/group_planner.cpp
   plan/join_relation.cpp plan/needs.cpp plan/plan.cpp plan/planner.cpp plan/relations.cpp
   plan/result_planning.cpp plan/scan_columns.cpp plan/select_planning.cpp plan/select_tree.cpp
-  plan/statement_traits.cpp plan/subquery_planning.cpp plan/time_bounds.cpp
+  plan/statement_traits.cpp plan/subquery_planning.cpp plan/time_bounds.cpp plan/result_key.cpp
+  input/column_history.cpp
   LINK weir_streams)

@@ -85,6 +85,8 @@ operator_pointer dataflow::make(const plan_node& node, row_target next) {
 }
 
 void dataflow::add(const plan_node& node, row_target next, bool is_timed) {
+    if (node.kind == plan_kind::compute && node.assignments.empty())
+        return add(*node.inputs.front(), next, is_timed);
     auto made = make(node, next);
     // The table of a lookup is brought up to date before closing windows look their rows up.
     for (auto side = node.inputs.size(); side-- > 0;) {

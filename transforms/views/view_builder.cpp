@@ -67,11 +67,56 @@ void view_builder::set_result_id(std::string_view topic, std::int64_t topic_id) 
     table.erase();
 }
 
+// Rows with the former key cannot be found again, so they are a gap unless a truncate came first.
+result<bool> view_builder::follow_key(view_input& input, const input_record& record) {
+    auto& tracker = input.tracker;
+    if (input.is_stream || !tracker.is_captured || !record.value.record->key) return true;
+    if (tracker.fits_key(record)) return true;
+    const bool is_former = tracker.is_outdated(record);
+    const bool loses_rows =
+        is_former ? !record.is_read_again || definition_.options.is_query
+                  : first_with(state_.context.store, space_prefix(input.space)).has_value();
+    if (loses_rows) {
+        const auto text = fmt::format(
+            "the key of the table in \"{}\" has changed, so the rows that "
+            "were captured before cannot be used; `weir snapshot` writes "
+            "them again",
+            tracker.shape.topic);
+        if (!definition_.options.definition.accepts_gaps)
+            return refuse(-1, text + "; then set on_gap = \"accept\"");
+        state_.warn(text);
+    }
+    if (is_former) return false;
+    discard_flow();
+    input.rows->remove_all(nullptr);
+    return true;
+}
+
+result<void> view_builder::truncate(const partition_state& from) {
+    if (std::ranges::count(state_.progress.partitions, from.input, &partition_state::input) > 1) {
+        const auto text = fmt::format(
+            "the table in \"{}\" was truncated, but the partitions of the "
+            "topic may have no common order",
+            from.topic);
+        if (definition_.options.is_query) return refuse(-1, text);
+        if (!definition_.options.definition.accepts_gaps)
+            return refuse(-1, text +
+                                  "; on_gap = \"accept\" applies the truncate, which is right "
+                                  "if Weir's own source has written the topic");
+        state_.warn(text);
+    }
+    state_.inputs[from.input].rows->remove_all(flow_.get());
+    return {};
+}
+
 std::string view_builder::layout_of(const plan& of) const {
     auto out = layout_text(of);
     for (std::size_t index = 0; index < of.inputs.size(); ++index) {
         for (const auto& each : of.inputs[index].columns) {
-            if (const auto* value = state_.inputs[index].tracker.default_of(each.name))
+            const auto& history = state_.inputs[index].tracker.history;
+            for (const auto& name : history.names_of(each.name))
+                out += name + ",";
+            if (const auto* value = history.default_of(each.name))
                 out += fmt::format("{}={};", each.name, *value);
         }
     }

@@ -30,6 +30,9 @@ class view_builder {
     void set_result_id(std::string_view topic, std::int64_t topic_id);
     // After a shape has changed. SQL that does not fit is no error yet: newer types may follow.
     result<void> replan();
+    // For a record whose key may have other columns or types. False: its key is a former one.
+    result<bool> follow_key(view_input& input, const input_record& record);
+    result<void> truncate(const partition_state& from);
     // Needs a plan. Afterwards there is a flow.
     result<void> rebuild();
     // Refuses to go on without records that the result depends on.

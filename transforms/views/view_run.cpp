@@ -47,24 +47,38 @@ input_record view_run::decode(const partition_state& from, const data::topic_rec
             record.offset < from.seen_offset || definition_.options.is_query};
 }
 
-outcome view_run::learn(view_input& input, const input_record& record) {
+// False: the record is to be skipped.
+std::expected<bool, data::stream_error> view_run::learn(view_input& input,
+                                                        const input_record& record) {
     const auto& value = record.value;
-    result<bool> has_changed = false;
+    auto& tracker = input.tracker;
     if (is_change(value, 's') && value.event != nullptr) {
-        has_changed = input.tracker.learn_defaults(*value.event);
-    } else if (value.row != nullptr && (input.is_stream || !is_change(value, 'd'))) {
-        if (input.tracker.knows(record, !input.is_stream)) return {};
-        has_changed = input.tracker.learn(record, !input.is_stream);
+        const bool has_changed = tracker.history.take_definition(*value.event);
+        if (const auto planned = has_changed ? builder.replan() : result<void>(); !planned)
+            return fatal(planned.error());
+        return false;
     }
+    if (value.row == nullptr || tracker.knows(record, !input.is_stream)) return !input.is_empty();
+    // A delete may lack columns, so it counts only for a change of the key.
+    if (is_change(value, 'd') && !input.is_stream &&
+        (input.is_empty() || tracker.has_key_of(record)))
+        return !input.is_empty();
+    const auto is_current = builder.follow_key(input, record);
+    if (!is_current) return fatal(is_current.error());
+    if (!*is_current) return false;
+    const auto has_changed = tracker.learn(record, !input.is_stream);
     if (!has_changed) return bad_record(has_changed.error());
-    const auto planned = *has_changed ? builder.replan() : result<void>();
-    return planned ? outcome() : fatal(planned.error());
+    if (const auto planned = *has_changed ? builder.replan() : result<void>(); !planned)
+        return fatal(planned.error());
+    return true;
 }
 
 outcome view_run::inspect(partition_state& from, const data::topic_record& record) {
     const data::arena::scope temporary(state.context.memory);
     auto& input = state.inputs[from.input];
-    return input.is_empty() ? learn(input, decode(from, record)) : outcome();
+    if (!input.is_empty()) return {};
+    const auto learnt = learn(input, decode(from, record));
+    return learnt ? outcome() : std::unexpected(learnt.error());
 }
 
 // The events that a rebuild reads again come first, so that it knows which results are published.
@@ -81,17 +95,18 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     const data::arena::scope temporary(state.context.memory);
     auto& input = state.inputs[from.input];
     const auto decoded = decode(from, record);
-    auto done = learn(input, decoded);
-    if (done && !progress.needs_rewind && !input.is_empty() && !is_change(decoded.value, 's')) {
+    const auto counts = learn(input, decoded);
+    auto done = counts ? outcome() : std::unexpected(counts.error());
+    if (counts.value_or(false) && !progress.needs_rewind) {
         done = from.is_stream ? take_event(from, decoded, now_us) : take_change(from, decoded);
         if (!std::exchange(input.has_rows, true)) state.is_described = false;
     }
     if (!done) {
         const bool was_rejected = options_.is_tolerant && record.offset < from.seen_offset;
         if (done.error().is_of_statement || !was_rejected) return done;
-        const auto& [at, reason] = done.error().problem;
-        if (warnings.empty())
-            warnings.push_back({at, "a rebuild skips bad records without dead letters: " + reason});
+        if (!std::exchange(has_skipped_, true))
+            state.warn("a rebuild skips bad records without dead letters: " +
+                       done.error().problem.reason);
     }
     if (!progress.needs_rewind) progress.advance(from, record.offset + 1);
     return {};
@@ -104,13 +119,7 @@ outcome view_run::take_change(const partition_state& from, const input_record& r
         if (!value.record->key) return bad_record({-1, "the delete has no key"});
         rows.remove(record, builder.flow());
     } else if (is_change(value, 't')) {
-        if (std::ranges::count(state.progress.partitions, from.input, &partition_state::input) > 1)
-            return fatal(
-                {-1, fmt::format("the table in \"{}\" was truncated, but the partitions of "
-                                 "the topic have no common order; capture it to another "
-                                 "topic, with one partition if it is truncated again",
-                                 from.topic)});
-        rows.remove_all(builder.flow());
+        if (const auto done = builder.truncate(from); !done) return fatal(done.error());
     } else if (value.row != nullptr) {
         if (const auto done = rows.upsert(record, builder.flow()); !done)
             return bad_record(done.error());
@@ -188,6 +197,10 @@ void view_run::move_watermark_at_cut(std::int64_t now_us) {
     const watermark_rules rules{now_us, options_.grace_us, options_.idle_us,
                                 state.context.is_replaying};
     const auto bound = active_watermark(partitions, rules);
+    if (std::exchange(state.context.event.was_ahead, false))
+        state.warn(
+            "an event's time is more than a minute ahead of the clock, so it closes no window; "
+            "check the sender's clock and zone, and that to_timestamp() gets seconds");
     holder_ = bound.holder;
     slowest_ = nullptr;
     move_watermark(has_ended_ && !rules.is_replaying ? INT64_MAX : bound.time_us);

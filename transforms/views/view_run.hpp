@@ -27,11 +27,10 @@ class view_run {
 
     view_state state;
     view_builder builder;
-    std::vector<sql::problem> warnings;
 
   private:
     input_record decode(const partition_state& from, const data::topic_record& record);
-    outcome learn(view_input& input, const input_record& record);
+    std::expected<bool, data::stream_error> learn(view_input& input, const input_record& record);
     outcome take_change(const partition_state& from, const input_record& record);
     outcome take_event(partition_state& from, const input_record& record, std::int64_t now_us);
     outcome prepare_flow();
@@ -47,6 +46,7 @@ class view_run {
     const partition_state* holder_ = nullptr;
     std::optional<data::stream_problem> blocked_;
     bool has_ended_ = false;
+    bool has_skipped_ = false;  // a bad record that was read again
 };
 
 }  // namespace weir::transforms::views

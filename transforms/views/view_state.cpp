@@ -111,7 +111,8 @@ std::string view_state::space_name(std::uint16_t space) const {
         if (space == each.space) return "output " + each.topic;
         if (space == each.space + 1) return "waiting " + each.topic;
     }
-    return fmt::format("replaced {}", space);
+    if (space < space::first_operator) return fmt::format("unused table {}", space);
+    return fmt::format("operator {}", space - space::first_operator + 1);
 }
 
 }  // namespace weir::transforms::views

@@ -26,6 +26,7 @@ struct view_state {
     result<void> load();
     // What the operators hold in memory must be in the store, unless a rebuild is due.
     void store();
+    void warn(const std::string& text) { add_name(warnings, text); }
     std::string space_name(std::uint16_t space) const;
 
     const name_list topics;
@@ -33,6 +34,7 @@ struct view_state {
     std::deque<view_input> inputs;
     read_progress progress;
     result_topics results;
+    name_list warnings;
 
     std::string built_statements;  // that the last rebuild ran
     std::string built_layout;      // of the operators' state; empty: a rebuild is due

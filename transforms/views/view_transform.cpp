@@ -98,7 +98,9 @@ class view_transform final : public data::stateful_transform {
 
     problem_list take_warnings() override {
         if (!run_) return {};
-        auto all = run_->warnings;
+        std::vector<sql::problem> all;
+        for (auto& each : std::exchange(run_->state.warnings, {}))
+            all.push_back({-1, std::move(each)});
         if (const auto* current = run_->builder.current())
             std::ranges::copy(current->state.row.warnings(), std::back_inserter(all));
         for (const auto& each : run_->state.inputs)
@@ -135,7 +137,7 @@ result<void> check_statement(const sql::select_statement& statement, const state
                           "a topic pattern is not supported with joins, groups and windows; name "
                           "each topic, with UNION ALL between them");
     }
-    if (traits.topics.empty())
+    if (traits.topics.empty() && !traits.has_window)
         return refuse(statement.at, "FROM is missing: name a topic, FROM \"logs.raw\"");
     if (options.is_query) return {};
     if (!traits.is_stateful)
@@ -179,6 +181,8 @@ data::made_stream make_view(view_definition definition) {
     for (const auto& each : trial ? std::span((*trial)->inputs) : std::span<input_use>()) {
         if (each.is_log) definition.logs.push_back(each.shape.topic);
     }
+    for (auto& each : routes)
+        each.is_log = has_name(definition.logs, each.from);
     return std::make_unique<view_transform>(std::move(definition), std::move(routes));
 }
 

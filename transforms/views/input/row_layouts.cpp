@@ -43,8 +43,10 @@ void row_reader::read(value_reader& from) {
 
 bool row_reader::lacks_any(std::span<const input_column> columns) const {
     return std::ranges::any_of(columns, [&](const input_column& each) {
-        if (has_name(kept_, each.name)) return false;
-        return has_untyped_ || is_system_name(each.name) || has_name(dropped_, each.name);
+        return std::ranges::any_of(tracker_.history.names_of(each.name), [&](const auto& name) {
+            if (has_name(kept_, name)) return false;
+            return has_untyped_ || is_system_name(name) || has_name(dropped_, name);
+        });
     });
 }
 
@@ -61,8 +63,10 @@ void row_reader::prepare(const input_use* use, data::stream_input input) {
     readers_.clear();
     last_ = nullptr;
     if (use != nullptr) {
-        for (const auto& each : use->columns)
-            add_name(kept_, each.name);
+        for (const auto& each : use->columns) {
+            for (const auto& name : tracker_.history.names_of(each.name))
+                add_name(kept_, name);
+        }
     }
     for (auto& each : layouts_)
         map_layout(each);
@@ -75,7 +79,7 @@ void row_reader::map_layout(row_layout& of) const {
     if (use_ == nullptr) return;
     of.is_as_wanted = true;
     for (const auto& [name, type, at] : use_->columns) {
-        const auto* own = column_named(of.columns, name);
+        const auto* own = tracker_.history.find(of.columns, name);
         const auto* newest = typed_in(use_->shape.schema, name);
         const auto place =
             own == nullptr ? SIZE_MAX : static_cast<std::size_t>(own - of.columns.data());
@@ -95,7 +99,11 @@ name_list row_reader::names_to_read(const sql::schema_pointer& schema) {
     auto out = kept_;
     has_untyped_ = has_untyped_ || !schema;
     if (!schema || (use_ != nullptr && use_->is_stream)) return out;
+    // A captured row has its key columns, possibly under former names.
     auto present = tracker_.shape.key;
+    std::erase_if(present, [&](const std::string& each) {
+        return tracker_.history.find(schema->columns, each) != nullptr;
+    });
     for (const auto& each : schema->omitted)
         add_name(present, each);
     for (const auto& each : schema->columns)
@@ -186,7 +194,7 @@ datum row_reader::converted_cell(const laid_out_row& row, std::size_t index, dat
 }
 
 datum row_reader::absent_cell(const input_column& wanted, data::arena& memory) {
-    if (const auto* text = tracker_.default_of(wanted.name)) {
+    if (const auto* text = tracker_.history.default_of(wanted.name)) {
         sql::call_context context{.memory = memory};
         auto out = sql::text_datum(*text);
         if (convert_value(context, out, sql::text_type, wanted.type)) return out;
@@ -198,6 +206,13 @@ datum row_reader::absent_cell(const input_column& wanted, data::arena& memory) {
 void row_reader::add_warnings(std::vector<sql::problem>& to) const {
     for (const auto& [schema, reader] : readers_)
         std::ranges::copy(reader.row.warnings(), std::back_inserter(to));
+    for (const auto& each : kept_) {
+        if (!tracker_.history.is_reused(each)) continue;
+        to.push_back({-1, fmt::format("older rows of \"{}\" may have another column under the name "
+                                      "\"{}\"; run `weir snapshot` for the table, unless you have "
+                                      "since that change",
+                                      tracker_.shape.topic, each)});
+    }
     for (const auto& each : absent_)
         to.push_back({-1, fmt::format("column \"{}\" is null in the rows of \"{}\" that were "
                                       "captured before it existed; if it was renamed or has a "

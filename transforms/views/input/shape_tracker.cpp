@@ -53,8 +53,9 @@ void shape_tracker::write(std::string& to) const {
         append_number(std::to_underlying(schema->role), to);
     }
     append_number(newest_ms_, to);
-    for (const auto* each : {&shape.members, &shape.key, &seen_, &defaults_})
+    for (const auto* each : {&shape.members, &shape.key, &seen_})
         append_names(*each, to);
+    history.write(to);
 }
 
 void shape_tracker::read(value_reader& from) {
@@ -66,8 +67,9 @@ void shape_tracker::read(value_reader& from) {
             data::row_types{read_columns(from), read_names(from), std::string(from.bytes()),
                             static_cast<data::record_role>(from.number())});
     newest_ms_ = from.number();
-    for (auto* each : {&shape.members, &shape.key, &seen_, &defaults_})
+    for (auto* each : {&shape.members, &shape.key, &seen_})
         *each = read_names(from);
+    history.read(from);
 }
 
 void shape_tracker::learn_first(const input_record& record) {
@@ -87,21 +89,39 @@ void shape_tracker::learn_first(const input_record& record) {
 // The stored rows would stay beside those with the new key. A view deletes its rows first.
 result<void> shape_tracker::check_key(const input_record& record) const {
     if (!record.value.record->key) return refuse(-1, "the record of a table has no key");
-    if (record.value.is_of_view) return {};
-    constexpr auto remedy = "after a change of its key, write the table to another topic";
-    if (!has_key_of(record))
-        return refuse(
-            -1,
-            fmt::format("the key has the columns ({}), but earlier records had ({}); {}",
-                        base::join(key_names(record), ", "), base::join(shape.key, ", "), remedy));
-    if (!shape.schema || !record.value.schema) return {};
-    for (const auto& name : shape.key) {
-        const auto* before = column_named(shape.schema->columns, name);
-        const auto* now = column_named(record.value.schema->columns, name);
-        if (before != nullptr && now != nullptr && !keeps_text(before->type, now->type))
-            return refuse(-1, fmt::format("key column \"{}\" has another type; {}", name, remedy));
+    if (record.value.is_of_view || is_captured || has_key_of(record)) return {};
+    return refuse(-1,
+                  fmt::format("the key has the columns ({}), but earlier records had ({})",
+                              base::join(key_names(record), ", "), base::join(shape.key, ", ")));
+}
+
+bool shape_tracker::fits_key(const input_record& record) {
+    const auto names = has_key_of(record) ? shape.key : key_names(record);
+    const auto& schema = record.value.schema;
+    if (!shape.schema || !schema || names.size() != shape.key.size()) return names == shape.key;
+    for (std::size_t index = 0; index < names.size(); ++index) {
+        const auto* known = column_named(shape.schema->columns, shape.key[index]);
+        const auto* own = column_named(schema->columns, names[index]);
+        const bool has_types = known != nullptr && own != nullptr;
+        if (has_types && !keeps_text(known->type, own->type)) return false;
+        if (has_name(history.names_of(shape.key[index]), names[index])) continue;
+        // A column that is dropped and added again is the last one, so there a rename is a guess.
+        const bool is_renamed =
+            has_types && own != &schema->columns.back() &&
+            own - schema->columns.data() == known - shape.schema->columns.data() &&
+            column_named(schema->columns, known->name) == nullptr &&
+            column_named(shape.schema->columns, own->name) == nullptr;
+        if (!is_renamed) return false;
+        history.add_rename(known->name, own->name);
+        has_renamed_ = true;
     }
-    return {};
+    return true;
+}
+
+bool shape_tracker::is_outdated(const input_record& record) const {
+    const auto time_ms = record.value.record->timestamp_ms;
+    return record.is_read_again || time_ms < newest_ms_ ||
+           (time_ms == newest_ms_ && has_name(seen_, checksum_of(record, true)));
 }
 
 bool shape_tracker::take_schema(const sql::schema_pointer& schema, bool keeps_columns) {
@@ -117,6 +137,7 @@ bool shape_tracker::take_schema(const sql::schema_pointer& schema, bool keeps_co
         merged->omitted = shape.schema->omitted;
     }
     if (shape.schema && shape.schema->columns == merged->columns) return false;
+    if (shape.schema && is_captured) history.take_columns(shape.schema->columns, merged->columns);
     shape.schema = std::move(merged);
     shape.members.clear();
     return true;
@@ -132,43 +153,19 @@ result<bool> shape_tracker::learn(const input_record& record, bool is_table) {
     if (auto valid = is_table ? check_key(record) : result<void>(); !valid)
         return std::unexpected(valid.error());
     const auto time_ms = record.value.record->timestamp_ms;
+    const bool has_renamed = std::exchange(has_renamed_, false);
     if (record.is_read_again || (shape.kind == input_kind::table && time_ms < newest_ms_))
-        return false;
+        return has_renamed;
     const auto checksum = checksum_of(record, is_table);
     const bool is_current = shape.schema && record.value.schema &&
                             shape.schema->columns == record.value.schema->columns;
     if (!is_table || is_current) known_schema_ = record.value.schema;
-    if (has_name(seen_, checksum) && (!is_table || time_ms == newest_ms_)) return false;
+    if (has_name(seen_, checksum) && (!is_table || time_ms == newest_ms_)) return has_renamed;
     add_name(seen_, checksum);
     newest_ms_ = time_ms;
     const bool changes_key = is_table && !has_key_of(record);
     if (changes_key) shape.key = key_names(record);
     return take_schema(record.value.schema, !is_table) || changes_key;
-}
-
-bool shape_tracker::learn_defaults(const sql::json& event) {
-    const auto* definition = sql::json_member(event, "definition");
-    const auto* columns =
-        definition == nullptr ? nullptr : sql::json_member(*definition, "columns");
-    if (columns == nullptr || columns->kind != WEIR_ARRAY) return false;
-    const auto count = defaults_.size();
-    for (const auto& each : data::items(*columns)) {
-        const auto* name = sql::json_member(each, "name");
-        const auto* value = sql::json_member(each, "missing");
-        if (name == nullptr || value == nullptr) continue;
-        if (name->kind != WEIR_STRING || value->kind != WEIR_STRING) continue;
-        if (default_of(data::text(*name)) != nullptr) continue;
-        defaults_.emplace_back(data::text(*name));
-        defaults_.emplace_back(data::text(*value));
-    }
-    return defaults_.size() > count;
-}
-
-const std::string* shape_tracker::default_of(std::string_view column) const {
-    for (std::size_t index = 1; index < defaults_.size(); index += 2) {
-        if (defaults_[index - 1] == column) return &defaults_[index];
-    }
-    return nullptr;
 }
 
 }  // namespace weir::transforms::views

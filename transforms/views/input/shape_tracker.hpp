@@ -3,7 +3,7 @@
 // ones. Pure.
 #pragma once
 
-#include "transforms/views/input/stored_lists.hpp"
+#include "transforms/views/input/column_history.hpp"
 #include "transforms/views/plan/plan.hpp"
 
 namespace weir::transforms::views {
@@ -30,16 +30,6 @@ class shape_tracker {
     }
     // True if the shape has changed. The error makes the record a bad one.
     result<bool> learn(const input_record& record, bool is_table);
-    // The same for a table's definition, which has the defaults of columns that older rows lack.
-    bool learn_defaults(const sql::json& event);
-    // Null if there is none.
-    const std::string* default_of(std::string_view column) const;
-
-    input_shape shape;
-    bool is_captured = false;  // its records are the changes of a database's table
-    bool is_keyless = false;
-
-  private:
     bool has_key_of(const input_record& record) const {
         if (record.key == nullptr)
             return record.value.record->key && shape.key.size() == 1 && shape.key[0] == "_key";
@@ -48,14 +38,25 @@ class shape_tracker {
         }
         return record.key->count == shape.key.size();
     }
+    // Whether its key finds the stored rows, also if a key column was renamed.
+    bool fits_key(const input_record& record);
+    // Whether it was written before the records that gave the shape.
+    bool is_outdated(const input_record& record) const;
+
+    column_history history;
+    input_shape shape;
+    bool is_captured = false;  // its records are the changes of a database's table
+    bool is_keyless = false;
+
+  private:
     void learn_first(const input_record& record);
     result<void> check_key(const input_record& record) const;
     bool take_schema(const sql::schema_pointer& schema, bool keeps_columns);
 
     sql::schema_pointer known_schema_;
+    bool has_renamed_ = false;    // since the last learn()
     std::int64_t newest_ms_ = 0;  // of the records that have the shape
     name_list seen_;              // checksums of the shapes that it has had
-    name_list defaults_;          // names and values in turn
 };
 
 }  // namespace weir::transforms::views

@@ -38,8 +38,13 @@ std::optional<std::string_view> table_rows::find(const input_record& record) {
         key_.append(1, 'b').append(record.value.record->key.value_or(""));
     } else if (tracker_.is_captured) {
         key_ += 'c';
+        append_number(record.key->count, key_);
         for (const auto& name : tracker_.shape.key) {
             const auto* value = sql::json_member(*record.key, name);
+            for (const auto& other :
+                 value == nullptr ? tracker_.history.names_of(name) : name_list()) {
+                if (value == nullptr) value = sql::json_member(*record.key, other);
+            }
             const auto text = value == nullptr           ? std::nullopt
                               : value->kind == WEIR_JSON ? std::optional(data::text(*value))
                                                          : sql::text_of_json(*value, in_.memory);
@@ -85,7 +90,8 @@ std::optional<input_cells> table_rows::cells_of(std::optional<std::string_view> 
 
 void table_rows::fill_unchanged(const laid_out_row& row, std::size_t index,
                                 const laid_out_row& before) {
-    const auto* same = column_named(before.layout->columns, row.layout->columns[index].name);
+    const auto* same =
+        tracker_.history.find(before.layout->columns, row.layout->columns[index].name);
     if (same == nullptr) return;
     const auto place = static_cast<std::size_t>(same - before.layout->columns.data());
     auto known = before.cells[place];

@@ -11,7 +11,8 @@ struct event_report {
     std::int64_t clock_us = 0;       // the record's time, for functions that complete a date
     std::int64_t time_limit_us = 0;  // a later time does not move the watermark
     std::int64_t time_us = data::no_time;
-    bool has_time = false;  // on its way from the current scan
+    bool has_time = false;   // on its way from the current scan
+    bool was_ahead = false;  // this event or an earlier one had a time above the limit
     std::int64_t late_time_us = data::no_time;
 };
 

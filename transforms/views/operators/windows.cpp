@@ -32,6 +32,7 @@ class event_time_operator final : public row_operator {
         auto& event = in_.event;
         if (!is_valid_time(time)) return;
         event.has_time = true;
+        event.was_ahead = event.was_ahead || time.integer > event.time_limit_us;
         if (time.integer <= event.time_limit_us)
             event.time_us = std::max(event.time_us, time.integer);
     }

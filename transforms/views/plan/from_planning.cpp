@@ -25,7 +25,10 @@ bool is_expansion(const sql::select_origin& of) {
 result<void> add_table(select_tree& tree, const sql::select_origin& origin,
                        result<sql::from_table> table) {
     if (!table) return std::unexpected(table.error());
-    if (!origin.alias.empty()) table->alias = origin.alias;
+    if (!origin.alias.empty()) {
+        table->alias = origin.alias;
+        table->short_alias.clear();
+    }
     if (auto renamed = sql::rename_columns(origin, *table); !renamed) return renamed;
     return tree.names.add_table(std::move(*table), origin.at);
 }
@@ -47,6 +50,11 @@ result<sql::from_table> plan_window(select_tree& tree, const sql::select_origin&
         return refuse(origin.at, "a window follows its topic: FROM clicks, tumble(ts, '1 minute')");
     auto spec = bind_window_spec(call, tree.plain);
     if (!spec) return std::unexpected(spec.error());
+    if (spec->every_us > spec->size_us)
+        tree.all.state.row.warn(
+            call.at,
+            "these windows leave out the rows between them; the arguments are "
+            "hop(time, size, every), and Flink has the last two the other way round");
     constexpr sql::type instant = {sql::type_id::timestamptz};
     auto time = tree.plain.bind(call.arguments.front());
     if (time) time = tree.plain.coerce(std::move(*time), instant, sql::cast_context::written);
@@ -122,6 +130,7 @@ result<void> plan_using(select_tree& tree, const sql::select_origin& origin, joi
         auto value = tree.plain.bind(join.join.kind == join_kind::full ? pair : preserved);
         if (!value) return std::unexpected(value.error());
         merged.columns.push_back({.name = name, .is_from_star = true, .value = std::move(*value)});
+        tree.all.using_names.push_back(name);
         for (auto& table : both) {
             for (auto& each : table.columns)
                 each.is_merged |= each.name == name;

@@ -2,13 +2,20 @@
 
 #include <algorithm>
 
+#include "transforms/sql/function_table.hpp"
+#include "transforms/views/plan/scan_columns.hpp"
+
 namespace weir::transforms::views {
 namespace {
 
 bool names_known_column(const sql::syntax_node& of, sql::from_scope& names) {
     if (of.kind != sql::node_kind::column || of.names.size() != 1) return false;
     return std::ranges::any_of(names.tables(), [&](const sql::from_table& each) {
-        return std::ranges::count(each.columns, of.names.front(), &sql::table_column::name) > 0;
+        return std::ranges::any_of(each.columns, [&](const sql::table_column& column) {
+            if (column.source == nullptr) return column.name == of.names.front();
+            return !is_system_name(of.names.front()) &&
+                   column.source->match(of.names.front()) == sql::column_match::known;
+        });
     });
 }
 
@@ -64,6 +71,14 @@ result<void> group_planner::add_keys() {
 
 // The arguments of an aggregate, with their subqueries, are computed below the node.
 std::optional<result<expression>> group_planner::replaced(const sql::syntax_node& of) {
+    // Otherwise the error would blame the argument of an aggregate that does not exist.
+    if (of.kind == sql::node_kind::call && !of.is_over && !sql::is_aggregate(of.names.back()) &&
+        sql::functions_named(of.names.back()).empty()) {
+        auto* const subqueries = std::exchange(tree_.names.subqueries, nullptr);
+        auto bound = tree_.plain.bind(of);
+        tree_.names.subqueries = subqueries;
+        if (!bound && bound.error().at == of.at) return bound;
+    }
     auto* const target = std::exchange(tree_.target, &node_.inputs.front());
     auto out = group_binder::replaced(of);
     tree_.target = target;
@@ -117,11 +132,15 @@ bool group_planner::is_grouped_by_key(const plan_node& scan) const {
     return !input.shape.key.empty() && std::ranges::all_of(input.shape.key, is_grouped);
 }
 
-// As in Postgres, a table's key determines its other columns. A rank is computed above the node.
+// A table's key determines its other columns, and one bound of a window the other. A rank is
+// computed above the node.
 bool group_planner::allows_ungrouped(const expression& column) {
     return std::ranges::all_of(slots_read(column), [&](slot each) {
         const auto& origin = *tree_.all.places[each].origin;
         if (!tree_.all.provides(node_, each)) return true;
+        if (origin.kind == plan_kind::window)
+            return contains(node_.group, origin.window.start) ||
+                   contains(node_.group, origin.window.end);
         return origin.kind == plan_kind::scan && is_grouped_by_key(origin);
     });
 }

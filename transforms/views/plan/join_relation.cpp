@@ -18,6 +18,25 @@ bool is_integer_type(sql::type of) {
     return !of.is_array && (of.id == int2 || of.id == int4 || of.id == int8);
 }
 
+void add_stream_inputs(const plan_node& node, slots& to) {
+    if (node.kind == plan_kind::scan && node.yields.is_stream)
+        add_slots(to, {static_cast<slot>(node.scan.input)});
+    for (const auto* each : node.inputs)
+        add_stream_inputs(*each, to);
+}
+
+void warn_of_own_table(plan& in, const plan_node& lookup) {
+    std::array<slots, 2> inputs;
+    for (std::size_t side = 0; side < 2; ++side)
+        add_stream_inputs(*lookup.inputs[side], inputs[side]);
+    if (std::ranges::find_first_of(inputs[0], inputs[1]) == inputs[0].end()) return;
+    in.state.row.warn(
+        lookup.at,
+        "the result differs from Postgres's: each event is looked up once, in a table "
+        "of the events before it; to compare it with later events too, give both "
+        "sides a window, or make the events a table with DISTINCT ON");
+}
+
 class join_derivation {
   public:
     join_derivation(plan& in, plan_node& node) : all_(in), node_(node), join_(node.join) {}
@@ -54,6 +73,7 @@ class join_derivation {
             std::swap(node_.inputs[0], node_.inputs[1]);
         if (left().is_stream && is_table(right()) && join_.kind != join_kind::full) {
             join_.method = join_method::lookup;
+            warn_of_own_table(all_, node_);
             return {};
         }
         if (left().window || right().window) return {};
@@ -166,10 +186,10 @@ class join_derivation {
         if (keys.size() < keys_max && std::ranges::count(keys, key) == 0) keys.push_back(key);
     }
 
-    // A select list may have either of two equal columns.
+    // A select list may have either of two equal columns, but not the null of a left join.
     void add_equal_keys() {
         for (const auto& key : std::vector(node_.yields.keys)) {
-            for (std::size_t side = 0; side < 2; ++side) {
+            for (std::size_t side = join_.kind == join_kind::inner ? 0 : 1; side < 2; ++side) {
                 auto equal = key;
                 for (std::size_t index = 0; index < equated_[side].size(); ++index) {
                     if (const auto other = equated_[1 - side][index]; other != no_slot)
@@ -195,7 +215,7 @@ class join_derivation {
             for (const auto& first : drops_left || drops_right ? std::vector<slots>() : left().keys)
                 add_key(join_.is_swapped ? second : first, join_.is_swapped ? first : second);
         }
-        if (is_inner) add_equal_keys();
+        if (join_.kind != join_kind::full) add_equal_keys();
         if (!out.keys.empty()) break_ties_by_key(out);
         if (out.is_empty) out.keys.emplace_back();
     }

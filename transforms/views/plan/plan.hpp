@@ -171,7 +171,8 @@ struct result_plan {
     std::vector<named_slot> key_columns = {};  // "*" stands for the members of an object
     slot record_key = no_slot;                 // replaces them
     slot window_order = no_slot;               // a bound of the window that the key determines
-    bool removes_by_key = false;               // a removal needs no value
+    bool key_may_repeat = true;
+    bool removes_by_key = false;  // a removal needs no value
     std::string insert_types = {};
     std::string update_types = {};
 };
@@ -276,6 +277,7 @@ class plan {
     std::deque<plan_node> nodes;
     std::deque<result_plan> results;
     std::vector<plan_node*> roots;
+    std::vector<std::string> using_names;
     // A condition may join two inputs without records, although its names were given to one.
     bool may_hide_equality = false;
 };

@@ -35,6 +35,16 @@ void warn_of_years(plan& in, const sql::select_statement& statement) {
                           "a table's rows, pass the year");
 }
 
+void warn_of_unused_options(plan& in) {
+    const auto& set = in.options.definition;
+    const data::stream_definition usual;
+    if (!set.copies_late && set.grace_us == usual.grace_us && set.idle_us == usual.idle_us) return;
+    if (in.has_empty_input() || std::ranges::any_of(in.inputs, &input_use::is_timed)) return;
+    in.state.row.warn(-1,
+                      "`grace`, `idle` and `late` have no effect: the SQL has no window over a "
+                      "stream, and no join of streams with a time bound");
+}
+
 // All statements are bound first: one that reads _op makes its topic a stream for the others.
 result<void> add_statements(plan& into, std::span<const sql::select_statement> statements) {
     std::vector<planned_select> selects;
@@ -50,7 +60,9 @@ result<void> add_statements(plan& into, std::span<const sql::select_statement> s
         if (!done) return done;
     }
     auto done = check_topics(into);
-    return done ? derive_needs(into) : done;
+    if (done) done = derive_needs(into);
+    if (done) warn_of_unused_options(into);
+    return done;
 }
 
 // Slots are described by name, because a new column of a table changes their numbers.

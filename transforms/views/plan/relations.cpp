@@ -61,13 +61,34 @@ void derive_expand(plan_node& node) {
     multiply_rows(node.yields, parts);
 }
 
+// A column that is always null tells no rows apart, as in LEFT JOIN o ... WHERE o.id IS NULL.
+void derive_filter(plan_node& node) {
+    slots nulls;
+    for (const auto& each : node.conditions) {
+        if (each.kind != sql::expression_kind::is_null) continue;
+        const auto& tested = each.arguments.front();
+        if (tested.kind == sql::expression_kind::column) nulls.push_back(tested.index);
+    }
+    const auto& source = *node.inputs.front();
+    if (source.kind != plan_kind::join) return;
+    auto& keys = node.yields.keys;
+    for (auto key : source.yields.keys) {
+        if (std::erase_if(key, [&](slot each) { return contains(nulls, each); }) > 0)
+            keys.push_back(std::move(key));
+    }
+    // A row that has matched has no null in the join's key.
+    const bool is_unmatched = source.join.kind == join_kind::left &&
+                              std::ranges::find_first_of(nulls, source.join.keys[1]) != nulls.end();
+    if (is_unmatched) std::ranges::copy(source.input().keys, std::back_inserter(keys));
+}
+
 result<void> derive_window(plan& in, plan_node& node) {
     const auto& window = node.window;
     auto& out = node.yields;
     const bool is_session = window.spec.is_session;
     const bool is_plain_stream = out.is_stream && !out.window;
     if (window.spec.size_us > window.spec.every_us) multiply_rows(out, {window.start, window.end});
-    if (is_session && !in.options.is_query && !in.options.definition.emits_final)
+    if (is_session && !in.options.is_query && !in.options.definition.emits_once)
         return refuse(node.at, "session needs emit = \"final\"");
     if (is_session && !is_plain_stream)
         return refuse(node.at, "session needs a stream, but its input is a table or has a window");
@@ -100,7 +121,7 @@ result<void> derive_grouped(const plan& in, plan_node& node) {
         if (!contains_all(node.group, window->session_keys))
             return refuse(node.at, fmt::format("{} must include the keys of session", node.clause));
     }
-    node.emits_at_close = in.options.is_query || (out.window && in.options.definition.emits_final);
+    node.emits_at_close = in.options.is_query || (out.window && in.options.definition.emits_once);
     out.is_stream = out.is_in_order = node.emits_at_close;
     out.is_event = false;
     out.is_certain = out.is_certain || node.emits_at_close || !out.window;
@@ -263,6 +284,7 @@ result<void> derive_relation(plan& in, plan_node*& place) {
     if (node.kind == plan_kind::rank) return derive_rank(in, node);
     if (node.kind == plan_kind::union_all) return derive_union(in, node);
     if (node.kind == plan_kind::scan) derive_scan(in, node);
+    if (node.kind == plan_kind::filter) derive_filter(node);
     if (node.kind == plan_kind::expand) derive_expand(node);
     if (node.kind == plan_kind::one_row) node.yields = {.is_one_row = true, .keys = {slots()}};
     auto& ties = node.yields.ties;

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "transforms/views/plan/scan_columns.hpp"
+#include "transforms/views/plan/result_key.hpp"
 #include "transforms/views/plan/select_tree.hpp"
 
 namespace weir::transforms::views {
@@ -35,31 +35,55 @@ class result_planner {
     }
 
     result<void> plan_records() {
-        const bool is_final = all_.options.definition.emits_final;
-        if (is_final && !relation_.window)
+        const bool emits_once = all_.options.definition.emits_once;
+        if (emits_once && !relation_.window)
             return refuse(at_,
                           "emit = \"final\" needs a window over a stream, such as FROM clicks, "
                           "tumble(ts, '1 minute')");
-        const bool is_stream = is_final || relation_.is_stream;
+        const bool is_stream = emits_once || relation_.is_stream;
         out_.kind = is_stream          ? data::result_kind::stream
                     : relation_.window ? data::result_kind::windowed
                                        : data::result_kind::table;
+        if (auto distinct = check_members(); !distinct) return distinct;
         if (auto bound = bind_projection(); !bound) return bound;
-        if (auto found = choose_key(); !found) return found;
-        if (is_final && !relation_.is_in_order) hold_until_close();
+        if (auto found = choose_result_key(all_, rows_, out_, at_); !found) return found;
+        if (emits_once && !relation_.is_in_order) hold_until_close();
         auto& encode = all_.add_above(rows_.root, plan_kind::encode, at_);
         encode.output = &out_;
         encode.encoded = {all_.add_slot(sql::text_type, "_key", encode),
                           all_.add_slot(sql::text_type, "_value", encode),
                           all_.add_slot({sql::type_id::int8}, "_timestamp", encode)};
         encoded_ = encode.encoded;
-        if (!is_stream && (out_.projection->key_part() != nullptr || relation_.key_may_repeat))
-            require_unique_keys();
+        if (!is_stream && out_.key_may_repeat) require_unique_keys();
         add_output();
         return {};
     }
 
   private:
+    // The members of two untyped inputs would replace each other unnoticed.
+    result<void> check_members() const {
+        for (const auto& each : rows_.columns) {
+            if (each.source == nullptr) continue;
+            const auto input = all_.places[each.value.index].origin->scan.input;
+            for (const auto& name : all_.inputs[input].shape.members) {
+                bool is_repeated = false;
+                bool is_chosen = std::ranges::count(all_.using_names, name) > 0;
+                for (const auto& other : rows_.columns) {
+                    is_chosen |= other.name == name && (other.is_written || !other.is_from_star);
+                    is_repeated |= other.name == name ||
+                                   (other.source != nullptr && other.source != each.source &&
+                                    other.source->match(name) >= sql::column_match::known);
+                }
+                if (is_repeated && !is_chosen)
+                    return refuse(each.value.at,
+                                  fmt::format("two columns are named \"{}\"; list the columns, and "
+                                              "rename one with AS",
+                                              name));
+            }
+        }
+        return {};
+    }
+
     result<void> bind_projection() {
         select_tree tree(all_, nullptr, 0);
         sql::select_statement select{.into = out_.topic, .at = at_};
@@ -90,74 +114,6 @@ class result_planner {
         types.role = data::record_role::upsert;
         out_.update_types = data::write_types_headers(types).back();
         return {};
-    }
-
-    std::optional<std::string> selected_name(slot wanted) const {
-        for (const auto& each : out_.projection->columns()) {
-            if (each.value.columns.front() == wanted) return each.name;
-        }
-        const auto& [type, name, origin] = all_.places[wanted];
-        const bool is_replaced =
-            std::ranges::count(rows_.columns, name, &sql::table_column::name) > 0;
-        for (const auto& each : rows_.columns) {
-            const bool is_member =
-                each.source != nullptr && each.source == origin->scan.source.get();
-            if (is_member && !is_system_name(name) && !is_replaced) return name;
-        }
-        return std::nullopt;
-    }
-
-    bool depends_on(slot value, const slots& wanted) const {
-        slots sources = {value};
-        for (std::size_t index = 0; index < sources.size(); ++index) {
-            if (contains(wanted, sources[index])) return true;
-            for (const auto& each : all_.places[sources[index]].origin->assignments) {
-                if (each.into == sources[index]) add_slots(sources, slots_read(each.value));
-            }
-        }
-        return false;
-    }
-
-    // Published rows are stored by their window, so a key must not pass from one to another.
-    result<void> choose_window_order(const slots& key) {
-        if (out_.kind != data::result_kind::windowed) return {};
-        const auto& window = *relation_.window;
-        const auto reads = [&](const slots& bounds) {
-            return std::ranges::any_of(key, [&](slot each) { return depends_on(each, bounds); });
-        };
-        out_.window_order = reads(window.starts) ? window.starts.front() : window.end;
-        const auto* part = out_.projection->key_part();
-        if (part == nullptr || window.ends.empty() || reads(window.starts) || reads(window.ends))
-            return {};
-        return refuse(part->at,
-                      "with emit = \"changes\", _key must contain window_start or window_end");
-    }
-
-    result<void> choose_key() {
-        if (const auto* part = out_.projection->key_part())
-            return choose_window_order(part->columns);
-        if (out_.kind == data::result_kind::stream) out_.record_key = relation_.record_key;
-        if (out_.record_key != no_slot) return {};
-        const auto is_selected = [&](slot each) { return selected_name(each).has_value(); };
-        for (const auto& key : relation_.keys) {
-            if (!std::ranges::all_of(key, is_selected)) continue;
-            for (const auto each : key)
-                out_.key_columns.push_back({*selected_name(each), each});
-            return choose_window_order(key);
-        }
-        if (relation_.keys.empty())
-            return refuse(at_,
-                          "the rows of this result have no key, as after UNION ALL or unnest; "
-                          "select a unique value AS _key");
-        const auto& missing =
-            all_.places[*std::ranges::find_if_not(relation_.keys[0], is_selected)];
-        auto what = missing.name.empty() ? std::string("an expression of GROUP BY or DISTINCT ON")
-                                         : fmt::format("column \"{}\"", missing.name);
-        if (missing.origin->kind == plan_kind::scan)
-            what += fmt::format(" of \"{}\"", all_.inputs[missing.origin->scan.input].shape.topic);
-        return refuse(at_, fmt::format("{} is part of the result's key, so it must be selected; or "
-                                       "select another unique value AS _key",
-                                       what));
     }
 
     // Rows that may still be removed, or arrive out of order, wait in a rank without a limit.

@@ -54,8 +54,8 @@ class traits_search {
                              : !each.group.empty() ? search(each.group)
                                                    : add_topic(each);
             found.needs_operators |= (own > 0 && each.is_outer) || each.is_preserved ||
-                                     !each.group.empty() || !each.using_columns.empty() ||
-                                     (each.function && is_window_call(*each.function));
+                                     !each.group.empty() || !each.using_columns.empty();
+            found.has_window |= each.function && is_window_call(*each.function);
             topics += own + (each.on ? search(*each.on) : 0);
         }
         return topics;
@@ -93,7 +93,7 @@ statement_traits traits_of(const sql::select_statement& statement) {
     traits_search searcher;
     const bool has_topic = searcher.search(statement) > 0;
     auto out = std::move(searcher.found);
-    out.needs_operators = has_topic && out.needs_operators;
+    out.needs_operators = out.has_window || (has_topic && out.needs_operators);
     out.is_stateful = out.needs_operators || (has_topic && combines_rows(statement));
     return out;
 }

@@ -9,6 +9,7 @@ namespace weir::transforms::views {
 struct statement_traits {
     std::vector<const sql::select_origin*> topics;  // each name once
     bool needs_operators = false;                   // sql::query cannot run it
+    bool has_window = false;
     bool is_stateful = false;
     // A call of now() or the like. It would give another value when its row is removed.
     const sql::syntax_node* changing_call = nullptr;

@@ -76,6 +76,39 @@ TEST(planning, a_name_that_typed_and_untyped_records_have_is_ambiguous) {
     EXPECT_THAT(view.put("s", "", "{'id':1,'x':2}"), ElementsAre(HasSubstr("ambiguous")));
 }
 
+TEST(planning, warns_that_a_window_over_a_table_has_no_grace) {
+    view_rig view({.sql = "SELECT DISTINCT window_end FROM t, tumble(_timestamp, '1 minute')",
+                   .grace_us = 0});
+    view.put("t", "{'id':1}", "{}");
+    EXPECT_THAT(view.transform().take_warnings().at(0).reason, HasSubstr("no effect"));
+}
+
+TEST(planning, other_columns_may_stand_for_the_key) {
+    const std::pair<const char*, const char*> cases[] = {
+        {"SELECT id FROM t1 FULL JOIN t2 USING (id) WHERE x = 1", "{'id':1} {'id':1}"},
+        {"SELECT t1.id FROM t1 LEFT JOIN t2 ON y = x WHERE t2.id IS NULL", "{'id':1} {'id':1}"},
+        {"SELECT x + 1 AS x FROM t1 GROUP BY x", "{'x':2} {'x':2}"},
+        {"SELECT * FROM t1 JOIN t2 ON x + 1 = y", "two columns are named 'id'"}};
+    for (const auto& [sql, line] : cases) {
+        view_rig view({.sql = sql});
+        view.add("t1", "{'id':1}", "{'id':1,'x':1}");
+        EXPECT_THAT(view.put("t2", "{'id':2}", "{'id':2,'y':2}"), ElementsAre(HasSubstr(line)))
+            << sql;
+    }
+}
+
+TEST(planning, warns_where_events_would_be_missed_in_silence) {
+    const std::pair<const char*, const char*> cases[] = {
+        {"SELECT t FROM s WHERE t = (SELECT max(t) FROM s)", "events before it"},
+        {"SELECT t FROM s, hop(_timestamp, '1 minute', '5 minutes')", "leave out"},
+        {"SELECT t FROM s, tumble(to_timestamp(t), '1 minute')", "ahead of the clock"}};
+    for (const auto& [sql, warning] : cases) {
+        view_rig view({.sql = sql});
+        view.put("s", "", "{'t':9000000}");
+        EXPECT_THAT(view.transform().take_warnings().at(0).reason, HasSubstr(warning));
+    }
+}
+
 TEST(planning, warns_of_names_that_no_record_has) {
     view_rig view({.sql = "SELECT pge, max(who.nme) AS m FROM s GROUP BY pge"});
     view.put("s", "", "{'page':1,'who':{'name':'a'}}");

@@ -73,6 +73,36 @@ TEST_F(rebuild, an_unknown_version_is_refused) {
     EXPECT_THAT(view.step(), ElementsAre(HasSubstr("format version 2")));
 }
 
+// A flat change of a table whose columns are letters, all with one value.
+std::string captured_row(std::string_view columns, int value) {
+    std::string fields;
+    std::string members;
+    for (const char each : columns) {
+        fields += fmt::format("{{'field':'{}','type':'int32'}},", each);
+        members += fmt::format("'{}':{},", each, value);
+    }
+    return "{'schema':{'type':'struct','fields':[" + fields +
+           "{'field':'__op','type':'string'}]},'payload':{" + members + "'__op':'u'}}";
+}
+
+TEST(rebuild_of_types, a_renamed_key_keeps_its_rows_and_another_key_is_a_gap) {
+    const std::string sql = "SELECT sum(x) AS s FROM t";
+    view_rig view({.sql = sql});
+    view.put("t", "{'a':1}", captured_row("ax", 1));
+    EXPECT_THAT(view.put("t", "{'b':2}", captured_row("bx", 2)), ElementsAre("{} {'s':3}"));
+    EXPECT_THAT(view.put("t", "{'b':1}", ""), ElementsAre("{} {'s':2}"));
+    EXPECT_THAT(view.put("t", "{'x':5}", captured_row("bx", 5)), ElementsAre(HasSubstr("on_gap")));
+    view.restart({.sql = sql, .accepts_gaps = true});
+    EXPECT_THAT(view.step(), ElementsAre("{} {'s':5}"));
+}
+
+TEST(rebuild_of_types, warns_of_a_name_that_another_column_had) {
+    view_rig view({.sql = "SELECT sum(v) AS s FROM t"});
+    view.put("t", "{'a':1}", captured_row("avu", 1));
+    view.put("t", "{'a':2}", captured_row("aov", 2));
+    EXPECT_THAT(view.transform().take_warnings().at(0).reason, HasSubstr("another column"));
+}
+
 TEST(rebuild_of_types, stored_rows_get_the_newest_type) {
     const auto row = [](const char* type, const char* value) {
         return fmt::format(

@@ -12,7 +12,7 @@ data::stream_definition per_minute(std::string_view value = "count(*)",
         .sql = fmt::format("SELECT extract(epoch FROM window_end)::int AS _key, {} AS n FROM s, "
                            "tumble(to_timestamp(t), '1 minute') {} GROUP BY window_end",
                            value, rest),
-        .emits_final = true};
+        .emits_once = true};
 }
 
 lines event_at(view_rig& view, int time, int partition = 0) {

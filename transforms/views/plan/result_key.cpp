@@ -1,0 +1,125 @@
+#include "transforms/views/plan/result_key.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "transforms/views/plan/scan_columns.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+struct key_choice {
+    const plan& all;
+    const planned_select& rows;
+    result_plan& out;
+    int at;
+    const relation& yields = rows.root->yields;
+
+    std::optional<std::string> selected_name(slot wanted) const {
+        for (const auto& each : out.projection->columns()) {
+            if (each.value.columns.front() == wanted) return each.name;
+        }
+        const auto& [type, name, origin] = all.places[wanted];
+        const bool is_replaced =
+            std::ranges::count(rows.columns, name, &sql::table_column::name) > 0;
+        for (const auto& each : rows.columns) {
+            const bool is_member =
+                each.source != nullptr && each.source == origin->scan.source.get();
+            if (is_member && !is_system_name(name) && !is_replaced) return name;
+        }
+        return std::nullopt;
+    }
+
+    bool depends_on(slot value, const slots& wanted) const {
+        slots sources = {value};
+        for (std::size_t index = 0; index < sources.size(); ++index) {
+            if (contains(wanted, sources[index])) return true;
+            for (const auto& each : all.places[sources[index]].origin->assignments) {
+                if (each.into == sources[index]) add_slots(sources, slots_read(each.value));
+            }
+        }
+        return false;
+    }
+
+    // Published rows are stored by their window, so a key must not pass from one to another.
+    result<void> choose_window_order(const slots& key) {
+        if (out.kind != data::result_kind::windowed) return {};
+        const auto& window = *yields.window;
+        const auto reads = [&](const slots& bounds) {
+            return std::ranges::any_of(key, [&](slot each) { return depends_on(each, bounds); });
+        };
+        out.window_order = reads(window.starts) ? window.starts.front() : window.end;
+        const auto* part = out.projection->key_part();
+        if (part == nullptr || window.ends.empty() || reads(window.starts) || reads(window.ends))
+            return {};
+        return refuse(part->at,
+                      "with emit = \"changes\", _key must contain window_start or window_end");
+    }
+
+    // A column such as coalesce(a.id, b.id) stands for the key columns that it reads. Whether it
+    // keeps the rows apart is checked while they are written, though only within one window.
+    bool take_computed_key(const slots& key) {
+        slots covered;
+        for (const auto each : key) {
+            const auto name = selected_name(each);
+            if (name) out.key_columns.push_back({*name, each});
+            if (name) covered.push_back(each);
+        }
+        for (const auto& column : out.projection->columns()) {
+            const auto place = column.value.columns.front();
+            const auto& computed = all.places[place].origin->assignments;
+            const auto found = std::ranges::find(computed, place, &assignment::into);
+            const auto reads = found == computed.end() ? slots() : slots_read(found->value);
+            if (column.is_all || !contains_all(key, reads) || contains_all(covered, reads))
+                continue;
+            if (out.kind == data::result_kind::windowed &&
+                (depends_on(place, yields.window->starts) ||
+                 depends_on(place, yields.window->ends)))
+                continue;
+            out.key_columns.push_back({column.name, place});
+            add_slots(covered, reads);
+        }
+        if (!contains_all(covered, key)) out.key_columns.clear();
+        return !out.key_columns.empty();
+    }
+
+    result<void> choose_key() {
+        if (const auto* part = out.projection->key_part())
+            return choose_window_order(part->columns);
+        if (out.kind == data::result_kind::stream) out.record_key = yields.record_key;
+        if (out.record_key != no_slot) return {};
+        const auto is_selected = [&](slot each) { return selected_name(each).has_value(); };
+        for (const auto& key : yields.keys) {
+            if (!std::ranges::all_of(key, is_selected)) continue;
+            for (const auto each : key)
+                out.key_columns.push_back({*selected_name(each), each});
+            out.key_may_repeat = yields.key_may_repeat;
+            return choose_window_order(key);
+        }
+        for (const auto& key : yields.keys) {
+            if (take_computed_key(key)) return choose_window_order(key);
+        }
+        if (yields.keys.empty())
+            return refuse(at,
+                          "the rows of this result have no key, as after UNION ALL or unnest; "
+                          "select a unique value AS _key");
+        const auto& missing = all.places[*std::ranges::find_if_not(yields.keys[0], is_selected)];
+        auto what = missing.name.empty() ? std::string("an expression of GROUP BY or DISTINCT ON")
+                                         : fmt::format("column \"{}\"", missing.name);
+        if (missing.origin->kind == plan_kind::scan)
+            what += fmt::format(" of \"{}\"", all.inputs[missing.origin->scan.input].shape.topic);
+        return refuse(at, fmt::format("{} is part of the result's key, so it must be selected; or "
+                                      "select another unique value AS _key",
+                                      what));
+    }
+};
+
+}  // namespace
+
+result<void> choose_result_key(const plan& in, const planned_select& rows, result_plan& into,
+                               int at) {
+    return key_choice{in, rows, into, at}.choose_key();
+}
+
+}  // namespace weir::transforms::views

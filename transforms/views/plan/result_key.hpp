@@ -1,0 +1,12 @@
+// result_key: finds the selected columns that are the key of a statement's records. Pure.
+#pragma once
+
+#include "transforms/views/plan/select_planning.hpp"
+
+namespace weir::transforms::views {
+
+// `into` has its kind and its projection.
+result<void> choose_result_key(const plan& in, const planned_select& rows, result_plan& into,
+                               int at);
+
+}  // namespace weir::transforms::views
