@@ -216,7 +216,7 @@ class case_run {
         return run_sql(result, depth);
     }
 
-    // A reader takes all results of its writer's step in one step of its own.
+    // A chained view processes all results of one upstream step as a single step.
     step_result run_views() {
         const auto has_work = [](const view& each) { return each.run->has_work(); };
         for (int round = 0; std::ranges::any_of(views_, has_work); ++round) {

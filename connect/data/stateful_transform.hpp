@@ -85,7 +85,6 @@ struct transform_status {
     std::int64_t watermark_us = no_time;
     const input_partition* holder = nullptr;  // of the watermark; null if all are idle
     bool has_published = false;               // in this run or an earlier one
-    bool is_rebuilding = false;
     // Why the last publish() wrote nothing although the input was complete.
     std::optional<stream_problem> blocked = {};
     // Why the SQL does not fit the types that are known so far.

@@ -97,8 +97,8 @@ void table_reader::describe(core::input_state& state) {
     }
 }
 
-// Begins several steps together, but not the one that begins a load: its predecessor is the last
-// chance to publish.
+// Merges several steps. Stops before a step that starts a load, so that the results so far are
+// published first.
 read_result table_reader::begin_steps() {
     auto& cuts = input_.cuts();
     advanced_at_ms_ = base::steady_ms();

@@ -53,7 +53,7 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
     if (error.code == message_too_large) setup_.metrics->was_too_large = true;
     // Later calls say only that the client is of no more use.
     const auto fatal = producer_ ? producer_->fatal_error() : std::nullopt;
-    // A stateless transform has an id of its own: it is fenced only when a transaction times out.
+    // No other worker uses a stateless transform's id, so only a transaction timeout fences it.
     const auto kind = setup_.component->kind;
     const bool shares_id =
         kind == pipeline::component_kind::source || setup_.component->is_stateful;

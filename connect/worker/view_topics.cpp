@@ -11,7 +11,7 @@
 namespace weir::connect::worker {
 namespace {
 
-// Asking for ids takes a connection of its own, so only every third watch() does it.
+// Requesting topic ids opens a separate connection, so only every third watch() does it.
 constexpr std::int64_t watches_per_id_check = 3;
 
 }  // namespace

@@ -19,7 +19,7 @@ bool has_aggregate(const syntax_node& of) {
     return is_aggregate_call(of) || std::ranges::any_of(of.arguments, has_aggregate);
 }
 
-// Bit 0: it reads a column of its own select; bit 1: one of a select around it.
+// Bit 0: the expression reads a column of the current select; bit 1: of an enclosing select.
 unsigned levels_read(const syntax_node& of, scope& names) {
     if (of.select) return 1;
     if (of.kind == node_kind::column) {

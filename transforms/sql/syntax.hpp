@@ -138,7 +138,7 @@ struct select_statement {
     std::optional<syntax_node> offset;
     bool is_distinct = false;  // DISTINCT without ON, or UNION without ALL
     std::vector<syntax_node> distinct_on = {};
-    // The two sides of a UNION, which has no select list and no FROM of its own.
+    // The two sides of a UNION. For a UNION, `outputs` and `from` are empty.
     std::vector<std::shared_ptr<const select_statement>> branches = {};
     int at = 0;
     int level = 0;         // 1 for a statement, and one more for each select that it is written in

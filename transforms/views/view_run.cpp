@@ -267,14 +267,11 @@ std::expected<bool, data::stream_error> view_run::publish(std::int64_t now_us) {
 
 data::transform_status view_run::status() const {
     const auto& context = state.context;
-    const bool is_built =
-        !state.built_layout.empty() && !context.is_replaying && !state.progress.has_table_behind();
     std::optional<data::stream_problem> misfit;
     if (builder.current() == nullptr) misfit = {builder.misfit().at, builder.misfit().text};
     return {.watermark_us = std::max(context.watermark_us, context.closed_us),
             .holder = holder_,
             .has_published = state.has_published,
-            .is_rebuilding = state.has_published && !is_built,
             .blocked = blocked_,
             .misfit = std::move(misfit)};
 }

@@ -1,4 +1,4 @@
-// row_reader: reads the rows of one input. A row keeps the columns and types of its own record, its
+// row_reader: reads the rows of one input. A row keeps the columns and types it arrived with, its
 // layout, and is converted to those of the plan when it is used. So a change of types rewrites no
 // stored row, and a value that does not convert is an error only while its row exists. Pure.
 #pragma once

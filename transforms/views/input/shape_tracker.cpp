@@ -86,7 +86,8 @@ void shape_tracker::learn_first(const input_record& record) {
     seen_ = {checksum_of(record, is_table)};
 }
 
-// The stored rows would stay beside those with the new key. A view deletes its rows first.
+// Only views and captured tables may change their key columns: a view deletes its rows first, and
+// view_builder::follow_key() removes those of a captured table.
 result<void> shape_tracker::check_key(const input_record& record) const {
     if (!record.value.record->key) return refuse(-1, "the record of a table has no key");
     if (record.value.is_of_view || is_captured || has_key_of(record)) return {};

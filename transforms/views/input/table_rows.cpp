@@ -96,7 +96,7 @@ void table_rows::fill_unchanged(const laid_out_row& row, std::size_t index,
     const auto place = static_cast<std::size_t>(same - before.layout->columns.data());
     auto known = before.cells[place];
     auto& cell = row.cells[index];
-    // A null is no large value, so the stored row is not the one that the update changed.
+    // An unchanged TOAST value is never null, so a stored null is outdated and cannot supply it.
     if (known.is_null) return;
     sql::call_context context{.memory = in_.memory};
     if (cell.unchanged->is_row) {

@@ -73,12 +73,12 @@ class expand_operator final : public compute_operator {
             in_.row[each.into] = sql::null_datum();
         next_.to->probe();
         if (in_.event.has_time) return;
+        int probed = 0;
         (void)run([&](std::span<const datum>, bool) -> result<void> {
             compute_operator::probe();
-            if (in_.event.has_time || ++probed_ > probed_rows_max) return refuse(node_.at, "");
+            if (in_.event.has_time || ++probed > probed_rows_max) return refuse(node_.at, "");
             return {};
         });
-        probed_ = 0;
     }
 
   private:
@@ -88,8 +88,6 @@ class expand_operator final : public compute_operator {
         const auto context = evaluation();
         return node_.expand.loops->run({in_.row, sql::row_trust::complete, context, visit});
     }
-
-    int probed_ = 0;
 };
 
 }  // namespace

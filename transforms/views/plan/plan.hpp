@@ -261,7 +261,7 @@ class plan {
     slot add_slot(sql::type is, std::string name, plan_node& origin);
     // A slot with the value, which `compute` assigns.
     slot assign(plan_node& compute, expression value);
-    // The same in a node of its own above `place`, unless the value is a slot already.
+    // Adds a compute node for the value above `place`, unless the value is a slot already.
     slot compute(plan_node*& place, expression value);
     expression read(slot of, int at = -1) const;
 

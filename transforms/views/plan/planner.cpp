@@ -45,7 +45,7 @@ void warn_of_unused_options(plan& in) {
                       "stream, and no join of streams with a time bound");
 }
 
-// All statements are bound first: one that reads _op makes its topic a stream for the others.
+// Binds all statements first, because a topic is a stream if any statement reads its _op.
 result<void> add_statements(plan& into, std::span<const sql::select_statement> statements) {
     std::vector<planned_select> selects;
     for (const auto& each : statements) {

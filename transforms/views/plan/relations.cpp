@@ -61,7 +61,7 @@ void derive_expand(plan_node& node) {
     multiply_rows(node.yields, parts);
 }
 
-// A column that is always null tells no rows apart, as in LEFT JOIN o ... WHERE o.id IS NULL.
+// A key can omit a column that is always null, as in LEFT JOIN o ... WHERE o.id IS NULL.
 void derive_filter(plan_node& node) {
     slots nulls;
     for (const auto& each : node.conditions) {
@@ -146,8 +146,7 @@ result<void> derive_aggregate(const plan& in, plan_node& node) {
     auto& out = node.yields;
     for (auto& each : node.aggregates) {
         const bool shows_order = each.method == aggregate_method::collect &&
-                                 !each.call.is_distinct &&
-                                 !each.call.name.starts_with("percentile");
+                                 !each.call.is_distinct && !sql::is_percentile(each.call.name);
         if (shows_order) std::ranges::copy(out.ties, std::back_inserter(each.order));
     }
     out.keys = keys_of_group(node);
