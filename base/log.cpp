@@ -1,5 +1,6 @@
 #include "base/log.hpp"
 
+#define SPDLOG_COMPILED_LIB  // otherwise the headers compile a second copy of the library
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 

@@ -2,6 +2,7 @@
 // them once. Only the precompiled headers of the release build include this file.
 #pragma once
 
+#include <charconv>
 #include <map>
 #include <set>
 #include <string>
@@ -57,6 +58,25 @@ WEIR_INSTANCE struct _Vector_base<string, allocator<string>>;
 WEIR_INSTANCE class _Rb_tree<string, string, _Identity<string>, less<string>>;
 WEIR_INSTANCE class _Rb_tree<string, pair<const string, string>,
                              _Select1st<pair<const string, string>>, less<string>>;
+WEIR_INSTANCE class _Rb_tree<string, string, _Identity<string>, less<>>;
+WEIR_INSTANCE class _Rb_tree<int, int, _Identity<int>, less<int>>;
+WEIR_INSTANCE struct _Vector_base<string_view, allocator<string_view>>;
+WEIR_INSTANCE string::basic_string(const string_view&, const allocator<char>&);
+WEIR_INSTANCE string& vector<string>::emplace_back(string&&);
+WEIR_INSTANCE string& vector<string>::emplace_back(string_view&&);
+
+namespace __detail {
+WEIR_INSTANCE bool __from_chars_pow2_base<false>(const char*&, const char*, unsigned&, int);
+WEIR_INSTANCE bool __from_chars_alnum<false>(const char*&, const char*, unsigned&, int);
+WEIR_INSTANCE bool __from_chars_pow2_base<true>(const char*&, const char*, unsigned&, int);
+WEIR_INSTANCE bool __from_chars_alnum<true>(const char*&, const char*, unsigned&, int);
+WEIR_INSTANCE void __to_chars_10_impl(char*, unsigned, unsigned) noexcept;
+WEIR_INSTANCE bool __from_chars_pow2_base<false>(const char*&, const char*, unsigned long&, int);
+WEIR_INSTANCE bool __from_chars_alnum<false>(const char*&, const char*, unsigned long&, int);
+WEIR_INSTANCE bool __from_chars_pow2_base<true>(const char*&, const char*, unsigned long&, int);
+WEIR_INSTANCE bool __from_chars_alnum<true>(const char*&, const char*, unsigned long&, int);
+WEIR_INSTANCE void __to_chars_10_impl(char*, unsigned, unsigned long) noexcept;
+}  // namespace __detail
 
 }  // namespace std
 

@@ -16,7 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-SIZE_MAX = 200_000  # bytes of source in a group; larger groups leave cores idle
+SIZE_MAX = 400_000  # bytes of source in a group; larger groups leave cores idle
+COMMON_ALIAS = "namespace data = connect::data;"  # means the same in every file
 TYPE = re.compile(r"^(?:class|struct|union|enum(?: class)?) (?:\[\[\w+\]\] )?(\w+)")
 NAME = re.compile(r"(\w+)\s*(?:\(|=|\{|;|\[|:(?!:)|$)")
 TEST = re.compile(r"^(?:(?:TYPED_)?TEST(?:_[FP])?|MATCHER(?:_P)?)\((\w+(?:, \w+)?)")
@@ -70,7 +71,8 @@ class Source:
 
 def source_of(path: str, text: str, public: set[str]) -> Source:
     private = {name: line if re.match(r"(using|namespace) .*;", line) else path
-               for name, line, is_private in declarations(text) if is_private}
+               for name, line, is_private in declarations(text)
+               if is_private and line != COMMON_ALIAS}
     words = set(re.findall(r"(?<![.>:\w])\w+", re.sub(r'//.*|"(?:\\.|[^"\\\n])*"', "", text)))
     directives = set(re.findall(r"^using namespace (?!std::\w+_literals)(.*);", text, re.M))
     opened = re.findall(r"^namespace (\S*) ?\{$", text, re.M)

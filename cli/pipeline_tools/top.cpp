@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <sstream>
@@ -45,19 +46,13 @@ std::optional<int> parse_top(const arguments& given, top_options& into) {
         {"--json", &into.json, "Print one JSON object per update"},
     };
     if (const auto ended = parse_options(given, title, table)) return ended;
-    std::int64_t number = 0;
-    std::string unit;
-    try {
-        std::size_t used = 0;
-        number = std::stoll(interval, &used);
-        unit = interval.substr(used);
-    } catch (const std::exception&) {
-        number = 0;
-    }
+    char* rest = nullptr;
+    const std::int64_t number = std::strtoll(interval.c_str(), &rest, 10);
+    const std::string_view unit = rest;
     constexpr std::int64_t number_max = 1'000'000;
     const std::int64_t scale = unit == "ms" ? 1 : unit == "s" || unit.empty() ? 1000 : 60'000;
     const bool is_known = unit == "ms" || unit == "s" || unit == "m" || unit.empty();
-    into.interval = milliseconds(number * scale);
+    into.interval = milliseconds(std::clamp<std::int64_t>(number, 0, number_max) * scale);
     if (number > 0 && number < number_max && is_known && into.interval >= milliseconds(100)) {
         return std::nullopt;
     }

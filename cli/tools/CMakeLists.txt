@@ -11,26 +11,12 @@ target_compile_definitions(weir_tool_support PUBLIC WEIR_VERSION="${PROJECT_VERS
 
 # The tools that handle each record of a topic or a file, and so have to be fast.
 weir_library(weir_record_tools
-  coordinator_records.cpp
-  output.cpp
-  segments/batch_records.cpp
-  segments/dump_log.cpp
-  segments/findings.cpp
-  segments/index_dump.cpp
-  segments/log_dump.cpp
-  segments/log_file.cpp
-  segments/metadata_text.cpp
-  segments/record_text.cpp
-  segments/snapshot_dump.cpp
-  console/client_settings.cpp
-  console/console_consumer.cpp
-  console/console_producer.cpp
-  console/deserializer.cpp
-  console/line_input.cpp
-  console/line_reader.cpp
-  console/message_formatter.cpp
-  console/message_source.cpp
-  console/record_sender.cpp
+  output.cpp segments/batch_records.cpp segments/log_dump.cpp segments/log_file.cpp
+  segments/record_text.cpp console/console_consumer.cpp console/console_producer.cpp
+  console/deserializer.cpp console/line_input.cpp console/line_reader.cpp
+  console/message_formatter.cpp console/message_source.cpp console/record_sender.cpp
+  COLD coordinator_records.cpp segments/dump_log.cpp segments/findings.cpp segments/index_dump.cpp
+  segments/metadata_text.cpp segments/snapshot_dump.cpp console/client_settings.cpp
   console/stop_signals.cpp
   LINK weir_tool_support weir_controller_core weir_records_json weir_kafka)
 

@@ -11,11 +11,11 @@ set(source_files
   source/tracker.cpp source/tracker_reading.cpp source/tracker_rest.cpp source/unfinished.cpp
   source/xz.cpp source/zstd.cpp)
 set(sink_files
-  sink/compressor.cpp sink/file_sink.cpp sink/index.cpp sink/output_file.cpp
-  sink/partition_files.cpp sink/path_template.cpp sink/posix_disk.cpp sink/rows.cpp
+  sink/compressor.cpp sink/file_sink.cpp sink/output_file.cpp
+  sink/partition_files.cpp sink/path_template.cpp sink/rows.cpp
   sink/value_text.cpp)
 set(cold_files
-  sink/set_offsets.cpp source/named_position.cpp
+  sink/index.cpp sink/posix_disk.cpp sink/set_offsets.cpp source/named_position.cpp
   sink/appended_file.cpp sink/options.cpp sink/partition_lock.cpp sink/written_path.cpp
   source/age_name.cpp source/align.cpp source/catalog.cpp source/catalog_links.cpp
   source/family.cpp source/generations.cpp source/lineage.cpp source/match.cpp source/missing.cpp
