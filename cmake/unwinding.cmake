@@ -12,11 +12,12 @@ set(libraries
   weir_api weir_controller weir_controller_core weir_coordinator weir_group_core weir_log
   weir_network weir_raft weir_replication weir_rpc weir_security_core weir_transaction_core
   weir_record_tools weir_tool_support weir_tools weir_pipeline_forms weir_pipeline_tools
-  weir_records_json weir_state)
+  weir_migration weir_records_json weir_state)
 # These also run below the HTTP server's handler. They hold no lock or descriptor, so an exception,
 # which is a bug there, costs only the memory of the call.
 list(APPEND libraries
   weir_client_core weir_converters weir_errors weir_herder_core weir_pipeline weir_protocol weir_smt
+  weir_avro_codec weir_avro_schema weir_registry_core
   weir_sql weir_streams weir_views weir_worker_core weir_config weir_configs)
 list(TRANSFORM libraries APPEND _cold OUTPUT_VARIABLE cold_parts)
 foreach(target ${libraries} ${cold_parts})

@@ -115,7 +115,7 @@ def ignored_events(node):
 @contextlib.contextmanager
 def flink(node, options):
     """All jobs share one JVM, which stays warm."""
-    jars = systems.run_tool("tests/peers/flink.sh")
+    jars = systems.run_tool("tests/peers/jars.sh", "flink")
     settings = {**FLINK_SETTINGS, "state.backend.type": options.flink_state,
                 "execution.checkpointing.dir": f"file://{node.directory}/checkpoints"}
     # Flink looks up the machine's own name.

@@ -9,7 +9,7 @@ weir_fuzz(records_fuzz records_fuzz.cpp memory.cpp LINK weir_log)
 weir_fuzz(configuration_fuzz configuration_fuzz.cpp
   ${PROJECT_SOURCE_DIR}/tests/unit/connect/plugin/plugins/sample.cpp LINK weir_pipeline)
 weir_fuzz(connect_config_fuzz connect_config_fuzz.cpp
-  ${PROJECT_SOURCE_DIR}/tests/unit/connect/plugin/plugins/sample.cpp LINK weir_configs weir_smt)
+  ${PROJECT_SOURCE_DIR}/tests/unit/connect/plugin/plugins/sample.cpp LINK weir_migration weir_smt)
 weir_fuzz(sasl_fuzz sasl_fuzz.cpp LINK weir_security)
 weir_fuzz(jaas_fuzz jaas_fuzz.cpp LINK weir_config)
 weir_fuzz(masking_fuzz masking_fuzz.cpp LINK weir_configs)
@@ -17,6 +17,7 @@ weir_fuzz(tls_fuzz tls_fuzz.cpp LINK weir_security)
 find_package(simdjson REQUIRED)
 weir_fuzz(json_fuzz json_fuzz.cpp LINK weir_base simdjson::simdjson)
 weir_fuzz(converters_fuzz converters_fuzz.cpp LINK weir_converters)
+weir_fuzz(avro_values_fuzz avro_values_fuzz.cpp LINK weir_converters)
 weir_fuzz(smt_fuzz smt_fuzz.cpp LINK weir_smt)
 weir_fuzz(sql_fuzz sql_fuzz.cpp LINK weir_sql)
 weir_fuzz(sql_parsers_fuzz sql_parsers_fuzz.cpp LINK weir_sql)
@@ -45,7 +46,10 @@ weir_fuzz(log_lines_fuzz log_lines_fuzz.cpp LINK weir_connector_file weir_conver
 weir_fuzz(postgres_values_fuzz postgres_values_fuzz.cpp
   LINK weir_connector_postgres weir_converters)
 weir_fuzz(postgres_sink_fuzz postgres_sink_fuzz.cpp LINK weir_connector_postgres weir_converters)
+weir_fuzz(signal_fuzz signal_fuzz.cpp LINK weir_connector_postgres weir_base)
 weir_fuzz(pgoutput_fuzz pgoutput_fuzz.cpp LINK weir_connector_postgres weir_base)
+weir_fuzz(avro_schema_fuzz avro_schema_fuzz.cpp LINK weir_avro_schema)
+weir_fuzz(registry_fuzz registry_fuzz.cpp LINK weir_registry_core)
 
 # The driver finds what is planted.
 if(NOT WEIR_FUZZ)

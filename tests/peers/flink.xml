@@ -1,4 +1,4 @@
-<!-- Apache Flink with SQL, RocksDB and its Kafka connector, to run embedded. Read by flink.sh. -->
+<!-- Apache Flink with SQL, RocksDB and its Kafka connector, to run embedded. Read by jars.sh. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>weir.tests</groupId>

@@ -4,7 +4,7 @@ foreach(folder base config broker/io broker/protocol broker/log broker/raft brok
                broker/rpc broker/client broker/security
                connect/abi connect/sdk connect/data connect/converters connect/plugin
                connect/pipeline connect/kafka connect/errors connect/stores connect/state
-               connect/configs connect/worker connect/herder
+               connect/configs connect/worker connect/herder connect/registry/core
                connect/http transforms/smt transforms/sql transforms/streams transforms/views
                connectors/file connectors/generator
                connectors/http connectors/prometheus connectors/postgres cli/tools

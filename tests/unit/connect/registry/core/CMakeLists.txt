@@ -1,0 +1,1 @@
+weir_test(registry_core_test registry_core_test.cpp LINK weir_registry_core)
