@@ -1,3 +1,3 @@
 weir_plugin_library(weir_text ascii.cpp base64.cpp csv.cpp glob.cpp nearest_name.cpp
-  percent.cpp placeholders.cpp)
+  percent.cpp placeholders.cpp avro_name.cpp)
 weir_plugin_library(weir_regex java_regex.cpp regex.cpp LINK re2)

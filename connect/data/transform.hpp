@@ -49,6 +49,9 @@ class record_transform {
     // The same for a record that describes a whole topic: applies only the steps that choose its
     // topic. A step that takes values apart drops the record, unless its value is empty.
     virtual std::expected<bool, transform_error> route(record& change, arena& memory) = 0;
+
+    // Receives what the steps have to report about records that are not bad; may be empty.
+    std::function<void(std::string_view)> warn;
 };
 
 // A transform or a predicate with its options, for listings.

@@ -1,9 +1,12 @@
 // What a pipeline file says to transforms: patterns of dates and topics, paths, literals, lists.
 // Whatever the text, there is a chain or a reason, and a chain gives a record or an error. Input:
 // which transform, then the texts of its two options.
+#include "base/json/escape.hpp"
+#include "base/text/lists.hpp"
 #include "connect/data/schema.hpp"
 #include "tests/fuzz/target.hpp"
 #include "transforms/smt/chain.hpp"
+#include "transforms/smt/json_text.hpp"
 
 namespace weir::fuzz {
 namespace {
@@ -49,6 +52,46 @@ void check_condition(const std::string& condition, const std::string& text) {
     require(data::text(record.value) == text);
 }
 
+constexpr std::uint8_t first_event_shape = 200;
+constexpr std::array event_shapes = {
+    shape{"EventRouter", "table.fields.additional.placement", "table.expand.json.payload=true"},
+    shape{"ExtractNewRecordState", "add.fields", "delete.handling.mode=rewrite"},
+    shape{"ByLogicalTableRouter", "topic.regex", "topic.replacement=t"},
+    shape{"PartitionRouting", "partition.payload.fields", "partition.topic.num=3"},
+    shape{"ExtractChangedRecordState", "header.changed.name", "header.unchanged.name=u"},
+    shape{"ExtractTopic$Value", "field", "skip.missing.or.null=true"}};
+
+void check_schemas(const data::value& value) {
+    if (value.schema == nullptr || data::is_null(value)) return;
+    require(value.kind == value.schema->type);
+    if (value.kind != WEIR_STRUCT && value.kind != WEIR_ARRAY) return;
+    for (std::size_t index = 0; index < value.count; ++index) {
+        const auto& each = value.of.items[index];
+        require(each.schema == (value.kind == WEIR_ARRAY ? value.schema->item
+                                                         : value.schema->fields[index].schema));
+        check_schemas(each);
+    }
+}
+
+// The text is used as a whole event, and as the payload of an outbox row.
+void check_events(const shape& step, const std::string& option, const std::string& text) {
+    const auto fixed = base::split(step.second, '=');
+    const auto made = transforms::smt::make_chain(
+        {{.type = std::string(step.type),
+          .options = {{std::string(step.first), option},
+                      {std::string(fixed[0]), std::string(fixed[1])}}}});
+    if (!made) return require(!made.error().empty());
+    const auto row = R"({"id":1,"aggregatetype":"a","aggregateid":2,"payload":)" +
+                     base::json::quoted(text) + "}";
+    for (const auto& json : {text, R"({"op":"c","source":{},"after":)" + row + "}"}) {
+        data::arena memory;
+        data::record record = {.topic = data::text_of("id"), .offset = -1};
+        record.key = record.value =
+            transforms::smt::read_json_text(json, memory).value_or(data::make_null());
+        if ((*made)->apply(record, memory).value_or(false)) check_schemas(record.value);
+    }
+}
+
 }  // namespace
 
 std::vector<base::bytes> seeds() {
@@ -73,6 +116,12 @@ std::vector<base::bytes> seeds() {
     add(8, "EEE, dd MMM yy hh:mm a z", "Mon, 06 May 24 07:08 PM GMT+02:00");
     add(9, "$.o[?(@['a b'] == 1.5 && !(@.c =~ /x\\d+/i || @.t))]",
         R"({"o":[{"a b":1.5,"c":"\u00e9"}]})");
+    add(first_event_shape, "id:header:h",
+        R"({"a":[{"x":1,"o":{"l":[[1],[]]}},null,{"x":2.5,"o":null}]})");
+    for (std::size_t index = 0; index < event_shapes.size(); ++index)
+        add(static_cast<std::uint8_t>(first_event_shape + index),
+            index == 0 ? "id:envelope" : "after.id",
+            R"({"op":"u","source":{"lsn":1},"before":{"id":"a"},"after":{"id":[1.5,{"a":1}]}})");
     return made;
 }
 
@@ -82,9 +131,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     using namespace weir;
     using namespace weir::connect;
     fuzz::input in(data, size);
-    const auto which = in.take_uint8() % (fuzz::shapes.size() + 2);
+    const std::size_t choice = in.take_uint8();
+    const auto which = choice % (fuzz::shapes.size() + 2);
     const auto first = fuzz::text_of(in.take_piece());
     const auto second = fuzz::text_of(in.take_piece());
+    if (choice >= fuzz::first_event_shape) {
+        const auto index = (choice - fuzz::first_event_shape) % fuzz::event_shapes.size();
+        fuzz::check_events(fuzz::event_shapes[index], first, second);
+        return 0;
+    }
     if (which == fuzz::shapes.size()) {
         fuzz::check_dates(first, second);
         return 0;

@@ -41,8 +41,9 @@ std::vector<std::pair<std::string, std::string>> options_of(const json& of) {
 std::vector<std::pair<std::string, std::string>> options_of_step(const std::string& type,
                                                                  const json& options) {
     constexpr std::array with_defaults = {
-        "Cast",         "ExtractField",      "HeaderFrom",         "InsertField", "MaskField",
-        "ReplaceField", "SetSchemaMetadata", "TimestampConverter", "ValueToKey"};
+        "Cast",       "ExtractField",         "HeaderFrom",        "InsertField",
+        "MaskField",  "ReplaceField",         "SetSchemaMetadata", "TimestampConverter",
+        "ValueToKey", "ExtractNewRecordState"};
     auto out = options_of(options);
     const bool has = std::ranges::any_of(
         with_defaults, [&](std::string_view each) { return type.find(each) != type.npos; });
@@ -129,6 +130,7 @@ json shortest(json of) {
 std::string difference(const json& ours, const json& theirs) {
     if (theirs.contains("error")) {
         if (!ours.contains("error")) return "no error";
+        if (theirs.contains("any_text")) return {};
         if (is_java_only(theirs) || ours["error"] == theirs["error"]) return {};
         return "another error";
     }
@@ -137,7 +139,11 @@ std::string difference(const json& ours, const json& theirs) {
 
 void compare(const std::string& name, json (*run)(const json&)) {
     const auto cases = lines_of(name);
-    const auto results = lines_of(name + "_results");
+    auto results = lines_of(name + "_results");
+    // Weir has its own texts for the errors of Debezium's transforms.
+    for (auto& each : results) {
+        if (name == "debezium" && each.contains("error")) each["any_text"] = true;
+    }
     ASSERT_EQ(cases.size(), results.size());
     ASSERT_GT(cases.size(), 100U);
     int shown = 0;
@@ -156,6 +162,10 @@ void compare(const std::string& name, json (*run)(const json&)) {
 
 TEST(golden_smt, transforms_are_those_of_kafka) {
     compare("transforms", transformed);
+}
+
+TEST(golden_smt, transforms_are_those_of_debezium) {
+    compare("debezium", transformed);
 }
 
 TEST(golden_smt, json_converters_are_those_of_kafka) {

@@ -9,8 +9,6 @@ namespace weir::transforms::smt {
 namespace {
 
 constexpr std::string_view package = "org.apache.kafka.connect.transforms.";
-// Of its transforms there is the Filter by fields.
-constexpr std::string_view confluents = "io.confluent.connect.transforms.Filter$";
 
 struct kind_of_step {
     std::string_view name;
@@ -34,27 +32,59 @@ constexpr std::array kinds = {kind_of_step{"Cast", true, make_cast},
                               kind_of_step{"TimestampRouter", false, make_timestamp_router},
                               kind_of_step{"ValueToKey", false, make_value_to_key}};
 
+struct vendor_step {
+    std::string_view class_name;
+    made_step (*make)(const making&);
+
+    std::string_view short_name() const { return class_name.substr(class_name.rfind('.') + 1); }
+};
+constexpr vendor_step vendor_steps[] = {
+    {"io.confluent.connect.transforms.Drop$Key", make_drop},
+    {"io.confluent.connect.transforms.Drop$Value", make_drop},
+    {"io.confluent.connect.transforms.ExtractTopic$Header", make_header_topic},
+    {"io.confluent.connect.transforms.ExtractTopic$Key", make_extract_topic},
+    {"io.confluent.connect.transforms.ExtractTopic$Value", make_extract_topic},
+    {"io.confluent.connect.transforms.Filter$Key", make_value_filter},
+    {"io.confluent.connect.transforms.Filter$Value", make_value_filter},
+    {"io.confluent.connect.transforms.TombstoneHandler", make_tombstone_handler},
+    {"io.debezium.transforms.ByLogicalTableRouter", make_logical_table_router},
+    {"io.debezium.transforms.ExtractChangedRecordState", make_changed_fields},
+    {"io.debezium.transforms.ExtractNewRecordState", make_extract_row},
+    {"io.debezium.transforms.HeaderToValue", make_header_to_value},
+    {"io.debezium.transforms.ToLogicalTopicRouter", make_logical_topic_router},
+    {"io.debezium.transforms.UnwrapFromEnvelope", make_extract_row},
+    {"io.debezium.transforms.outbox.EventRouter", make_outbox_router},
+    {"io.debezium.transforms.partitions.PartitionRouting", make_partition_routing},
+};
+
+[[gnu::cold]] std::string unknown_step(std::string_view type) {
+    auto name = type.substr(type.rfind('.') + 1);
+    std::vector<std::string_view> names(kinds.size() + std::size(vendor_steps));
+    auto next = std::ranges::transform(kinds, names.begin(), &kind_of_step::name).out;
+    std::ranges::transform(vendor_steps, next, &vendor_step::short_name);
+    name = name.substr(0, name.find('$'));
+    // Kafka's Filter does not replace Debezium's, which runs a script.
+    return joined(
+        {"there is no transform \"", type, "\"", name == "Filter" ? "" : suggestion(name, names)});
+}
+
 // The kind and the side that a type names; the error says what is wrong with it.
 struct found_step {
     made_step (*make)(const making&) = nullptr;
     side on = side::value;
 };
 
-std::expected<found_step, std::string> find_step(std::string_view type) {
+[[gnu::cold]] std::expected<found_step, std::string> find_step(std::string_view type) {
     const auto whole = type;
     if (type.starts_with(package)) type.remove_prefix(package.size());
-    if (type.starts_with(confluents)) type = type.substr(type.rfind('.') + 1);
-    if (type == "Filter$Key") return found_step{make_value_filter, side::key};
-    if (type == "Filter$Value") return found_step{make_value_filter, side::value};
+    for (const auto& each : vendor_steps) {
+        if (type == each.class_name || type == each.short_name())
+            return found_step{each.make, type.ends_with("$Key") ? side::key : side::value};
+    }
     const auto dollar = type.find('$');
     const auto name = type.substr(0, dollar);
     const auto* const found = std::ranges::find(kinds, name, &kind_of_step::name);
-    if (found == kinds.end()) {
-        std::array<std::string_view, kinds.size()> names;
-        std::ranges::transform(kinds, names.begin(), &kind_of_step::name);
-        return std::unexpected("there is no transform \"" + std::string(whole) + "\"" +
-                               suggestion(name, names));
-    }
+    if (found == kinds.end()) return std::unexpected(unknown_step(whole));
     const auto where = dollar == std::string_view::npos ? "" : type.substr(dollar);
     if (found->sided && where != "$Key" && where != "$Value")
         return std::unexpected(std::string(name) +
@@ -71,11 +101,15 @@ enum class routing : std::uint8_t { skip, apply, drop_value };
 routing routing_of(const found_step& found, const data::transform_step& step) {
     const auto make = found.make;
     if (make == make_regex_router || make == make_timestamp_router) return routing::apply;
+    if (make == make_logical_table_router || make == make_logical_topic_router)
+        return routing::apply;
+    if (make == make_outbox_router) return routing::apply;
+    if (make == make_extract_topic || make == make_header_topic) return routing::drop_value;
     // A later predicate may test the header.
     if (make == make_insert_header) return routing::apply;
     if (make == make_filter && step.predicate.ends_with("TopicNameMatches")) return routing::apply;
-    const bool reshapes =
-        make == make_extract_field || make == make_flatten || make == make_hoist_field;
+    const bool reshapes = make == make_extract_field || make == make_flatten ||
+                          make == make_hoist_field || make == make_extract_row || make == make_drop;
     return reshapes && found.on == side::value ? routing::drop_value : routing::skip;
 }
 
@@ -106,7 +140,9 @@ class chain final : public data::record_transform {
                 if (each.in_route == routing::drop_value && change.value.count > 0) return false;
                 continue;
             }
-            auto done = each.made->apply(change, memory);
+            running_ = each.type;
+            auto done =
+                only_routes ? each.made->route(change, memory) : each.made->apply(change, memory);
             if (!done)
                 return std::unexpected(data::transform_error{each.type, std::move(done.error())});
             if (!*done) return false;
@@ -115,7 +151,7 @@ class chain final : public data::record_transform {
     }
 
     // Appends a step, or what is wrong with it.
-    void add(const data::transform_step& step, findings& problems) {
+    [[gnu::cold]] void add(const data::transform_step& step, findings& problems) {
         const auto found = find_step(step.type);
         link added{.type = step.type, .made = nullptr, .only_if = nullptr, .negate = step.negate};
         if (!found) {
@@ -125,7 +161,8 @@ class chain final : public data::record_transform {
             added.made = found->make({.options = step.options,
                                       .on = found->on,
                                       .schemas = schemas_,
-                                      .problems = problems});
+                                      .problems = problems,
+                                      .warn = &warn_of_step_});
         }
         if (!step.predicate.empty())
             added.only_if = make_predicate(step.predicate, {.options = step.predicate_options,
@@ -140,6 +177,10 @@ class chain final : public data::record_transform {
   private:
     data::schema_store schemas_;
     std::vector<link> links_;
+    std::string_view running_;  // the type of the current step
+    warning_sink warn_of_step_ = [this](std::string_view text) {
+        if (warn) warn(joined({running_.substr(running_.rfind('.') + 1), ": ", text}));
+    };
 };
 
 // Makes the step without options, to see which table it reads.
@@ -173,8 +214,8 @@ void describe(std::string_view prefix, std::string_view name,
                 describe(package, std::string(each.name).append(suffix), out);
         }
     }
-    for (const auto* each : {"Key", "Value"})
-        describe(confluents, each, out);
+    for (const auto& each : vendor_steps)
+        describe("", each.class_name, out);
     for (const auto each : predicate_names)
         describe(predicate_package, each, out);
     return out;

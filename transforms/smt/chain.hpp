@@ -1,6 +1,5 @@
-// chain: the single message transforms of one component, in order: Kafka's, under their names and
-// option names, with its predicates. Behaves as Kafka's classes do (connect-transforms 4.3). Pure;
-// one thread at a time.
+// chain: the single message transforms of one component, in order. They have the names, options and
+// behaviour of Kafka's (4.3), Debezium's (3.7) and Confluent's classes. Pure; one thread at a time.
 #pragma once
 
 #include <expected>

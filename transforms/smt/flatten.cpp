@@ -104,6 +104,8 @@ class flatten final : public sided_step {
             if (each.inner) {
                 if (data::is_null(from)) continue;
                 if (!is_struct(from)) return no_struct(from, flatten_purpose);
+                if (from.count != each.fields.size())
+                    return refused({"Flatten does not support recursive types"});
                 if (auto done = fill(from, each.fields, plan, to); !done) return done;
                 continue;
             }

@@ -17,7 +17,8 @@ namespace {
 // in strings and leading zeros in numbers.
 class json_text_reader {
   public:
-    json_text_reader(std::string_view text, data::arena& memory) : in_(text), memory_(memory) {}
+    json_text_reader(std::string_view text, data::arena& memory, large_numbers large)
+        : in_(text), memory_(memory), large_(large) {}
 
     std::optional<data::value> read() {
         if (in_.peek() != '{' && in_.peek() != '[') return std::nullopt;
@@ -89,17 +90,21 @@ class json_text_reader {
         double real = 0;
         const auto wide = std::from_chars(text.data(), end, real);
         if (wide.ptr != end || wide.ec == std::errc::invalid_argument) return std::nullopt;
+        const bool is_large = read.ptr == end || wide.ec != std::errc();
+        if (is_large && large_ == large_numbers::refuse) return std::nullopt;
         return data::make_real(WEIR_FLOAT64, real);
     }
 
     base::json::scanner in_;
     data::arena& memory_;
+    large_numbers large_;
 };
 
 }  // namespace
 
-std::optional<data::value> read_json_text(std::string_view text, data::arena& memory) {
-    return json_text_reader(text, memory).read();
+std::optional<data::value> read_json_text(std::string_view text, data::arena& memory,
+                                          large_numbers large) {
+    return json_text_reader(text, memory, large).read();
 }
 
 }  // namespace weir::transforms::smt

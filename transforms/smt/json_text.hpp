@@ -11,8 +11,12 @@
 
 namespace weir::transforms::smt {
 
+// For integers beyond 64 bits and numbers beyond the range of a double.
+enum class large_numbers : std::uint8_t { approximate, refuse };
+
 // Nothing for what is no object or array, or has a fault. Views `text` and `memory`.
-std::optional<connect::data::value> read_json_text(std::string_view text,
-                                                   connect::data::arena& memory);
+std::optional<connect::data::value> read_json_text(
+    std::string_view text, connect::data::arena& memory,
+    large_numbers large = large_numbers::approximate);
 
 }  // namespace weir::transforms::smt

@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "base/text/lists.hpp"
+
 namespace weir::transforms::smt {
 
 std::string_view java_class(const data::value& of) {
@@ -29,6 +31,22 @@ std::string_view java_class(const data::value& of) {
 
 std::string class_text(const data::value& of) {
     return std::string("class ").append(java_class(of));
+}
+
+[[gnu::noinline]] std::string joined(text_parts parts) {
+    return base::join(parts, "");
+}
+
+[[gnu::noinline]] refusal refused(text_parts parts) {
+    return refusal(joined(parts));
+}
+
+[[gnu::noinline]] void step_warning::report(text_parts parts) {
+    if (++count_ < next_reported_) return;
+    next_reported_ *= 10;
+    auto text = joined(parts);
+    if (count_ > 1) text += joined({" (", std::to_string(count_), " times so far)"});
+    (*sink_)(text);
 }
 
 refusal no_map(const data::value& of, std::string_view purpose) {

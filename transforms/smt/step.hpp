@@ -4,6 +4,8 @@
 #pragma once
 
 #include <expected>
+#include <functional>
+#include <initializer_list>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -26,6 +28,10 @@ class step {
   public:
     virtual ~step() = default;
     virtual outcome apply(data::record& change, data::arena& memory) = 0;
+    // See record_transform::route(). The chain calls it only for steps that choose a topic.
+    virtual outcome route(data::record& change, data::arena& memory) {
+        return apply(change, memory);
+    }
 };
 
 class sided_step : public step {
@@ -43,6 +49,24 @@ std::string_view java_class(const data::value& of);
 std::string class_text(const data::value& of);
 
 using refusal = std::unexpected<std::string>;
+
+using text_parts = std::initializer_list<std::string_view>;
+std::string joined(text_parts parts);
+refusal refused(text_parts parts);
+
+using warning_sink = std::function<void(std::string_view)>;
+
+// One cause for a warning. It is reported the 1st, 10th, 100th, ... time.
+class step_warning {
+  public:
+    explicit step_warning(const warning_sink* sink) : sink_(sink) {}
+    void report(text_parts parts);
+
+  private:
+    const warning_sink* sink_;
+    std::uint64_t count_ = 0;
+    std::uint64_t next_reported_ = 1;
+};
 
 // Requirements.requireMap and requireStruct: what they say when they are not met.
 refusal no_map(const data::value& of, std::string_view purpose);

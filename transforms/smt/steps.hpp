@@ -15,6 +15,7 @@ struct making {
     data::schema_store& schemas;  // lives as long as what is made
     findings& problems;
     std::span<const option>* table_used = nullptr;  // receives the step's option table
+    const warning_sink* warn = nullptr;             // lives as long as what is made
 
     settings read(std::span<const option> table) const {
         if (table_used != nullptr) *table_used = table;
@@ -44,6 +45,19 @@ made_step make_set_schema_metadata(const making& from);
 made_step make_timestamp_converter(const making& from);
 made_step make_timestamp_router(const making& from);
 made_step make_value_to_key(const making& from);
+
+// Debezium's and Confluent's.
+made_step make_changed_fields(const making& from);
+made_step make_drop(const making& from);
+made_step make_extract_row(const making& from);
+made_step make_extract_topic(const making& from);
+made_step make_header_to_value(const making& from);
+made_step make_header_topic(const making& from);
+made_step make_logical_table_router(const making& from);
+made_step make_logical_topic_router(const making& from);
+made_step make_outbox_router(const making& from);
+made_step make_partition_routing(const making& from);
+made_step make_tombstone_handler(const making& from);
 
 inline constexpr std::string_view predicate_package =
     "org.apache.kafka.connect.transforms.predicates.";

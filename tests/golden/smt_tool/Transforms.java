@@ -83,7 +83,8 @@ public final class Transforms {
     @SuppressWarnings({"unchecked", "rawtypes"})
     private static ConnectRecord<?> applied(JsonNode step, ConnectRecord<?> record)
         throws Exception {
-        try (Transformation transform = make(PACKAGE + step.get("type").asText())) {
+        String type = step.get("type").asText();
+        try (Transformation transform = make(type.contains(".") ? type : PACKAGE + type)) {
             transform.configure(options(step.get("options")));
             if (step.has("predicate")) {
                 Predicate predicate =

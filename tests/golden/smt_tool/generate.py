@@ -7,6 +7,7 @@ import sys
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import converter_cases  # noqa: E402
+import debezium_cases  # noqa: E402
 from notation import (DATE, MOMENT, NOTHING, TIME, TIMESTAMP, case, decimal_schema, map_of,
                       optional,
                       plain, record, schema, step, struct_schema, typed)  # noqa: E402
@@ -284,7 +285,8 @@ def chains(count, seed=7):
 def main():
     made = [*fields_cases(), *mask_cases(), *cast_cases(), *timestamp_cases(), *format_cases(),
             *topic_cases(), *header_cases(), *nested_cases(), *wrong_options(), *chains(120)]
-    for name, cases in (("transforms", made), ("converters", list(converter_cases.all_cases()))):
+    for name, cases in (("transforms", made), ("converters", list(converter_cases.all_cases())),
+                        ("debezium", debezium_cases.all_cases())):
         with open(os.path.join(sys.argv[1], f"{name}.jsonl"), "w", encoding="utf-8") as out:
             for each in cases:
                 out.write(json.dumps(each, separators=(",", ":"), ensure_ascii=False) + "\n")

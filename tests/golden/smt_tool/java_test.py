@@ -9,7 +9,7 @@ import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 DATA = os.path.join(HERE, "..", "data", "smt")
-NAMES = ("transforms", "converters")
+NAMES = ("transforms", "converters", "debezium")
 
 
 def results_of(cases):

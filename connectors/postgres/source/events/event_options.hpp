@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text/avro_name.hpp"
 #include "connectors/postgres/source/rules/column_rules.hpp"
 #include "connectors/postgres/types/value_options.hpp"
 
@@ -23,8 +24,8 @@ enum class topic_letters : std::uint8_t { underscore, unicode };
 // What a value that has no form in an event does: its row is a bad record, or it is null there.
 enum class lost_value : std::uint8_t { refuse, warn, skip };
 
-// *.name.adjustment.mode: which characters names of schemas and fields may have.
-enum class name_adjustment : std::uint8_t { none, avro, avro_unicode };
+using base::adjusted_name;
+using base::name_adjustment;
 
 struct event_options {
     std::string prefix;    // topic.prefix: source.name, the beginning of schemas' names
@@ -37,6 +38,9 @@ struct event_options {
     value_options values;
     toast_policy toast = toast_policy::placeholder;
     lost_value lost = lost_value::refuse;
+    // With Avro, a version of a table has one key schema and one value schema (table_schema.hpp).
+    bool avro_keys = false;
+    bool avro_values = false;
     bool tombstones = true;
     std::string skipped = "t";  // skipped.operations: letters of c u d t m
     bool skip_unchanged = false;

@@ -19,7 +19,5 @@ std::string full_name(const relation& of, const event_options& by);
 std::string topic_of(const relation& of, const event_options& by);
 // Of logical messages: Debezium's has a dot whatever topic.delimiter is.
 std::string message_topic(const event_options& by);
-// By schema.name.adjustment.mode.
-std::string adjusted_name(std::string_view name, name_adjustment mode);
 
 }  // namespace weir::connectors::postgres

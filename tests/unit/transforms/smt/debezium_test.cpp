@@ -1,0 +1,118 @@
+// Goal: Debezium's and Confluent's transforms work where tests/golden cannot judge them: without
+// schemas, with earlier options, and at their limits. Method: records as JSON text.
+#include <gtest/gtest.h>
+
+#include "connect/converters/converter.hpp"
+#include "transforms/smt/chain.hpp"
+#include "transforms/smt/json_text.hpp"
+
+#include "base/json/escape.hpp"
+
+namespace weir::transforms::smt {
+namespace {
+
+using namespace connect;
+
+struct json_step {
+    explicit json_step(const data::transform_step& step) : chain(make_chain({step}).value()) {
+        chain->warn = [this](std::string_view text) { warnings.emplace_back(text); };
+    }
+
+    // The value afterwards, "dropped", or the error.
+    std::string operator()(std::string_view json) {
+        memory.clear();
+        record = {.topic = data::text_of("t"), .partition = 3};
+        record.value = read_json_text(memory.copy(json), memory).value_or(data::make_null());
+        const auto kept = chain->apply(record, memory);
+        if (!kept) return kept.error().reason;
+        if (!*kept) return "dropped";
+        if (data::is_null(record.value)) return "null";
+        return std::string(data::text(converters::to_json(record.value, memory).value()));
+    }
+
+    std::unique_ptr<data::record_transform> chain;
+    std::vector<std::string> warnings;
+    data::arena memory;
+    data::record record = {};
+};
+
+constexpr auto deletion = R"({"before":{"id":1},"after":null,"source":{"lsn":5},"op":"d"})";
+
+std::string outbox_insert(std::string_view payload) {
+    return R"({"op":"c","source":{},"after":{"id":1,"aggregatetype":"a","aggregateid":2,"payload":)" +
+           base::json::quoted(payload) + "}}";
+}
+
+TEST(debezium, earlier_delete_options_have_their_earlier_defaults) {
+    const auto results = [](decltype(data::transform_step::options) options) {
+        json_step step({"ExtractNewRecordState", std::move(options)});
+        return step(deletion) + " " + step("null");
+    };
+    EXPECT_EQ(results({}), "null dropped");
+    EXPECT_EQ(results({{"drop.tombstones", "false"}}), "dropped null");
+    EXPECT_EQ(results({{"drop.tombstones", "true"}}), "dropped dropped");
+    EXPECT_EQ(results({{"delete.handling.mode", "none"}, {"drop.tombstones", "false"}}),
+              "null null");
+    EXPECT_EQ(results({{"delete.handling.mode", "rewrite"}, {"add.source.fields", "lsn"}}),
+              R"({"id":1,"__deleted":"true","__lsn":5} dropped)");
+    EXPECT_EQ(results({{"delete.tombstone.handling.mode", "drop"}, {"drop.tombstones", "false"}}),
+              "dropped dropped");
+}
+
+TEST(debezium, other_records_pass_with_few_warnings) {
+    json_step step({"ExtractNewRecordState"});
+    EXPECT_EQ(step(R"({"ts_ms":1})"), R"({"ts_ms":1})");
+    EXPECT_TRUE(step.warnings.empty());
+    for (int count = 0; count < 99; ++count)
+        EXPECT_EQ(step(R"({"op":"c","after":{}})"), R"({"op":"c","after":{}})");
+    EXPECT_EQ(step.warnings.size(), 2U);
+}
+
+TEST(debezium, an_expanded_payload_loses_no_value) {
+    json_step step(
+        {"EventRouter",
+         {{"table.expand.json.payload", "true"}, {"field.name.adjustment.mode", "avro"}}});
+    EXPECT_EQ(step(outbox_insert(R"([{"p":1,"o":{"a.b":1}},{"p":2.5,"o":{"c":2}}])")),
+              R"([{"p":1.0,"o":{"a_b":1,"c":null}},{"p":2.5,"o":{"a_b":null,"c":2}}])");
+    EXPECT_EQ(step.record.partition, 3) << "a sink commits by it";
+    std::string sparse = "[{}";
+    for (int index = 0; index < 5000; ++index)
+        sparse += ",{\"" + std::to_string(index) + "\":1}";
+    for (const auto& each : std::vector<std::string>{"[123456789012345678901]", "[1e999]",
+                                                     R"({"a-":1,"a_":2})", R"([{"a":1},{"a":"x"}])",
+                                                     sparse + "]", std::string(100'000, '[')})
+        EXPECT_EQ(step(outbox_insert(each)), base::json::quoted(each));
+}
+
+TEST(debezium, the_schemas_of_payloads_take_bounded_memory) {
+    json_step step({"EventRouter", {{"table.expand.json.payload", "true"}}});
+    for (int index = 0; index < 120; ++index) {
+        const auto payload = R"({"a":[{")" + std::string(100'000 + index, 'k') + "\":1}]}";
+        ASSERT_TRUE(step(outbox_insert(payload)) == payload);
+    }
+    EXPECT_EQ(step.record.value.schema, nullptr);
+    EXPECT_FALSE(step.warnings.empty());
+}
+
+TEST(confluent, tombstones_are_made_and_dropped) {
+    EXPECT_EQ(json_step({"io.confluent.connect.transforms.Drop$Value"})("{}"), "null");
+    EXPECT_EQ(json_step({"Drop$Key"})("{}"), "{}");
+    EXPECT_EQ(json_step({"TombstoneHandler"})("null"), "dropped");
+    json_step strict({"TombstoneHandler", {{"behavior", "fail"}}});
+    EXPECT_EQ(strict("{}"), "{}");
+    EXPECT_TRUE(strict("null").contains("is a tombstone"));
+}
+
+TEST(confluent, a_field_names_the_topic) {
+    json_step step({"ExtractTopic$Value", {{"field", "$.a.b"}}});
+    step(R"({"a":{"b":"to"}})");
+    EXPECT_EQ(data::view(step.record.topic), "to");
+    EXPECT_TRUE(step(R"({"a":1})").contains("skip.missing.or.null"));
+    EXPECT_TRUE(step(R"({"a":{"b":1}})").contains("must be a string"));
+    EXPECT_EQ(json_step({"ExtractTopic$Header",
+                         {{"field", "h"}, {"skip.missing.or.null", "true"}}})("{}"),
+              "{}");
+}
+
+}  // namespace
+}  // namespace weir::transforms::smt
