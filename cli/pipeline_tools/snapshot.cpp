@@ -20,6 +20,7 @@ struct snapshot_options {
     std::string source;
     std::vector<std::string> tables;
     std::string condition;
+    std::string action;
     http_port http;
     bool no_wait = false;
     bool json = false;
@@ -34,6 +35,10 @@ std::optional<int> parse_snapshot(const arguments& given, snapshot_options& into
         {"tables", &into.tables, "Captured tables, such as public.orders or 'sales.*'", "TABLE..."},
         {"--where", &into.condition, "Read only the rows that satisfy this SQL condition",
          "CONDITION", "all rows"},
+        {"--action", &into.action,
+         "read; blocking, which holds back changes meanwhile; or pause, resume or stop an earlier "
+         "request",
+         "ACTION", "read"},
         into.http.address_option(),
         into.http.file_option(),
         into.http.user_option(),
@@ -58,6 +63,7 @@ class snapshot_client {
     int run() {
         auto request = document::object({{"tables", document::array_of(options_.tables)}});
         if (!options_.condition.empty()) request.set("where", options_.condition);
+        if (!options_.action.empty()) request.set("action", options_.action);
         const int status = call(request.dump());
         if (status != 202) {
             fail("snapshot", problem_);
@@ -67,7 +73,8 @@ class snapshot_client {
             open_.push_back(each);
             print(each);
         }
-        return options_.no_wait ? exit_ok : follow();
+        const bool ends_reading = options_.action == "pause" || options_.action == "stop";
+        return options_.no_wait || ends_reading ? exit_ok : follow();
     }
 
   private:
@@ -136,7 +143,7 @@ class snapshot_client {
         auto line = fmt::format("{}: {}", table["table"].string(), table["state"].string());
         const auto rows = table["rows"].integer().value_or(0);
         const auto estimate = table["rows_estimate"].integer().value_or(0);
-        if (table["state"].string() != "waiting") {
+        if (table["state"].string() == "reading" || has_ended(table)) {
             line += fmt::format(", {} row{}", rows, rows == 1 ? "" : "s");
             if (!has_ended(table) && estimate > rows) line += fmt::format(" of about {}", estimate);
         }

@@ -37,9 +37,6 @@ constexpr key_rule debezium_postgres[] = {
     refuse("column.whitelist|column.blacklist", "use column.include.list or column.exclude.list"),
     refuse("topic.heartbeat.name", "use topic.heartbeat.prefix"),
     refuse("database.ssl|driver.ssl*", "use database.sslmode").unless("false"),
-    refuse("signal.data.collection|signal.enabled.channels|signal.kafka.topic|signal.file",
-           "Weir reads no signals; `weir snapshot` reads tables again")
-        .unless("source"),
     refuse("sourceinfo.struct.maker|transaction.metadata.factory|snapshot.query.mode",
            "Java classes cannot be loaded")
         .unless("*.postgressourceinfostructmaker|*.defaulttransactionmetadatafactory|select_all"),
@@ -50,7 +47,8 @@ constexpr key_rule debezium_postgres[] = {
            "Debezium 2 replaced it by include.list and exclude.list, so it filters nothing"),
     ignore("database.history*|schema.history.*|include.schema.changes",
            "Postgres needs no schema history"),
-    ignore("signal.*|incremental.snapshot.*|read.only", "Weir reads no signals"),
+    ignore("signal.consumer.*", "the signal topic is read with the worker's client settings"),
+    ignore("signal.file", "signals are read only from a table or a topic"),
     ignore("snapshot.tables.order.by.row.count|snapshot.max.threads.multiplier|"
            "legacy.snapshot.max.threads|streaming.delay.ms|guardrail.*|openlineage.*",
            "Weir has no such setting"),

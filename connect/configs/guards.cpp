@@ -114,6 +114,8 @@ void check_internal_topics(const pipeline::component& component,
     }
     const auto& dead_letters = component.errors.dead_letter_topic;
     check("dlq", dead_letters, pipeline::is_reserved_topic(dead_letters));
+    const std::string signals(component.settings.text("signal.kafka.topic"));
+    check("signal.kafka.topic", signals, pipeline::is_reserved_topic(signals));
     // The reader has checked the outputs of a transform.
     if (component.kind == pipeline::component_kind::source)
         check("topic", component.topic, pipeline::is_reserved_topic(component.topic));
@@ -130,7 +132,7 @@ sdk::confinement confinement_of(const pipeline::reading& file,
     own.insert(own.end(), options.own_files.begin(), options.own_files.end());
     own.push_back(file.result.data_dir);
     own.emplace_back("/proc");  // has the environment
-    for (const auto* name : {"node", "broker", "kafka"}) {
+    for (const auto* name : {"node", "broker", "kafka", "registry"}) {
         if (const auto* table = config::find_entry(file.document, name))
             add_credential_files(table->value, directory, own);
     }

@@ -10,10 +10,11 @@ weir_library(weir_worker
   event_chunk.cpp record_feed.cpp used_topics.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
-       topic_watch.cpp topic_subscription.cpp burst_memory.cpp
+       topic_watch.cpp topic_subscription.cpp burst_memory.cpp given_offsets.cpp
        group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp
-       cut_input.cpp cut_input_queries.cpp cut_sink_run.cpp snapshot_calls.cpp
+       cut_input.cpp cut_input_queries.cpp cut_sink_run.cpp snapshot_calls.cpp signal_topic.cpp
        transform_warnings.cpp view_run.cpp view_input.cpp view_output.cpp view_state.cpp
        view_topics.cpp table_reader.cpp stream_reader.cpp task_figures.cpp
+       record_tools.cpp registry_wait.cpp transform_avro.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
        weir_base weir_converters weir_pipeline weir_state)

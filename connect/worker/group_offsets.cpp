@@ -52,7 +52,11 @@ group_offsets_reader::group_offsets_reader(const worker_options& options)
 
 kafka::client_result<std::vector<kafka::group_offset>> group_offsets_reader::read(
     const task_setup& setup, const std::vector<kafka::topic_info>& topics) {
-    auto inputs = input_partitions(*setup.component, topics);
+    return read_partitions(setup, input_partitions(*setup.component, topics));
+}
+
+kafka::client_result<std::vector<kafka::group_offset>> group_offsets_reader::read_partitions(
+    const task_setup& setup, std::vector<kafka::group_offset> inputs) {
     if (inputs.empty()) return inputs;
     if (!kafka::builtin::supports_admin(setup.options->client_settings)) {
         // librdkafka needs a client for each group.

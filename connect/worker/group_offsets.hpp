@@ -24,6 +24,8 @@ class group_offsets_reader {
 
     kafka::client_result<std::vector<kafka::group_offset>> read(
         const task_setup& setup, const std::vector<kafka::topic_info>& topics);
+    kafka::client_result<std::vector<kafka::group_offset>> read_partitions(
+        const task_setup& setup, std::vector<kafka::group_offset> inputs);
 
   private:
     kafka::builtin::admin cluster_;

@@ -13,6 +13,8 @@
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/record_encoder.hpp"
 #include "connect/worker/record_failure.hpp"
+#include "connect/worker/registry_wait.hpp"
+#include "connect/worker/signal_topic.hpp"
 #include "connect/worker/source_writer.hpp"
 
 namespace weir::connect::worker {
@@ -65,10 +67,12 @@ class source_run {
         if (!found && found.error().kind == kafka::client_errc::bad_setting)
             return std::unexpected(cannot_heal(found.error().text));
         if (!found) return std::unexpected(may_heal(found.error().text));
+        if (auto started = writer_.store_start(*found); !started) return started;
         writer_.check_retention();
         const auto made = plugin_.create(*found, out_.content_bytes_max());
         add(made.is_ok() ? setup_.metrics->startups : setup_.metrics->startup_failures);
         if (!made.is_ok()) return std::unexpected(end_of(made));
+        signals_.start(setup_, *found);
         return {};
     }
 
@@ -79,6 +83,7 @@ class source_run {
         }
         if (control_.is_paused() && !writer_.is_open()) return rest();
         control_.snapshots.serve(plugin_);
+        signals_.serve(plugin_);
         keep_pace();
         weir_batch batch;
         const auto began = clock::now();
@@ -165,13 +170,7 @@ class source_run {
         if ((batch.flags & WEIR_BATCH_CUTS) != 0 && !cuts_.is_open()) {
             if (auto opened = cuts_.open(); !opened) return opened;
         }
-        encoder_.clear();
-        for (std::uint32_t index = 0; index < batch.record_count; ++index) {
-            const auto& record = batch.records[index];
-            auto encoded = encoder_.encode(record);
-            if (encoded) continue;
-            if (auto settled = settle(record, std::move(encoded.error())); !settled) return settled;
-        }
+        if (auto encoded = encode(batch); !encoded) return encoded;
         if (auto taken = topics_.take(batch); !taken) return taken;
         add(metrics_.records_out, encoder_.out().size());
         if (encoder_.left_out() > 0) metrics_.errors.records_skipped += encoder_.left_out();
@@ -183,7 +182,7 @@ class source_run {
         return sent;
     }
 
-    static std::vector<core::position> positions_of(const weir_batch& batch) {
+    std::vector<core::position> positions_of(const weir_batch& batch) {
         std::vector<core::position> out;
         out.reserve(batch.position_count);
         for (std::uint32_t index = 0; index < batch.position_count; ++index) {
@@ -191,7 +190,56 @@ class source_run {
             out.push_back({.partition = std::string(data::view(each.partition)),
                            .offset = std::string(data::view(each.offset))});
         }
+        signals_.add_position(out);
         return out;
+    }
+
+    write_result encode(const weir_batch& batch) {
+        encoder_.clear();
+        for (std::uint32_t next = 0; next < batch.record_count;) {
+            const auto& record = batch.records[next++];
+            auto encoded = encoder_.encode(record);
+            if (encoded) continue;
+            auto& failed = encoded.error();
+            if (!failed.is_of_registry) {
+                if (auto settled = settle(record, std::move(failed)); !settled) return settled;
+                continue;
+            }
+            if (auto waited = await_registry(record, failed.reason); !waited) return waited;
+            // Records carry the number of their transaction, and the wait may have committed one.
+            encoder_.clear();
+            next = 0;
+        }
+        return {};
+    }
+
+    // Commits the earlier batches, then waits until the registry accepts the record's schemas. An
+    // unfinished unit is aborted if the wait is long; the next run repeats it.
+    [[gnu::cold]] write_result await_registry(const weir_record& record, std::string reason) {
+        if (writer_.is_committable()) {
+            // A call of the connector would invalidate its batch. The next commit covers this one.
+            const auto done = writer_.commit_all(setup_.options->request_timeout);
+            add(done ? metrics_.commits : metrics_.commit_failures);
+            if (!done) return std::unexpected(done.error());
+            metrics_.records_active = writer_.records();
+        }
+        bool is_aborted = false;
+        for (registry_wait wait(setup_); wait.sleep(reason);) {
+            if (out_.in_transaction() && wait.is_overdue()) {
+                out_.abort();
+                is_aborted = true;
+            }
+            if (!is_aborted) {
+                if (auto served = out_.serve(milliseconds(0)); !served) return served;
+            }
+            if (control_.is_paused()) continue;
+            encoder_.clear();
+            const auto encoded = encoder_.encode(record);
+            if (encoded || !encoded.error().is_of_registry)
+                return is_aborted ? std::unexpected(wait.restart()) : write_result();
+            reason = encoded.error().reason;
+        }
+        return std::unexpected(asked());
     }
 
     // A record that cannot be processed goes the way that the error policy says.
@@ -293,6 +341,7 @@ class source_run {
     captured_topics topics_;
     source_writer writer_;
     source_plugin plugin_;
+    signal_topic signals_;
     burst_memory burst_;
     clock::time_point pace_until_;  // no transaction begins before
     std::int64_t commit_ms_ = 0;    // of the last one

@@ -15,7 +15,9 @@ namespace weir::connect::worker {
 class topic_maker {
   public:
     explicit topic_maker(const worker_options& options)
-        : timeout_(options.request_timeout), replication_min_(options.replication_min) {}
+        : topic_maker(options, options.request_timeout) {}
+    topic_maker(const worker_options& options, kafka::milliseconds timeout)
+        : timeout_(timeout), replication_min_(options.replication_min) {}
 
     // Unless it says otherwise, it is on three brokers, or on as many as there are. A topic that is
     // there stays as it is. A cluster that lets us create nothing but has the topic is fine.

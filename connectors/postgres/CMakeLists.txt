@@ -42,6 +42,9 @@ weir_connector(postgres
   sink/table_writer.cpp sink/target_database.cpp sink/target_table.cpp sink/cautions.cpp
   source/metrics.cpp source/snapshot/backfill_state.cpp types/initial.cpp types/schema_book.cpp
   types/codec.cpp types/placeholder.cpp source/events/record_names.cpp source/source_offsets.cpp
+  source/signals/signal.cpp source/signals/selection.cpp source/signals/signal_settings.cpp
+  source/source_signals.cpp source/snapshot/backfill_queue.cpp
+  source/publication/signal_findings.cpp
   LINK weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp

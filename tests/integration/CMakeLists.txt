@@ -41,9 +41,9 @@ weir_integration_tests(broker
   partitions listeners)
 weir_integration_tests(postgres
   postgres_golden postgres_differential postgres_crash postgres_interrupted postgres_slot
-  postgres_tables postgres_guide postgres_large postgres_watch)
+  postgres_tables postgres_guide postgres_large postgres_watch postgres_signals)
 weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync_recovery
-  sync_verbs sync_source sync_dump)
+  sync_verbs sync_source sync_dump smt_debezium)
 weir_integration_tests("sync;full_only" sync_versions)
 weir_integration_tests("sync;cluster;full_only" sync_cluster)
 weir_integration_tests("sync;kafka;full_only" sync_kafka sync_cuts)
@@ -61,7 +61,10 @@ weir_integration_tests(pipeline pipeline_loss)
 weir_integration_tests(sql sql_output stateful_tools)
 weir_integration_tests(herder
   herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_tools)
-weir_integration_tests("herder;postgres" herder_classes)
+weir_integration_tests("herder;postgres" herder_classes import migration)
+weir_integration_tests(avro avro_capture avro_options avro_readers avro_transforms)
+weir_integration_tests(avro registry registry_client)
+weir_integration_tests("avro;full_only" registry_peers)
 weir_integration_tests(docs docs examples dashboards restore)
 weir_integration_tests(security security_quotas security_tls security_config security_cluster)
 weir_script_test(security_faults_test "tests/integration/cluster_faults_test.py;2;secure"

@@ -2,7 +2,8 @@
 field of each record of every case of tests/golden/postgres, but for the differences that are listed
 here with their reasons. Method: a private Postgres; for each case a database, and two pipelines on
 it, one with plain JSON and one with schemas; the records in their normal form
-(postgres_normal_form.py) beside the stored ones. Arguments: names of cases; none for all."""
+(postgres_normal_form.py) beside the stored ones. A third pipeline writes Avro, which is converted
+back to the form with schemas. Arguments: names of cases; none for all."""
 import base64
 import concurrent.futures
 import dataclasses
@@ -13,13 +14,16 @@ import re
 import sys
 import time
 
+from avro_capture import AvroCapture, ConnectFormReader
 from node import read_text, wait_for
 from postgres_capture import Capture, debezium_access
 from postgres_normal_form import NormalForm, differences, stored
 from postgres_server import Postgres, needs_postgres
+from tier import FULL
 
 CASES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../golden/postgres")
-MODES = {"plain": "json", "schemas": "json_schema"}
+MODES = {"plain": "json", "schemas": "json_schema", "avro": "avro"}
+AVRO_BY_DEFAULT = ("crud_basic", "defaults", "tx_metadata", "types_numeric_precise")
 AT_ONCE = 3
 SHOWN = 12
 
@@ -27,11 +31,6 @@ SHOWN = 12
 ONE_BY_ONE = ("heartbeat_custom_topic",)
 # Where a message ends the next row begins, unless another case writes to the log between them.
 ALONE = ("logical_messages",)
-OUT_OF_SCOPE = {
-    "incremental_snapshot": "signals in a table are not served: a table that is added to the file "
-                            "is back-filled at its reload (postgres_tables_test.py)",
-    "smt_unwrap": "ExtractNewRecordState is no transform of ours: format = \"flat\" writes rows",
-}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,16 +41,32 @@ class Intended:
     place: str
     reason: str
     drop: object = None
+    modes: tuple = tuple(MODES)
 
 
 # As told in connectors/postgres/source/README.md, "Differences from Debezium".
 INTENDED = [
+    Intended("incremental_snapshot", "", "watermarks are not rows of the signal table",
+             drop=lambda record: "snapshot-window-" in record["value"]["after"].get("type", "")),
+    Intended("signal_.*", "", "a signal table that the filter excludes has no records",
+             drop=lambda record: record["topic"].endswith(".signals")),
+    Intended("incremental_snapshot|signal_.*",
+             r"(inc\[9\]|blocking\.public\.a\[6\]|stop\.public\.b\[0\])"
+             r"\.value\.source\.(lsn|txId|sequence)$",
+             "without those records, later changes have other ranks"),
+    Intended("incremental_snapshot|signal_(conditions|pause_stop)", r"\.value\.source\.lsn$",
+             "a back-filled row has the LSN of its watermark, and not null"),
+    Intended("signal_conditions", r"\.c\[(0\]\.value\.after\.n|1\])$",
+             "all rows of a table without a key are read, and not one per chunk"),
     Intended("crud_basic|crud_no_tombstones|pk_change|ri_default|schema_add_column",
              r"\.value(_schema\.fields\[0\]\.fields\[\d+\]\.(optional|default)|\.before\.\w+)$",
              "of a deleted row only the key is known: the other columns are null, and not 0 or "
-             "their default"),
+             "their default", modes=("plain", "schemas")),
     Intended("types_arrays", r"\.value(_schema.*\.items\.(type|items)|\.after\.ia\[\d\])$",
-             "arrays of several dimensions are nested arrays, and not nulls"),
+             "arrays of several dimensions are nested arrays, and not nulls",
+             modes=("plain", "schemas")),
+    Intended("types_arrays", r"\.value\.after\.ia$",
+             "an array of several dimensions is null, with a warning", modes=("avro",)),
     Intended("types_text", r"\.value\.after\.n$",
              "columns of type name are texts in the stream, too, and not null"),
     Intended("types_enum", r"\.value_schema\.fields\[[01]\]\.fields\[2\]\.items\.optional$",
@@ -94,16 +109,18 @@ class Case:
             "snapshot.repair": False,  # Debezium does not read a table again after DDL
             "value.converter.replace.null.with.default": True,
             "key_converter": converter, **self.spec["connector"]}
-        return Capture(options, broker='"message.max.bytes" = 33554432\n')
+        kind = AvroCapture if mode == "avro" else Capture
+        return kind(options, broker='"message.max.bytes" = 33554432\n')
 
     def run(self):
         self.server.sql(f'create database "{self.name}"')
         self.server.psql(read(f"{CASES}/{self.name}/setup.sql"), self.name)
         try:
             for mode in self.modes:
-                self.captures[mode] = self.make_capture(mode)
-                self.captures[mode].start()
-                self.readers[mode] = self.captures[mode].reader()
+                capture = self.captures[mode] = self.make_capture(mode)
+                capture.start()
+                self.readers[mode] = (ConnectFormReader(capture.address, capture.registry)
+                                      if mode == "avro" else capture.reader())
             if self.spec.get("expect") == "snapshot_only":
                 self.wait_snapshot()
             else:
@@ -116,9 +133,12 @@ class Case:
         finally:
             self.close()
 
+    def expected(self, mode):
+        return stored(f"{CASES}/{self.name}/norm.{mode.replace('avro', 'schemas')}.jsonl")
+
     def wait_snapshot(self):
         for mode, reader in self.readers.items():
-            wanted = len(stored(f"{CASES}/{self.name}/norm.{mode}.jsonl"))
+            wanted = len(self.expected(mode))
             reader.until(lambda reader=reader, wanted=wanted: reader.count >= wanted, 30,
                          "the snapshot")
         self.linger(0.5)
@@ -138,6 +158,8 @@ class Case:
     def direct(self, word, argument):
         if word == "sync":
             return self.sync()
+        if word == "sleep" and "signal.data.collection" in self.spec["connector"]:
+            return self.wait_backfill()
         if word == "sleep":
             return self.linger(float(argument))
         for capture in self.captures.values():
@@ -172,6 +194,14 @@ class Case:
                            for each in reader.of(f"{self.name}.message"))
             reader.until(seen, 30, f"{self.name}: {tag} has come ({mode})")
 
+    def wait_backfill(self):
+        self.sync()
+        for capture in self.captures.values():
+            def is_idle(capture=capture):
+                page = capture.page("/connectors/pg/snapshot")
+                return '"tables"' in page and not re.search('"(waiting|reading)"', page)
+            wait_for(is_idle, 30, "the back-fill is idle")
+
     def linger(self, seconds):
         end = time.monotonic() + seconds
         while time.monotonic() < end:
@@ -184,8 +214,8 @@ class Case:
                      if not name.startswith("__debezium.context.")])
                    for topic in self.readers[mode].records.values() for message in topic
                    if not is_mark(message)]
-        expected = stored(f"{CASES}/{self.name}/norm.{mode}.jsonl")
-        return list(judged(self.name, expected, NormalForm(records).records()))
+        expected = self.expected(mode)
+        return list(judged(self.name, mode, expected, NormalForm(records).records()))
 
     def close(self):
         for reader in self.readers.values():
@@ -212,7 +242,7 @@ def by_topic(records):
     return topics
 
 
-def judged(case, expected, actual):
+def judged(case, mode, expected, actual):
     """(reason or None, text) of each difference."""
     for intended in INTENDED:
         if intended.drop and re.fullmatch(intended.case, case):
@@ -221,7 +251,7 @@ def judged(case, expected, actual):
                 yield intended.reason, f"{len(expected) - len(kept)} records of Debezium's"
             expected = kept
     for path, wanted, got in differences(by_topic(expected), by_topic(actual)):
-        reason = next((each.reason for each in INTENDED if not each.drop
+        reason = next((each.reason for each in INTENDED if not each.drop and mode in each.modes
                        and re.fullmatch(each.case, case) and re.search(each.place, path)), None)
         yield reason, f"{path[1:]}: expected {cut(wanted)}, got {cut(got)}"
 
@@ -234,7 +264,8 @@ def cut(value):
 def run_case(server, name):
     begin = time.monotonic()
     try:
-        groups = [[mode] for mode in MODES] if name in ONE_BY_ONE else [list(MODES)]
+        wanted = [mode for mode in MODES if mode != "avro" or FULL or name in AVRO_BY_DEFAULT]
+        groups = [[mode] for mode in wanted] if name in ONE_BY_ONE else [wanted]
         found = {}
         for modes in groups:
             found |= Case(server, name, modes).run()
@@ -264,10 +295,8 @@ def main():
     needs_postgres()
     there = sorted(os.path.basename(os.path.dirname(path))
                    for path in glob.glob(f"{CASES}/*/case.json"))
-    names = sys.argv[1:] or [name for name in there if name not in OUT_OF_SCOPE]
+    names = sys.argv[1:] or there
     assert names, "there are no cases"
-    for name, reason in OUT_OF_SCOPE.items():
-        print(f"{name}: out of scope: {reason}")
     good = []
     with Postgres() as server, concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
         for name in names:

@@ -44,6 +44,8 @@ void check_source(const sdk::settings& given, bool reach, sdk::problems& into) {
     if (const auto why = dsn_refusal(settings.dsn, settings.limits); !why.empty())
         return into.add(given.has("dsn") ? "dsn" : "database.hostname", why);
     if (reach) return reach_out(settings, given, into);
+    for (const auto& [option, reason] : settings.signals.warnings)
+        into.warn(option, reason);
     // Alone it fails when it starts; the file's other components need not wait for that.
     if (const auto problem = dsn_problem(settings.dsn)) into.warn("dsn", *problem);
 }

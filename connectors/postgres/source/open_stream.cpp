@@ -322,6 +322,7 @@ class opener {
         out_.at.snapshot = snapshot_state::running;
         out_.at.snapshot_at = {};
         out_.at.backfill.clear();
+        out_.at.backfill_kinds.clear();
     }
 
     // Where the slot begins.

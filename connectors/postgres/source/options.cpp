@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
+#include "connect/sdk/avro_output.hpp"
 #include "connectors/postgres/database/dsn.hpp"
 #include "connectors/postgres/source/option_table.hpp"
 
@@ -53,9 +54,11 @@ class settings_reader {
         slot();
         publication();
         snapshot();
+        out_.signals = read_signal_settings(from_, problem_);
         heartbeat();
         events();
         values();
+        avro();
         if (from_.text("format") == "exact") exact();
         columns();
         keys();
@@ -277,6 +280,7 @@ class settings_reader {
         to.threads = static_cast<int>(
             from_.has("snapshot.max.threads") ? from_.integer("snapshot.max.threads") : threads);
         to.chunk_rows = from_.integer("snapshot.chunk_rows");
+        to.backfill_rows = from_.integer("incremental.snapshot.chunk.size");
         to.repairs = !from_.has("snapshot.repair") || from_.boolean("snapshot.repair");
         add_tables("snapshot.include.collection.list", {}, to.only);
         to.filters = from_.map("snapshot.filter");
@@ -347,10 +351,7 @@ class settings_reader {
     }
 
     name_adjustment adjustment(std::string_view option) const {
-        const auto word = from_.text(option);
-        return word == "avro"           ? name_adjustment::avro
-               : word == "avro_unicode" ? name_adjustment::avro_unicode
-                                        : name_adjustment::none;
+        return base::name_adjustment_of(from_.text(option));
     }
 
     void skipped() {
@@ -400,6 +401,16 @@ class settings_reader {
         to.money_fraction_digits = static_cast<int>(from_.integer("money.fraction.digits"));
         to.unknown_types = from_.boolean("include.unknown.datatypes");
         to.placeholder = from_.text("unavailable.value.placeholder");
+    }
+
+    void avro() {
+        auto& to = out_.events;
+        to.avro_keys = from_.boolean(sdk::avro_keys_setting);
+        to.avro_values = from_.boolean(sdk::avro_values_setting);
+        if (to.avro_values && to.toast == toast_policy::omit)
+            wrong("toast",
+                  "omit does not work with Avro, where all rows of a table have one schema; use "
+                  "placeholder, or set REPLICA IDENTITY FULL");
     }
 
     void exact() {

@@ -16,6 +16,7 @@
 #include "connect/sdk/plugin.hpp"
 #include "connectors/postgres/source/events/event_options.hpp"
 #include "connectors/postgres/source/rules/name_pattern.hpp"
+#include "connectors/postgres/source/signals/signal_settings.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -49,8 +50,9 @@ struct snapshot_settings {
     snapshot_mode mode = snapshot_mode::initial;
     int threads = 1;
     std::int64_t chunk_rows = 0;
-    bool repairs = true;  // snapshot.repair
-    table_filter only;    // snapshot.include.collection.list
+    std::int64_t backfill_rows = 0;  // incremental.snapshot.chunk.size; 0: not set
+    bool repairs = true;             // snapshot.repair
+    table_filter only;               // snapshot.include.collection.list
     // "schema.table" and the condition of its WHERE.
     std::vector<std::pair<std::string, std::string>> filters;
     // "schema.table" and a whole SELECT: snapshot.select.statement.overrides.
@@ -72,6 +74,7 @@ struct source_settings {
     slot_settings slot;
     publication_settings publication;
     snapshot_settings snapshot;
+    signal_settings signals;
     std::chrono::milliseconds heartbeat{10'000};  // 0: none
     std::string heartbeat_statement;  // heartbeat.action.query; empty: a logical message
     bool heartbeat_records = false;   // heartbeat.interval.ms: a record in the heartbeat topic

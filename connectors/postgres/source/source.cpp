@@ -58,11 +58,13 @@ postgres_source::postgres_source(const sdk::host& host, source_settings settings
     // While the server is away from the start, that is how far behind we are.
     metrics_.counts().last_commit_us = given_->committed_us;
     confirmed_ = given_->at;
+    waiting_signals_ = given_->signals;
 }
 
 postgres_source::~postgres_source() {
     stop_.request_stop();
     watch_.request_stop();
+    if (auto* reads = events_ ? events_->backfilling() : nullptr) reads->request_stop();
     const bool drops = settings_.slot.drop_on_stop && was_opened_;
     close();
     if (!drops) return;
@@ -326,7 +328,6 @@ sdk::outcome postgres_source::begin_stream() {
     interrupts_ = std::make_unique<on_stop>(stop_.get_token(), [this] {
         replication_->request_stop();
         opened_.catalogue->interrupt();
-        if (auto* reads = events_->backfilling()) reads->request_stop();
     });
     events_->attach(*replication_, *opened_.catalogue, opened_);
     events_->stop_at(opened_.exporter ? opened_.exported_at : opened_.former_until.value_or(lsn()));
@@ -367,7 +368,9 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
     into.open = events_->is_open();
     into.drained = !into.open && !events_->has_more();
     note_key_collisions();
+    has_fresh_survey_ = false;
     if (needs_survey_ && !into.open && !failed) take_other_tables();
+    if (!waiting_signals_.empty() && !into.open && !failed) perform_waiting_signals();
     if (events_->reached().at >= opened_.captured.server.now) columns_.forget_dropped();
     const bool has_records = !writer_->records().empty();
     const bool is_behind = given_ && given_->at != events_->reached().at;
@@ -386,9 +389,10 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
 
 void postgres_source::give(const position& at) {
     given_ = at;
+    given_->signals = waiting_signals_;
     note_backfill_queue();
     position_given_at_ = clock::now();
-    log_offset_ = offset_of(at);
+    log_offset_ = offset_of(*given_);
     positions_.push_back({sdk::text(log_partition), sdk::text(log_offset_)});
     // From now on the position identifies the slot. An empty offset deletes the claim.
     if (std::exchange(stored_.claim, std::nullopt))

@@ -32,10 +32,15 @@
 #include "connectors/postgres/source/publication/table_survey.hpp"
 #include "connectors/postgres/source/server_watch.hpp"
 #include "connectors/postgres/source/slot_mark.hpp"
+#include "connectors/postgres/source/snapshot/backfill_queue.hpp"
 #include "connectors/postgres/source/snapshot/snapshot.hpp"
 #include "connectors/postgres/source/stream_events.hpp"
 
 namespace weir::connectors::postgres {
+
+struct parsed_signal;
+struct signal_selection;
+struct snapshot_request;
 
 class postgres_source : public sdk::source {
   public:
@@ -77,6 +82,7 @@ class postgres_source : public sdk::source {
     void begin_backfill();
     std::expected<surveyed_tables, open_failure> survey_beside();
     void take_other_tables();
+    bool adopt_survey();
     void note_key_collisions();
     void note_streamed_name(const relation& streamed, lsn commit);
     void note_surveyed_names(const known_tables& now);
@@ -91,8 +97,25 @@ class postgres_source : public sdk::source {
     bool update_loading();
     void give_loading(sdk::source_batch& into);
     // In source_requests.cpp.
-    sdk::outcome queue_request(std::string_view json, std::vector<backfill_entry>& queued);
+    sdk::outcome perform_request(std::string_view json, std::vector<backfill_entry>& changed);
+    sdk::outcome queue_request(const snapshot_request& request,
+                               std::vector<backfill_entry>& queued);
+    sdk::outcome check_requested(const table_facts& table, const std::string& condition,
+                                 bool accepts_duplicates) const;
+    // `prefix` begins the log lines. Null `tables` means all.
+    sdk::outcome add_to_backfill(const backfill_state& added, const std::string& prefix);
+    std::vector<backfill_entry> control_backfill(queue_action action,
+                                                 const std::vector<const table_facts*>* tables,
+                                                 const std::string& prefix);
+    backfill_state current_queue() const;
+    void set_queue(backfill_state queue);
     void note_backfill_queue();
+    // In source_signals.cpp.
+    void receive_signal(std::span<const cell> row);
+    void perform_waiting_signals();
+    sdk::outcome perform_signal(std::string_view json);
+    sdk::outcome queue_signalled(const parsed_signal& signal, const signal_selection& chosen,
+                                 const std::string& prefix);
 
     void close();
     void choose_record_form();
@@ -155,10 +178,12 @@ class postgres_source : public sdk::source {
     std::deque<unconfirmed> unconfirmed_;
     lsn confirmed_;  // durable, in the log that the slot is of
 
-    bool has_request_ = false;           // of `weir snapshot`, which no position includes yet
+    bool has_request_ = false;           // or a signal, which no position includes yet
     std::uint64_t queue_stored_in_ = 0;  // the batch with the last change of the back-fill's queue
     std::vector<backfill_entry> ended_backfills_;
     std::string progress_json_;
+    std::string waiting_signals_;    // from the signal table, one per line
+    bool has_fresh_survey_ = false;  // it is newer than the signal that is being performed
 
     std::optional<std::vector<std::string>> loading_;  // topics; none: not known yet
     bool loading_is_stale_ = false;

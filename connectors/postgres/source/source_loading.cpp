@@ -21,9 +21,10 @@ void postgres_source::create_events() {
         if (const auto* table = table_to_survey(settings_, opened_, *stored_.tables, live))
             suspect(*table);
     };
-    events_ = std::make_unique<stream_events>(stream_events::tools{host_, &settings_, writer_.get(),
-                                                                   &types_, &metrics_, &columns_,
-                                                                   exact_.get(), on_described});
+    const auto on_signal = [this](std::span<const cell> row) { receive_signal(row); };
+    events_ = std::make_unique<stream_events>(
+        stream_events::tools{host_, &settings_, writer_.get(), &types_, &metrics_, &columns_,
+                             exact_.get(), on_described, on_signal});
     events_->start(opened_.at);
 }
 
@@ -48,9 +49,12 @@ bool postgres_source::update_loading() {
     const bool loads_all = opened_.claim || !opened_.exported.empty();
     auto loading = suspects_;
     auto tables = waiting_;
-    const auto left = backfill_state::from_text(queue).value_or(backfill_state());
-    for (const auto& each : left.tables)
-        tables.insert(each.schema + "." + each.name);
+    const auto kinds = events_ ? std::string_view(events_->reached().backfill_kinds) : "";
+    const auto left = backfill_state::from_text(queue, kinds).value_or(backfill_state());
+    for (const auto& each : left.tables) {
+        // Readers must not wait for a read that may never be resumed.
+        if (each.kind != backfill_kind::paused) tables.insert(each.schema + "." + each.name);
+    }
     if (captured.via_root) {
         for (const auto& [partition, root] : roots_of(captured.tables)) {
             if (tables.contains(partition)) tables.insert(root.schema + "." + root.table);

@@ -38,7 +38,9 @@ bool is_within_snapshot(const offset_json& offset) {
 void reset_position(const sdk::offsets_request& request, const stored_position& stored) {
     for (const auto& each : request.stored()) {
         const auto partition = sdk::view(each.partition);
-        request.put(partition, partition == columns_partition ? sdk::view(each.offset) : "");
+        // Without its offset, the signal topic's old signals would be performed again.
+        const bool stays = partition == columns_partition || partition == signal_topic_partition;
+        request.put(partition, stays ? sdk::view(each.offset) : "");
     }
     auto claim = stored.claim;
     if (!claim && stored.log)

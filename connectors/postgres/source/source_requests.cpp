@@ -22,30 +22,11 @@ sdk::outcome cannot_check_request(const database_error& error) {
     return sdk::fatal("cannot check the request: " + explain(error));
 }
 
-sdk::outcome check_requested(const table_facts& table, const snapshot_request& request,
-                             const event_options& events, const std::string& user) {
-    // In the exact format, a truncate event precedes the rows of a whole table without a key.
-    const bool replaces_rows = events.format == event_format::exact && request.condition.empty();
-    if (record_key(table.of, events).empty() && !replaces_rows) {
-        return invalid_request("table " + table.name() +
-                               " has no key, so its rows would be duplicated; add a primary key, "
-                               "or use format = \"exact\" and no condition");
-    }
-    if (table.published_since == 0) {
-        return sdk::fatal(
-            "table " + table.name() +
-            " is not in the publication yet; if that lasts, run `weir check --connect`");
-    }
-    return table.can_select ? sdk::ok() : sdk::fatal(why_unreadable(table, user));
-}
-
-sdk::outcome check_condition(sql_session& on, table_facts table, const std::string& condition,
-                             const backfill_options& options) {
+sdk::outcome check_condition(sql_session& on, const table_facts& table,
+                             const std::string& condition, const backfill_options& options) {
     if (condition.empty()) return sdk::ok();
-    keep_columns(table, options.keep);
-    const auto prefix = "invalid condition for table " + table.name() + ": ";
-    const auto sql = sql_of_condition(condition, table.of, options.hides);
-    if (!sql) return invalid_request(prefix + sql.error());
+    const auto sql = requested_sql(table, condition, options);
+    if (!sql) return invalid_request(sql.error());
     // Capture waits meanwhile, so this must not wait long for a lock.
     const auto planned = on.execute(
         "SET TRANSACTION READ ONLY; SET LOCAL statement_timeout = '2s'; "
@@ -53,7 +34,8 @@ sdk::outcome check_condition(sql_session& on, table_facts table, const std::stri
         sql_name(table.of) + " WHERE " + *sql);
     if (planned) return sdk::ok();
     return is_error_of_condition(planned.error().sqlstate)
-               ? invalid_request(prefix + planned.error().text)
+               ? invalid_request("invalid condition for table " + table.name() + ": " +
+                                 planned.error().text)
                : cannot_check_request(planned.error());
 }
 
@@ -68,7 +50,7 @@ sdk::outcome postgres_source::serve_snapshot(std::string_view request, std::stri
     if (opened_.is_former) return sdk::retry("the source is switching to another publication");
     std::vector<backfill_entry> tables;
     if (!request.empty()) {
-        if (auto queued = queue_request(request, tables); !queued.is_ok()) return queued;
+        if (auto done = perform_request(request, tables); !done.is_ok()) return done;
     } else if (has_request_ || committed_batches_ < queue_stored_in_) {
         return sdk::retry("the source is waiting for the cluster to store its position");
     } else {
@@ -80,15 +62,43 @@ sdk::outcome postgres_source::serve_snapshot(std::string_view request, std::stri
     return sdk::ok();
 }
 
-sdk::outcome postgres_source::queue_request(std::string_view json,
-                                            std::vector<backfill_entry>& queued) {
+sdk::outcome postgres_source::perform_request(std::string_view json,
+                                              std::vector<backfill_entry>& changed) {
     const auto request = parse_snapshot_request(json);
     if (!request) return invalid_request(request.error());
-    if (opened_.server.version < 140000) {
-        return sdk::fatal("a back-fill requires Postgres 14 or newer, but the server has version " +
-                          opened_.server.version_text);
-    }
     if (events_->is_open()) return sdk::retry("the source is reading a large transaction");
+    has_fresh_survey_ = false;
+    if (request->signal) return perform_signal(*request->signal);
+    if (adds_tables(request->action)) return queue_request(*request, changed);
+    const auto tables =
+        requested_tables(*request, opened_.captured.tables, opened_.captured.via_root);
+    if (!tables) return invalid_request(tables.error());
+    changed = control_backfill(request->action, &*tables, "");
+    if (!changed.empty()) return sdk::ok();
+    return sdk::fatal("the action applies to no requested back-fill of these tables");
+}
+
+sdk::outcome postgres_source::check_requested(const table_facts& table,
+                                              const std::string& condition,
+                                              bool accepts_duplicates) const {
+    // In the exact format, a truncate event precedes the rows of a whole table without a key.
+    const bool is_exact = settings_.events.format == event_format::exact;
+    const bool needs_key = is_exact ? !condition.empty() : !accepts_duplicates;
+    if (needs_key && record_key(table.of, settings_.events).empty()) {
+        return invalid_request("table " + table.name() +
+                               " has no key, so its rows would be duplicated; add a primary key, "
+                               "or use format = \"exact\" and no condition");
+    }
+    if (table.published_since == 0) {
+        return sdk::fatal(
+            "table " + table.name() +
+            " is not in the publication yet; if that lasts, run `weir check --connect`");
+    }
+    return table.can_select ? sdk::ok() : sdk::fatal(why_unreadable(table, opened_.captured.user));
+}
+
+sdk::outcome postgres_source::queue_request(const snapshot_request& request,
+                                            std::vector<backfill_entry>& queued) {
     const auto session =
         sql_session::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
     if (!session) return cannot_check_request(session.error());
@@ -96,33 +106,76 @@ sdk::outcome postgres_source::queue_request(std::string_view json,
     auto columns = columns_;
     const auto now = read_survey(settings_, **session, columns);
     if (!now) return cannot_check_request(now.error());
-    if (now->server.in_recovery)
-        return sdk::fatal("a back-fill writes watermarks to the WAL, but the server is a standby");
-    const auto tables = requested_tables(*request, now->tables, opened_.captured.via_root);
+    if (auto why = why_no_backfill(now->server); !why.empty()) return sdk::fatal(why);
+    const auto tables = requested_tables(request, now->tables, opened_.captured.via_root);
     if (!tables) return invalid_request(tables.error());
-    auto options = options_of_backfill(settings_, opened_, columns_);
+    const auto options = options_of_backfill(settings_, opened_, columns_);
+    const auto kind =
+        request.action == queue_action::read ? backfill_kind::incremental : backfill_kind::blocking;
     backfill_state added;
     for (const auto* each : *tables) {
-        auto checked = check_requested(*each, *request, settings_.events, now->rights.user);
+        auto checked = check_requested(*each, request.condition, false);
         if (checked.is_ok())
-            checked = check_condition(**session, *each, request->condition, options);
+            checked = check_condition(**session, *each, request.condition, options);
         if (!checked.is_ok()) return checked;
-        added.tables.push_back(
-            {.schema = each->of.schema, .name = each->of.table, .condition = request->condition});
-        queued.push_back({each->of.schema, each->of.table, request->condition});
+        added.tables.push_back({.schema = each->of.schema,
+                                .name = each->of.table,
+                                .condition = request.condition,
+                                .kind = kind});
+        queued.push_back({each->of.schema, each->of.table, request.condition});
     }
+    return add_to_backfill(added, "");
+}
+
+sdk::outcome postgres_source::add_to_backfill(const backfill_state& added,
+                                              const std::string& prefix) {
     if (events_->reached().backfill.size() + added.to_text().size() > backfill_queue_bytes_max)
         return sdk::fatal("the back-fill's queue is full; request fewer tables, or wait for it");
-    for (const auto* each : *tables)
-        host_.info("a back-fill of " + each->name() + " was requested");
-    if (auto* reads = events_->backfilling(); reads != nullptr && !reads->ended()) {
-        events_->add_to_backfill(added);
-    } else {
-        events_->set_backfill(
-            std::make_unique<backfill>(host_, std::move(options), std::move(added)));
+    auto queue = current_queue();
+    for (const auto& each : added.tables) {
+        enqueue(queue, each);
+        host_.info(prefix + "a back-fill of " + each.schema + "." + each.name + " was requested" +
+                   (each.kind == backfill_kind::paused ? "; it waits for resume-snapshot" : ""));
     }
-    has_request_ = true;
+    if (!added.empty()) set_queue(std::move(queue));
     return sdk::ok();
+}
+
+std::vector<backfill_entry> postgres_source::control_backfill(
+    queue_action action, const std::vector<const table_facts*>* tables, const std::string& prefix) {
+    auto queue = current_queue();
+    auto changed = control_queue(queue, action, [&](auto schema, auto name) {
+        return tables == nullptr || std::ranges::any_of(*tables, [&](const table_facts* each) {
+                   return each->of.table == name && each->of.schema == schema;
+               });
+    });
+    if (!changed.empty()) set_queue(std::move(queue));
+    for (const auto& each : changed) {
+        host_.info(prefix + "the back-fill of " + each.schema + "." + each.name + " was " +
+                   std::string(action == queue_action::resume ? "resumed" : each.state));
+        if (action != queue_action::stop) continue;
+        // Clients that follow the progress wait for "done" or "failed".
+        ended_backfills_.push_back(each);
+        ended_backfills_.back().state = "failed";
+        ended_backfills_.back().error = "it was stopped on request";
+    }
+    return changed;
+}
+
+backfill_state postgres_source::current_queue() const {
+    const auto* reads = events_->backfilling();
+    return reads != nullptr ? reads->state() : backfill_state();
+}
+
+// An interrupted table later continues after its last delivered row, as after a restart.
+void postgres_source::set_queue(backfill_state queue) {
+    has_request_ = loading_is_stale_ = true;
+    if (auto* reads = events_->backfilling()) {
+        (void)reads->take_ended(ended_backfills_);
+        if (reads->requeue(queue)) return events_->note_backfill();
+    }
+    events_->set_backfill(std::make_unique<backfill>(
+        host_, options_of_backfill(settings_, opened_, columns_), std::move(queue)));
 }
 
 // Called for each position. Neither a request nor its end is reported before it is durable.

@@ -115,7 +115,8 @@ void postgres_source::begin_backfill() {
     // One that is under way goes on by itself; tables that came meanwhile are for the next one.
     const auto* reads = events_->backfilling();
     needs_survey_ = reads != nullptr && !reads->ended();
-    const auto left = backfill_state::from_text(events_->reached().backfill);
+    const auto left =
+        backfill_state::from_text(events_->reached().backfill, events_->reached().backfill_kinds);
     auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()),
                                exact_ ? exact_->owed() : std::set<std::string>());
     if (exact_) exact_->surveyed();
@@ -158,11 +159,17 @@ std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
 
 // Others than the stream began with: as if it began now.
 void postgres_source::take_other_tables() {
-    if (opened_.is_former || opened_.exporter || clock::now() < tables_due_) return;
+    if (opened_.is_former || opened_.exporter) return;
     // A table that has come to break updates cannot wait for the end of a back-fill.
     const auto* reads = events_->backfilling();
     const bool is_reading = reads != nullptr && !reads->ended();
     if (is_reading && !watch_.has_other_tables() && suspects_.empty()) return;
+    (void)adopt_survey();
+}
+
+// False: the survey failed, now or a short while ago.
+bool postgres_source::adopt_survey() {
+    if (clock::now() < tables_due_) return false;
     // With a session of its own: that of the stream is for others to interrupt.
     auto now = survey_beside();
     if (!now) {
@@ -171,12 +178,14 @@ void postgres_source::take_other_tables() {
         warn_once(text);
         problems_ = {text};
         needs_survey_ = true;
-        return;
+        return false;
     }
     opened_.captured = std::move(*now);
     report(opened_.captured.findings);
     watch_.know(opened_.captured.state);
     begin_backfill();
+    has_fresh_survey_ = true;
+    return true;
 }
 
 }  // namespace weir::connectors::postgres

@@ -39,11 +39,16 @@ stream_events::stream_events(const tools& with)
 
 void stream_events::start(const position& from) {
     reached_ = from;
-    if (backfill_) reached_.backfill = backfill_->state().to_text();
+    if (backfill_) note_backfill();
     // It may wait for a watermark that the stream now skips. A new one continues from its state.
     backfill_.reset();
     const bool after_commit = from.transaction != 0;
     assembler_.start(from.at, after_commit ? std::optional(from.at) : std::nullopt);
+}
+
+void stream_events::note_backfill() {
+    reached_.backfill = backfill_->state().to_text();
+    reached_.backfill_kinds = backfill_->state().kinds();
 }
 
 void stream_events::attach(replication& stream, sql_session& catalogue,
@@ -95,7 +100,12 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
     const auto until = clock::now() + timeout;
     now_us_ = base::wall_us();
     auto& counts = with_.counted->counts();
+    if (!is_open()) {
+        ends_batch_ = backfill_ && backfill_->holds_stream();
+        if (ends_batch_) continue_blocking_read(timeout);
+    }
     for (std::uint32_t count = 1; !is_full(records_max) && !is_at_stop_; ++count) {
+        if (ends_batch_ && !is_open()) break;
         if (count % messages_a_look == 0) {
             if (clock::now() >= until) break;
             now_us_ = base::wall_us();
@@ -123,6 +133,13 @@ std::optional<open_failure> stream_events::fill(milliseconds timeout, std::size_
     counts.spilled_transactions = assembler_.log().spilled_transactions();
     counts.spilled_bytes = assembler_.log().spilled_bytes();
     return std::nullopt;
+}
+
+void stream_events::continue_blocking_read(milliseconds timeout) {
+    if (!backfill_->place_following(timeout)) return;
+    write_chunk(reached_.at, reached_.transaction);
+    note_backfill();
+    saw_watermark_ = true;
 }
 
 // The server does not name the table of a value that it cannot convert. A new stream describes each
@@ -212,7 +229,7 @@ void stream_events::end(const stream_item& item) {
     reached_.at = item.end;
     reached_.transaction = item.in->id;
     reached_.committed_us = item.in->committed_us;
-    if (backfill_) reached_.backfill = backfill_->state().to_text();
+    if (backfill_ && (saw_watermark_ || !backfill_->ended())) note_backfill();
 }
 
 std::optional<open_failure> stream_events::content(const stream_item& item) {
@@ -269,6 +286,10 @@ std::optional<open_failure> stream_events::truncate(const pgoutput::truncate& of
 void stream_events::write(const row_change& row, const stream_item& item, table_state& table) {
     auto& counts = with_.counted->counts();
     if (backfill_) backfill_->change(row, item.in->id);
+    if (table.has_signals && row.op == operation::create) {
+        with_.on_signal(row.after);
+        ends_batch_ = true;
+    }
     if (!table.captured) {
         ++counts.filtered;
         return;
@@ -286,18 +307,24 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
                      std::string(problem));
 }
 
+void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
+    change_place place = {.at = at, .snapshot = snapshot_marker::incremental, .now_us = now_us_};
+    const auto rows = backfill_->rows();
+    with_.counted->counts().events += rows.size();
+    if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place);
+    const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
+    for (std::size_t index = 0; index < rows.size(); ++index) {
+        place.snapshot = backfill_->marker(index);
+        const bool is_blocking = place.snapshot != snapshot_marker::incremental;
+        (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);
+    }
+}
+
 void stream_events::message(const pgoutput::message& of, const stream_item& item) {
     saw_watermark_ |= of.of.prefix == backfill::message_prefix;
     if (backfill_ && backfill_->message(of.of)) {
-        const change_place place = {
-            .at = item.at, .snapshot = snapshot_marker::incremental, .now_us = now_us_};
-        if (with_.exact != nullptr) {
-            with_.exact->watermark(*backfill_, place);
-        } else {
-            for (const auto& row : backfill_->rows())
-                (void)with_.writer->row(row, nullptr, place);
-        }
-        with_.counted->counts().events += backfill_->rows().size();
+        write_chunk(item.at, item.in != nullptr ? item.in->id : 0);
+        ends_batch_ |= backfill_->holds_stream();
     } else if (of.of.prefix != heartbeat_prefix && of.of.prefix != backfill::message_prefix) {
         with_.writer->message(of.of, item.in, {.at = item.at, .now_us = now_us_});
         ++with_.counted->counts().events;
@@ -337,6 +364,7 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
                 .unique_key = (*live)->unique_key,
                 .keeps_dropped_key = with_.exact == nullptr};
     }
+    view.keeps_constraints = with_.settings->events.avro_keys || with_.settings->events.avro_values;
     view.add_aliases = [&](relation& streamed) {
         with_.columns->follow_streamed(streamed, view.table);
     };
@@ -360,6 +388,7 @@ stream_events::table_state& stream_events::state_of(const relation& of) {
     if (out.count == nullptr) {
         out.captured =
             captured_.contains(of.id) || with_.settings->tables.captures(of.schema, of.table);
+        out.has_signals = with_.settings->signals.is_table(of.schema, of.table);
         out.count = &with_.counted->table_count(of.schema, of.table);
     }
     last_relation_ = &of;

@@ -42,6 +42,8 @@ class stream_events {
         // Called with the catalog's view of each table that the stream describes, the
         // table's name in the stream, and the position of the commit.
         std::function<void(const table_facts&, const relation&, lsn)> on_described = {};
+        // Called with each row that is inserted into the signal table.
+        std::function<void(std::span<const cell>)> on_signal = {};
     };
     explicit stream_events(const tools& with);
 
@@ -59,12 +61,10 @@ class stream_events {
     // there.
     void set_backfill(std::unique_ptr<backfill> by) {
         backfill_ = std::move(by);
-        reached_.backfill = backfill_->state().to_text();
+        note_backfill();
     }
-    void add_to_backfill(const backfill_state& added) {
-        backfill_->add(added);
-        reached_.backfill = backfill_->state().to_text();
-    }
+    // Copies the back-fill's queue to the position.
+    void note_backfill();
     // Whether a watermark has passed since the last call. Its writer may wait for the position.
     bool take_watermark() { return std::exchange(saw_watermark_, false); }
     // Another slot lacks the watermarks that it waits for.
@@ -89,6 +89,7 @@ class stream_events {
     struct table_state {
         bool captured = false;
         bool defers_key = false;
+        bool has_signals = false;
         std::uint64_t* count = nullptr;
     };
 
@@ -105,6 +106,8 @@ class stream_events {
                                          const stream_item& item);
     void message(const pgoutput::message& of, const stream_item& item);
     void write(const row_change& row, const stream_item& item, table_state& table);
+    void write_chunk(lsn at, std::uint32_t transaction_id);
+    void continue_blocking_read(std::chrono::milliseconds timeout);
     void end(const stream_item& item);
     table_state& state_of(const relation& of);
     bool is_full(std::size_t records_max) const;
@@ -117,6 +120,7 @@ class stream_events {
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
     bool saw_watermark_ = false;
+    bool ends_batch_ = false;  // the current transaction has a signal, or begins a blocking read
     key_collisions collisions_;
     replication* stream_ = nullptr;
     sql_session* catalogue_ = nullptr;

@@ -174,6 +174,7 @@ backfill_options options_of_backfill(const source_settings& settings, const open
     // A chunk is held in memory.
     if (wanted.chunk_rows > 0)
         out.chunk_rows = std::min(out.chunk_rows, static_cast<std::uint64_t>(wanted.chunk_rows));
+    if (wanted.backfill_rows > 0) out.chunk_rows = static_cast<std::uint64_t>(wanted.backfill_rows);
     return out;
 }
 

@@ -235,6 +235,7 @@ std::vector<finding> judge(const source_settings& settings, const server_survey&
     if (found.server.version < oldest_version) return std::move(out.all);
     judge_names(settings, found, out);
     capture_judgement(settings, found, out).make();
+    judge_signals(settings, found, out);
     return std::move(out.all);
 }
 

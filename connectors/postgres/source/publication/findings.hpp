@@ -21,8 +21,9 @@ struct server_survey {
     user_rights rights;
     std::vector<slot_facts> slots;
     std::optional<publication_facts> publication;
-    published_list listed;            // all tables of the database
-    std::vector<table_facts> tables;  // that are captured
+    published_list listed;                  // all tables of the database
+    std::vector<table_facts> tables;        // that are captured
+    std::vector<table_facts> signal_table;  // empty if there is none
 };
 
 // What a running source does about a finding.
@@ -57,6 +58,7 @@ struct finding_list {
     }
 };
 void judge_server(const source_settings& settings, const server_survey& found, finding_list& out);
+void judge_signals(const source_settings& settings, const server_survey& found, finding_list& out);
 void judge_names(const source_settings& settings, const server_survey& found, finding_list& out);
 
 // Why the user cannot read the table's rows, with the statement that allows it.

@@ -206,7 +206,12 @@ class comparison {
     }
 
     bool is_owed(const table_facts& table, const known_table* before) const {
-        if (!history_.known || reading_.contains(table.name())) return false;
+        if (!history_.known) return false;
+        // A requested read does not count, because it may be stopped.
+        const auto reading = reading_.find(table.name());
+        if (reading != reading_.end() &&
+            out_.to_read.tables[reading->second].kind == backfill_kind::required)
+            return false;
         if (before != nullptr && (before->id == 0 || before->id == table.of.id)) return false;
         return !is_streamed_whole(table);
     }
@@ -241,6 +246,7 @@ class comparison {
         if (is_added)
             out_.to_read.tables.push_back({.schema = of.schema, .name = of.table, .after = {}});
         out_.to_read.tables[place->second].after.clear();
+        out_.to_read.tables[place->second].kind = backfill_kind::required;
     }
 
     capture_history history_;

@@ -128,7 +128,12 @@ class surveyor {
 
     // Done when there is nothing to alter any more.
     step alter(bool is_last) {
-        publication_situation situation = {.captured = now_.tables,
+        auto published = now_.tables;
+        for (const auto& each : now_.signal_table) {
+            if (!settings_.tables.captures(each.of.schema, each.of.table))
+                published.push_back(each);
+        }
+        publication_situation situation = {.captured = published,
                                            .found = now_.publication,
                                            .listed = now_.listed,
                                            .added = added_};
@@ -220,6 +225,13 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
     if (settings.events.format == event_format::exact &&
         !keep(read_visible_end(on, out.server), out.server.now))
         return std::unexpected(error);
+    for (const auto& each : out.listed.tables) {
+        if (!settings.signals.is_table(each.schema, each.name)) continue;
+        auto table = read_table(on, each.id);
+        if (!table) return std::unexpected(table.error());
+        if (*table) out.signal_table.push_back(std::move(**table));
+    }
+    mark_published(out.listed, out.signal_table);
     mark_published(out.listed, out.tables);
     settle_tables(settings, out.publication, columns, out.tables);
     return out;
@@ -257,8 +269,9 @@ std::uint64_t state_of(const source_settings& settings, const published_list& li
     std::uint64_t out = std::hash<std::string>()(listed.stamp);
     for (const auto& each : listed.tables) {
         const bool is_harmful = each.lacks_identity && each.published_since != 0;
-        if (!each.is_partition && !is_harmful && !settings.tables.captures(each.schema, each.name))
-            continue;
+        const bool is_watched =
+            each.is_partition || is_harmful || settings.signals.is_table(each.schema, each.name);
+        if (!is_watched && !settings.tables.captures(each.schema, each.name)) continue;
         const std::string state =
             std::to_string(each.id) + (each.logged ? "l" : "u") + (each.can_select ? "r" : "-") +
             std::to_string(each.published_since) + each.schema + "." + each.name + each.stamp;

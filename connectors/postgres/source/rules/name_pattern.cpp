@@ -106,6 +106,16 @@ std::vector<std::string> split_list(std::string_view text) {
     return out;
 }
 
+std::string without_quotes(std::string_view name) {
+    std::string out;
+    bool is_quoted = false;
+    for (std::size_t at = 0; at < name.size(); ++at) {
+        if (name[at] == '"') is_quoted = !is_quoted;
+        if (name[at] != '"' || (is_quoted && at > 0 && name[at - 1] == '"')) out += name[at];
+    }
+    return out;
+}
+
 bool table_filter::captures(std::string_view schema, std::string_view table) const {
     if (is_system_schema(schema)) return false;
     const std::array<std::string_view, 2> name = {schema, table};

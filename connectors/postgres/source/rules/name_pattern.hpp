@@ -35,6 +35,9 @@ class name_pattern {
 // Splits Debezium's lists: at commas; "\," is a comma.
 std::vector<std::string> split_list(std::string_view text);
 
+// Removes SQL's double quotes from a name; within quotes, two of them stand for one.
+std::string without_quotes(std::string_view name);
+
 // Which tables are captured. Without an include everything is, but for the schemas of the system.
 class table_filter {
   public:

@@ -119,6 +119,8 @@ std::expected<position, std::string> log_from(const json::value& from) {
     out.snapshot = *snapshot;
     if (!take_place(from, out.snapshot_at)) return wrong("snapshot_page");
     out.backfill = from["backfill"].string();
+    out.backfill_kinds = from["backfill_kinds"].string();
+    out.signals = from["signals"].string();
     const auto records = number_in(from["records"]).value_or(first_records);
     if (records < first_records || records > newest_records) return wrong("records");
     out.records = static_cast<std::uint32_t>(records);
@@ -305,6 +307,8 @@ std::string offset_of(const position& from) {
     out.set("snapshot", to_text(from.snapshot));
     put_place(out, from.snapshot_at);
     if (!from.backfill.empty()) out.set("backfill", from.backfill);
+    if (!from.backfill_kinds.empty()) out.set("backfill_kinds", from.backfill_kinds);
+    if (!from.signals.empty()) out.set("signals", from.signals);
     out.set("records", from.records);
     if (from.publication_id != 0) {
         out.set("publication", from.publication);

@@ -40,7 +40,9 @@ struct position {
     // What the stream was of; 0: not known.
     std::uint32_t publication_id = 0;
     std::string publication;
-    bool distinct_keys = false;  // columns.distinct_keys
+    bool distinct_keys = false;       // columns.distinct_keys
+    std::string backfill_kinds = {};  // see backfill_state::kinds()
+    std::string signals = {};         // that are not performed yet, one per line
 
     bool operator==(const position&) const = default;
 };
@@ -61,6 +63,8 @@ inline constexpr std::string_view tables_partition = R"({"source":"postgres","pa
 inline constexpr std::string_view claim_partition = R"({"source":"postgres-slot"})";
 // Earlier releases ignore it. It sorts before claim_partition.
 inline constexpr std::string_view columns_partition = R"({"source":"postgres-columns"})";
+// The worker stores its offset in the signal topic here.
+inline constexpr std::string_view signal_topic_partition = R"({"source":"signal-topic"})";
 // One per table, with format = "exact". Earlier releases ignore them.
 std::string layout_partition(const std::string& table);
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text/numbers.hpp"
+#include "connectors/postgres/source/snapshot/backfill_queue.hpp"
 #include "connectors/postgres/source/snapshot/chunk_query.hpp"
 #include "connectors/postgres/source/snapshot/chunk_reader.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
@@ -68,6 +69,10 @@ struct backfill::inner {
     std::optional<double> chunk_from;
     std::optional<double> chunk_to;
     std::vector<backfill_entry> ended;
+    bool holds_stream = false;
+    bool has_blocking_rows = false;                       // since the marker `first`
+    snapshot_marker first_marker = snapshot_marker::yes;  // of `rows`, in a blocking read
+    snapshot_marker last_marker = snapshot_marker::yes;
 
     inner(const sdk::host& to, const backfill_options& options, backfill_state from)
         : host(to), state(std::move(from)), roots(options.roots), hides(options.hides) {}
@@ -85,7 +90,7 @@ struct backfill::inner {
         has_key = has_key && is_repeated;
         if (!is_repeated) incomplete.clear();
         rows_of_table = 0;
-        if (state.empty()) return;
+        if (state.is_idle()) return;
         const auto& next = state.tables.front();
         const auto root = roots.find(next.schema + "." + next.name);
         reading = root != roots.end() ? root->second : record_name{0, next.schema, next.name};
@@ -104,6 +109,7 @@ struct backfill::inner {
     void keep(const row_change& of, std::uint32_t transaction_id);
     void place(table_chunk chunk);
     void parse(const table_chunk& chunk);
+    void choose_markers();
     bool bring_up_to_date(std::span<cell> row, const std::vector<std::size_t>& places);
     void read_row_again(const std::string& row_key);
 };
@@ -180,18 +186,35 @@ void backfill::inner::parse(const table_chunk& chunk) {
     }
 }
 
+void backfill::inner::choose_markers() {
+    using enum snapshot_marker;
+    first_marker = last_marker = yes;
+    if (rows_of_table == 0 && !rows.empty())
+        first_marker = std::exchange(has_blocking_rows, true) ? first_in_data_collection : first;
+    if (!placed->ends_table) return;
+    const bool has_more =
+        state.tables.size() > 1 && state.tables[1].kind == backfill_kind::blocking;
+    last_marker = has_more ? last_in_data_collection : last;
+    has_blocking_rows &= has_more;
+}
+
 void backfill::inner::place(table_chunk chunk) {
     placed = std::move(chunk);
     has_placed = true;
     if (placed->is_of_one_snapshot) has_key = false;
     if (placed->of) parse(*placed);
+    if (placed->is_blocking) choose_markers();
+    holds_stream = placed->is_blocking && !placed->ends_table && !placed->postpones_table;
     rows_of_table += rows.size();
     rows_given += rows.size();
     ++chunks;
     auto& table = state.tables.front();
+    // A truncate event precedes these rows, so the read must be completed.
+    if (placed->is_of_one_snapshot) table.kind = backfill_kind::required;
     if (placed->postpones_table) {
         has_next_pass = false;
         std::ranges::rotate(state.tables, state.tables.begin() + 1);
+        move_paused_last(state);
         return begin_table();
     }
     if (placed->of) table.hides_key = hides_key(placed->of->of);
@@ -215,7 +238,8 @@ void backfill::inner::place(table_chunk chunk) {
 
 backfill::backfill(const sdk::host& host, backfill_options options, backfill_state from)
     : inner_(std::make_unique<inner>(host, options, std::move(from))) {
-    if (inner_->state.empty()) return;
+    move_paused_last(inner_->state);
+    if (inner_->state.is_idle()) return;
     inner_->reader.emplace(host, std::move(options));
     inner_->begin_table();
 }
@@ -224,7 +248,7 @@ backfill::~backfill() = default;
 
 void backfill::change(const row_change& of, std::uint32_t transaction_id) {
     auto& now = *inner_;
-    if (now.state.empty()) return;
+    if (now.state.is_idle()) return;
     now.take_key();
     if (!now.has_key) return;
     if (of.of->table == now.reading.table && of.of->schema == now.reading.schema)
@@ -236,7 +260,7 @@ bool backfill::message(const logical_message& of) {
     now.rows.clear();
     now.has_placed = now.has_begun = false;
     if (of.prefix != message_prefix) return false;
-    if (now.state.empty()) return true;
+    if (now.state.is_idle()) return true;
     now.take_key();
     auto content = of.content;
     const auto run = now.reader->run() + ":";
@@ -258,6 +282,28 @@ std::span<const row_change> backfill::rows() const {
     return inner_->rows;
 }
 
+snapshot_marker backfill::marker(std::size_t row) const {
+    const auto& now = *inner_;
+    if (!now.placed->is_blocking) return snapshot_marker::incremental;
+    if (row + 1 == now.rows.size() && now.last_marker != snapshot_marker::yes)
+        return now.last_marker;
+    return row == 0 ? now.first_marker : snapshot_marker::yes;
+}
+
+bool backfill::holds_stream() const {
+    return inner_->holds_stream;
+}
+
+bool backfill::place_following(std::chrono::milliseconds timeout) {
+    auto& now = *inner_;
+    now.rows.clear();
+    now.has_placed = now.has_begun = false;
+    if (!now.reader->await_following(timeout)) return false;
+    now.holds_stream = false;
+    if (auto chunk = now.reader->take(table_chunk::following)) now.place(std::move(*chunk));
+    return now.has_placed;
+}
+
 const table_chunk* backfill::chunk() const {
     return inner_->has_placed ? &*inner_->placed : nullptr;
 }
@@ -270,16 +316,15 @@ const backfill_state& backfill::state() const {
     return inner_->state;
 }
 
-void backfill::add(const backfill_state& added) {
-    auto& queue = inner_->state.tables;
-    for (const auto& table : added.tables) {
-        // The first table does not count: some of its rows may have been read.
-        const bool waits = std::any_of(queue.begin() + 1, queue.end(), [&](const auto& each) {
-            return each.name == table.name && each.schema == table.schema &&
-                   each.condition == table.condition && each.after.empty();
-        });
-        if (!waits) queue.push_back(table);
-    }
+bool backfill::requeue(const backfill_state& queue) {
+    auto& now = *inner_;
+    const auto stays = [&](std::size_t index) {
+        return index < queue.tables.size() && queue.tables[index] == now.state.tables[index];
+    };
+    if (ended() || !stays(0)) return false;
+    now.has_next_pass = now.has_next_pass && stays(1);
+    now.state = backfill_state(queue);
+    return true;
 }
 
 void backfill::list_tables(std::vector<backfill_entry>& into) const {
@@ -287,7 +332,8 @@ void backfill::list_tables(std::vector<backfill_entry>& into) const {
         into.push_back(each);
     const auto first = into.size();
     for (const auto& each : inner_->state.tables)
-        into.push_back({each.schema, each.name, each.condition});
+        into.push_back({each.schema, each.name, each.condition,
+                        each.kind == backfill_kind::paused ? "paused" : "waiting"});
     if (ended()) return;
     into[first].state = "reading";
     into[first].rows = inner_->rows_of_table;
@@ -301,13 +347,13 @@ bool backfill::take_ended(std::vector<backfill_entry>& into) {
 }
 
 bool backfill::ended() const {
-    return inner_->state.empty();
+    return inner_->state.is_idle();
 }
 
 backfill_progress backfill::progress() const {
     const auto& now = *inner_;
     backfill_progress out;
-    if (!now.state.empty()) {
+    if (!now.state.is_idle()) {
         const auto& table = now.state.tables.front();
         out.table = table.schema + "." + table.name;
     }

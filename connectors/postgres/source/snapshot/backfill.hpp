@@ -22,6 +22,14 @@
 
 namespace weir::connectors::postgres {
 
+// The letters are stored in the position.
+enum class backfill_kind : char {
+    required = 'r',  // the topic is incomplete without it, so it cannot be paused or stopped
+    incremental = 'i',
+    blocking = 'b',
+    paused = 'p',
+};
+
 // What the position remembers: tables that are not done, the first with the key of its last row
 // that was given. As text it is one word of a position's JSON string.
 struct backfill_state {
@@ -31,12 +39,19 @@ struct backfill_state {
         std::vector<std::string> after;  // by key column; empty: from the beginning
         bool hides_key = false;      // `after` is not stored, so a restart reads the whole table
         std::string condition = {};  // of `weir snapshot --where`, as written; empty: all rows
+        backfill_kind kind = backfill_kind::required;
+
+        bool operator==(const table&) const = default;
     };
-    std::vector<table> tables;
+    std::vector<table> tables;  // paused ones are last
 
     bool empty() const { return tables.empty(); }
+    bool is_idle() const { return empty() || tables.front().kind == backfill_kind::paused; }
     std::string to_text() const;
-    static std::optional<backfill_state> from_text(std::string_view text);
+    // A letter for each table; empty if all are required. Earlier releases read only to_text().
+    std::string kinds() const;
+    static std::optional<backfill_state> from_text(std::string_view text,
+                                                   std::string_view kinds = {});
 };
 
 // "schema.table" of a partition, and the table whose name its records have.
@@ -82,7 +97,7 @@ struct backfill_entry {
     std::string schema;
     std::string name;
     std::string condition;
-    std::string_view state = "waiting";  // or reading, done, failed
+    std::string_view state = "waiting";  // or reading, paused, done, failed
     std::uint64_t rows = 0;              // since the task started
     std::string error = {};
 };
@@ -106,9 +121,15 @@ class backfill {
     // Each logical message. True: it was a watermark (no event is made of it); then rows() may have
     // a chunk that stands here in the stream.
     bool message(const logical_message& of);
-    // The rows of the chunk that the last message() placed here, each with op = read, marker
-    // incremental. Views live until the next message().
+    // The rows of the chunk that the last message() placed here, each with op = read.
+    // Views live until the next message().
     std::span<const row_change> rows() const;
+    // Debezium's marker for one of those rows.
+    snapshot_marker marker(std::size_t row) const;
+    // Whether a blocking read is under way. The caller then reads nothing from the stream.
+    bool holds_stream() const;
+    // Places the next chunk of that read, as message() does. False: none was ready in time.
+    bool place_following(std::chrono::milliseconds timeout);
     // That chunk; null if the message placed none.
     const table_chunk* chunk() const;
     // The table whose low watermark the last message() was; else null.
@@ -116,13 +137,14 @@ class backfill {
     // For the position of the transaction that the last message() came with, and all after.
     const backfill_state& state() const;
 
-    // Queues the tables that are not waiting already. The back-fill must not have ended.
-    void add(const backfill_state& added);
+    // Replaces the queue. False: that would interrupt or start a read, so nothing was changed.
+    bool requeue(const backfill_state& queue);
     // Appends the tables that take_ended() has not returned, in the order of their reading.
     void list_tables(std::vector<backfill_entry>& into) const;
     // Appends the tables that have ended since the last call; false if there are none.
     bool take_ended(std::vector<backfill_entry>& into);
 
+    // Paused tables may remain.
     bool ended() const;
     backfill_progress progress() const;
     // Why the last attempt failed; empty: it did not. It is tried again.

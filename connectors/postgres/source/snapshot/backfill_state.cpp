@@ -71,11 +71,23 @@ std::string backfill_state::to_text() const {
     return out;
 }
 
-std::optional<backfill_state> backfill_state::from_text(std::string_view text) {
+std::string backfill_state::kinds() const {
+    std::string out;
+    for (const auto& each : tables)
+        out += static_cast<char>(each.kind);
+    if (out.find_first_not_of(static_cast<char>(backfill_kind::required)) == out.npos) out.clear();
+    return out;
+}
+
+std::optional<backfill_state> backfill_state::from_text(std::string_view text,
+                                                        std::string_view kinds) {
     backfill_state out;
     while (!text.empty()) {
         auto each = take_table(text);
         if (!each || out.tables.size() >= tables_max) return std::nullopt;
+        const auto index = out.tables.size();
+        if (index < kinds.size() && std::string_view("ibp").contains(kinds[index]))
+            each->kind = static_cast<backfill_kind>(kinds[index]);
         out.tables.push_back(std::move(*each));
     }
     return out;

@@ -78,6 +78,11 @@ std::optional<table_chunk> chunk_reader::take(std::uint64_t number) {
     return out;
 }
 
+bool chunk_reader::await_following(milliseconds timeout) {
+    std::unique_lock lock(mutex_);
+    return changed_.wait_for(lock, timeout, [&] { return !ready_.empty() || !is_following_; });
+}
+
 std::optional<std::vector<std::string>> chunk_reader::take_key() {
     if (!has_key_.load(std::memory_order_acquire)) return std::nullopt;
     const std::scoped_lock lock(mutex_);
@@ -204,8 +209,9 @@ database_result<void> chunk_reader::open() {
         if (stopped_) return std::unexpected(stopped_error());
         if (run_.empty()) run_ = named->text("run");
         session_ = std::move(*session);
-        for (const auto& each : ready_)
-            unsure.push_back(each.number);
+        for (const auto& each : ready_) {
+            if (each.number != table_chunk::following) unsure.push_back(each.number);
+        }
     }
     // Whether their watermarks were written is not known; a second one does nothing.
     for (const auto number : unsure) {
@@ -287,14 +293,15 @@ database_result<void> chunk_reader::prepare() {
         nothing.failure = "the table no longer exists";
         return write_high(std::move(nothing));
     }
-    const bool is_whole =
+    is_whole_ =
         options_.needs_one_snapshot && options_.needs_one_snapshot(as_recorded(**found)->of);
-    if (is_whole) {
+    if (is_whole_) {
         // Its rows replace all earlier ones, so no part of it can be read alone.
         const auto* root = root_of_table();
         table_ = {.schema = root != nullptr ? root->schema : table_->schema,
                   .name = root != nullptr ? root->table : table_->name,
-                  .after = {}};
+                  .after = {},
+                  .kind = table_->kind};
         if (root != nullptr) return {};
     }
     auto order = read_key_order(*session_, **found);
@@ -314,7 +321,7 @@ database_result<void> chunk_reader::prepare() {
     }
     const auto seen = write_low();
     if (!seen) return std::unexpected(seen.error());
-    if (is_whole) {
+    if (is_whole_ || table_->kind == backfill_kind::blocking) {
         if (auto exported = export_snapshot(); !exported) return exported;
     }
     is_prepared_ = true;
@@ -336,13 +343,15 @@ database_result<void> chunk_reader::export_snapshot() {
     return {};
 }
 
-// An unfinished table starts over.
+// An unfinished table that needs one snapshot starts over.
 void chunk_reader::release_snapshot() {
     if (!exporter_) return;
     is_prepared_ = false;
     std::unique_ptr<sql_session> gone;
     const std::scoped_lock lock(mutex_);
     gone = std::move(exporter_);
+    is_following_ = false;
+    changed_.notify_all();
 }
 
 database_result<void> chunk_reader::begin_chunk() {
@@ -418,7 +427,7 @@ database_result<void> chunk_reader::read_chunk() {
     table_chunk chunk;
     chunk.of = recorded;
     chunk.seen = *seen;
-    chunk.is_of_one_snapshot = exporter_ != nullptr;
+    chunk.is_of_one_snapshot = is_whole_;
     chunk.begins_table = table_->after.empty();
     std::size_t rows_dropped = 0;
     if (auto read = read_rows(query, chunk, rows_dropped); !read) return read;
@@ -451,8 +460,12 @@ database_result<void> chunk_reader::read_rows(const chunk_query& query, table_ch
         auto next = session_->underlying().next_copy_row();
         if (!next) return std::unexpected(std::move(next.error()));
         if (!*next) break;
-        const bool is_full = into.rows.rows() > 0 && !query.key.empty() &&
-                             into.rows.size() + (*next)->size() > options_.chunk_bytes;
+        // A blocking read leaves a row for its last chunk, which carries the marker `last`.
+        const bool is_spare =
+            table_->kind == backfill_kind::blocking && into.rows.rows() + 1 == query.rows_max;
+        const bool is_full =
+            into.rows.rows() > 0 && !query.key.empty() &&
+            (is_spare || into.rows.size() + (*next)->size() > options_.chunk_bytes);
         if (is_full || rows_dropped > 0) {
             ++rows_dropped;
             continue;
@@ -483,18 +496,22 @@ database_result<void> chunk_reader::read_rows(const chunk_query& query, table_ch
 
 // The chunk is ready before its watermark can be seen.
 database_result<void> chunk_reader::write_high(table_chunk chunk) {
-    const auto number = ++number_;
+    const auto number = is_following_ ? table_chunk::following : ++number_;
     chunk.number = number;
+    chunk.is_blocking = table_->kind == backfill_kind::blocking;
     const bool ends_table = chunk.ends_table || chunk.postpones_table;
     table_->after = chunk.last_key;
     {
         const std::scoped_lock lock(mutex_);
+        is_following_ = chunk.is_blocking && !ends_table;
         ready_.push_back(std::move(chunk));
+        changed_.notify_all();
     }
     if (ends_table) {
         table_.reset();
         release_snapshot();
     }
+    if (number == table_chunk::following) return {};
     const auto written = emit(std::to_string(number));
     return written ? database_result<void>() : std::unexpected(written.error());
 }

@@ -24,12 +24,16 @@
 namespace weir::connectors::postgres {
 
 struct table_chunk {
+    // The number of a chunk that has no watermark, because it directly follows the previous one.
+    static constexpr std::uint64_t following = UINT64_MAX;
+
     std::uint64_t number = 0;               // of its high watermark
     std::shared_ptr<const table_facts> of;  // null: the table is gone
     row_block rows;
     visible_transactions seen;
     std::vector<std::string> last_key;  // the cursor behind it
     bool is_of_one_snapshot = false;    // see backfill_options::needs_one_snapshot
+    bool is_blocking = false;
     bool begins_table = false;
     bool ends_table = false;
     bool postpones_table = false;  // it cannot be read now: the others first
@@ -47,6 +51,8 @@ class chunk_reader {
     void saw_low(std::uint64_t number);
     // The chunk of a high watermark that came by; nothing when there is none (of a run before).
     std::optional<table_chunk> take(std::uint64_t number);
+    // Waits until a blocking read has another chunk, or has lost its snapshot. False: a timeout.
+    bool await_following(std::chrono::milliseconds timeout);
     // The columns that the table's rows are told apart by, if they are others than the last time.
     std::optional<std::vector<std::string>> take_key();
 
@@ -95,12 +101,14 @@ class chunk_reader {
     std::string trouble_;
     std::uint64_t low_seen_ = 0;
     bool stopped_ = false;
+    bool is_following_ = false;  // the next chunk shares the snapshot of a blocking chunk
     std::atomic<bool> has_key_{false};
 
     // The thread's.
     std::optional<backfill_state::table> table_;
     std::optional<std::vector<std::string>> key_columns_;  // as they were told
     bool is_prepared_ = false;
+    bool is_whole_ = false;      // see backfill_options::needs_one_snapshot
     bool is_postponed_ = false;  // to be told
     bool has_trouble_ = false;   // for good, and no chunk was read since
     std::string exported_;       // the name of that snapshot

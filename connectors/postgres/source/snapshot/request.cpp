@@ -5,6 +5,7 @@
 #include "base/json/value.hpp"
 #include "base/text/nearest_name.hpp"
 #include "connectors/postgres/source/rules/name_pattern.hpp"
+#include "connectors/postgres/source/snapshot/condition.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -36,9 +37,24 @@ std::expected<snapshot_request, std::string> parse_snapshot_request(std::string_
     constexpr std::size_t patterns_max = 1000;
     const auto body = base::json::value::parse(json).value_or(base::json::value());
     snapshot_request out = {.condition = std::string(body["where"].string())};
+    if (body["signal"].is_string() && body.members().size() == 1) {
+        out.signal = body["signal"].string();
+        return out;
+    }
+    if (const auto* action = body.find("action")) {
+        // In the order of queue_action.
+        constexpr std::string_view names[] = {"read", "blocking", "pause", "resume", "stop"};
+        const auto* found = std::ranges::find(names, action->string());
+        if (found == std::end(names))
+            return std::unexpected("the action must be read, blocking, pause, resume or stop");
+        out.action = static_cast<queue_action>(found - names);
+    }
+    if (!adds_tables(out.action) && !out.condition.empty())
+        return std::unexpected("only the actions read and blocking take a condition");
     for (const auto& each : body.members()) {
-        if (each.name != "tables" && each.name != "where")
-            return std::unexpected("unknown member \"" + each.name + "\"; use tables and where");
+        if (each.name != "tables" && each.name != "where" && each.name != "action")
+            return std::unexpected("unknown member \"" + each.name +
+                                   "\"; use tables, where and action");
     }
     for (const auto& each : body["tables"].items())
         out.tables.emplace_back(each.string());
@@ -64,6 +80,23 @@ std::expected<std::vector<const table_facts*>, std::string> requested_tables(
         if (!has_match) return std::unexpected(why_not_captured(pattern, captured));
     }
     return out;
+}
+
+std::string why_no_backfill(const server_facts& server) {
+    if (server.version < 140000)
+        return "a back-fill requires Postgres 14 or newer, but the server has version " +
+               server.version_text;
+    if (!server.in_recovery) return {};
+    return "a back-fill writes watermarks to the WAL, but the server is a standby";
+}
+
+std::expected<std::string, std::string> requested_sql(table_facts table,
+                                                      const std::string& condition,
+                                                      const backfill_options& options) {
+    keep_columns(table, options.keep);
+    auto sql = sql_of_condition(condition, table.of, options.hides);
+    if (!sql) sql.error().insert(0, "invalid condition for table " + table.name() + ": ");
+    return sql;
 }
 
 std::string progress_json(const std::vector<backfill_entry>& tables,

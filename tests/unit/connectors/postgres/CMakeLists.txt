@@ -29,7 +29,7 @@ weir_test(postgres_source_test source/source_test.cpp database/sessions_test.cpp
 weir_test(postgres_source_publication_test source/source_publication_test.cpp source/source_rig.cpp
   private_server.cpp LINK weir_connector_postgres weir_plugin)
 weir_test(postgres_verbs_test source/snapshot/request_test.cpp verify/verify_test.cpp
-  LINK weir_connector_postgres)
+  source/signals/signal_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_sink_test sink/reduction_test.cpp sink/value_text_test.cpp sink/sink_test.cpp
   sink/evolution_plan_test.cpp private_server.cpp
   LINK weir_connector_postgres weir_converters weir_connector_suite)

@@ -1,0 +1,103 @@
+#include "connectors/postgres/source/signals/selection.hpp"
+
+#include <algorithm>
+
+#include "base/text/regex.hpp"
+#include "connectors/postgres/source/rules/name_pattern.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Matches "schema.table" literally, and also as a regular expression unless it has quotes.
+class collection_matcher {
+  public:
+    explicit collection_matcher(std::string_view text) : name_(without_quotes(text)) {
+        if (text.contains('"')) return;
+        auto compiled =
+            base::regex::compile(text, {.ignores_case = true, .memory_bytes_max = 256 << 10});
+        if (compiled) expression_ = std::move(*compiled);
+    }
+
+    bool matches(const table_facts& table) const {
+        for (const auto& each : table.ancestors) {
+            if (table.is_leaf && matches(each.schema + "." + each.table)) return true;
+        }
+        return matches(table.name());
+    }
+
+  private:
+    bool matches(const std::string& name) const {
+        return name == name_ || (expression_ && expression_->matches_whole(name));
+    }
+
+    std::string name_;
+    std::optional<base::regex> expression_;
+};
+
+// Debezium runs the filter of a blocking snapshot as a statement. Weir takes only its condition.
+std::optional<std::string_view> condition_of_filter(std::string_view filter,
+                                                    const table_facts& table) {
+    constexpr base::regex_options options = {.ignores_case = true, .dot_matches_newline = true};
+    static const auto is_select = base::regex::compile(R"(^select\b)", options);
+    static const auto select = base::regex::compile(
+        R"(^select\s*\*\s*from\s+((?:"[^"]*"|[^\s";])+)(?:\s+where\b\s*(\S.*?))?)"
+        R"((?:\s+order\s+by\s+[\w"]+(?:\s+(?:asc|desc)|\s*,\s*[\w"]+)*)?[\s;]*$)",
+        options);
+    if (!is_select->matches_part(filter)) return filter;
+    std::string_view groups[3];
+    if (!select->find(filter, 0, groups)) return std::nullopt;
+    const bool is_same_table =
+        collection_matcher(groups[1]).matches(table) ||
+        collection_matcher(table.of.schema + "." + std::string(groups[1])).matches(table);
+    return is_same_table ? std::optional(groups[2]) : std::nullopt;
+}
+
+// Returns the error, or an empty text.
+std::string assign_conditions(const parsed_signal& signal, signal_selection& into) {
+    into.conditions.resize(into.tables.size());
+    for (const auto& [collection, filter] : signal.filters) {
+        const collection_matcher matcher(collection);
+        bool has_match = false;
+        for (std::size_t index = 0; index < into.tables.size(); ++index) {
+            const auto& table = *into.tables[index];
+            if (!matcher.matches(table)) continue;
+            has_match = true;
+            if (!into.conditions[index].empty()) continue;
+            const auto condition = condition_of_filter(filter, table);
+            if (!condition)
+                return "the filter must be a condition, or SELECT * FROM " + table.name() +
+                       " WHERE and a condition";
+            into.conditions[index] = *condition;
+        }
+        // Otherwise a misspelled name would select all rows.
+        if (!has_match && std::ranges::count(into.unmatched, collection) == 0)
+            return "additional-conditions names " + collection +
+                   ", which matches none of the signal's tables";
+    }
+    return {};
+}
+
+}  // namespace
+
+std::expected<signal_selection, std::string> select_tables(
+    const parsed_signal& signal, const std::vector<const table_facts*>& captured) {
+    signal_selection out;
+    auto unselected = captured;
+    for (const auto& collection : signal.collections) {
+        const collection_matcher matcher(collection);
+        bool has_match = false;
+        for (std::size_t index = 0; index < captured.size(); ++index) {
+            if (!matcher.matches(*captured[index])) continue;
+            has_match = true;
+            if (unselected[index] != nullptr) out.tables.push_back(captured[index]);
+            unselected[index] = nullptr;
+        }
+        if (!has_match) out.unmatched.push_back(collection);
+    }
+    if (out.tables.empty()) return out;
+    if (auto error = assign_conditions(signal, out); !error.empty())
+        return std::unexpected(std::move(error));
+    return out;
+}
+
+}  // namespace weir::connectors::postgres
