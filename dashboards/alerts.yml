@@ -86,6 +86,13 @@ groups:
         annotations:
           summary: The worker has a problem with its group; /health shows the reason.
 
+      - alert: WeirRegistryProblem
+        expr: weir_registry_problems > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The schema registry has a problem with its topic; /health shows the reason.
+
       - alert: WeirRecordsRejected
         expr: >
           sum without (task)

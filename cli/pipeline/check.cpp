@@ -7,10 +7,12 @@
 #include "broker/server/node_security.hpp"
 #include "cli/pipeline/column_check.hpp"
 #include "cli/pipeline/loading.hpp"
+#include "cli/pipeline/registry_setup.hpp"
 #include "cli/verb.hpp"
 #include "config/broker_file.hpp"
 #include "connect/kafka/builtin/security.hpp"
 #include "connect/kafka/consumer.hpp"
+#include "connect/kafka/producer.hpp"
 #include "connect/pipeline/view_check.hpp"
 
 namespace weir::cli {
@@ -64,6 +66,21 @@ void check_topic_rights(connect::pipeline::reading& of, connect::kafka::consumer
     }
 }
 
+void check_schemas_topic(connect::pipeline::reading& read, connect::kafka::consumer& client,
+                         std::chrono::milliseconds patience) {
+    const std::string topic(read.result.registry.settings.text("topic"));
+    const auto report = [&](const char* reason) {
+        read.errors.push_back({read.result.registry.place, "registry.topic", topic + reason});
+    };
+    const auto found = client.topic(topic, patience);
+    if (found && found->error_code == connect::kafka::topic_denied)
+        report(": access is denied; the user needs Create, Read and Write on this topic");
+    if (!found || found->error_code != 0) return;
+    if (found->partitions.size() > 1) report(" has several partitions; create it again with one");
+    if (const auto rules = client.rules_of(topic, patience); rules && rules->has_delete_policy)
+        report(" loses records to retention; set its cleanup.policy to compact");
+}
+
 // Whether the cluster of [kafka] answers.
 void ask_cluster(connect::pipeline::reading& of, const std::string& path) {
     constexpr std::chrono::milliseconds patience{5000};
@@ -83,6 +100,7 @@ void ask_cluster(connect::pipeline::reading& of, const std::string& path) {
     if (!topics)
         complain(fmt::format("cannot reach any broker of the cluster: {}", topics.error().text));
     if (topics) check_topic_rights(of, **client, patience);
+    if (topics && wanted.registry.is_embedded()) check_schemas_topic(of, **client, patience);
     (*client)->abandon();
 }
 
@@ -164,6 +182,7 @@ int check_pipeline(const arguments& given) {
     check_http_certificate(read);
     const bool reachable = asked.connect && read.errors.empty() && !read.result.bootstrap.empty();
     if (reachable) ask_cluster(read, asked.path);
+    if (read.errors.empty()) check_registries(read, asked.connect);
     if (read.errors.empty()) {
         for (const auto& note : check_columns(read, asked.connect))
             fmt::print(stderr, "note: {}\n", note);

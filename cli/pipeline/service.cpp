@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "cli/pipeline/worker_setup.hpp"
 #include "config/http_config.hpp"
+#include "connect/herder/topic_access.hpp"
 #include "connect/http/rest/routes.hpp"
 #include "connect/pipeline/difference.hpp"
 
@@ -78,11 +79,17 @@ std::expected<void, std::string> pipeline_service::start(connect::pipeline::read
     }
     if (node_ != nullptr && node_->is_clustered()) link_ = std::make_unique<node_link>(*node_);
     options.brokers = link_.get();
+    registry_ = std::make_unique<connect::registry::service>(
+        read.result.registry, connect::herder::log_options_of(options.worker, "weir-registry"),
+        weir::config::read_http_policy(read.result.http_settings));
+    options.worker.registries = registry_->registries();
     auto made = connect::herder::member::create(std::move(options), adopt(std::move(read)));
     if (!made) return std::unexpected(made.error());
     member_ = std::move(*made);
     requests_ = std::make_unique<connect::herder::requests>(*member_);
     if (auto started = start_server(); !started) return started;
+    if (auto started = registry_->listen([this] { return requests_->cluster_id(); }); !started)
+        return started;
     member_->start();
     return {};
 }
@@ -92,8 +99,18 @@ std::expected<void, std::string> pipeline_service::start_server() {
     const connect::http::server_options options{
         .listen = current_.http,
         .security = weir::config::read_http_policy(current_.http_settings)};
-    auto made = connect::http::server::start(
-        options, connect::http::router(rest::routes(backend_of(*requests_, *member_, node_))));
+    auto backend = backend_of(*requests_, *member_, node_);
+    backend.registry_metrics = [this] { return registry_->metrics(); };
+    backend.registry_problems = [this] {
+        auto problems = registry_->problems();
+        for (auto& each : problems)
+            each = member_->secrets.remove_from(std::move(each));
+        return problems;
+    };
+    auto routes = rest::routes(std::move(backend));
+    for (auto& each : registry_->routes())
+        routes.push_back(std::move(each));
+    auto made = connect::http::server::start(options, connect::http::router(routes));
     if (!made) {
         return std::unexpected(fmt::format(
             "{} (set node.http to another address, or to \"\" to disable HTTP)", made.error()));
@@ -132,6 +149,7 @@ void pipeline_service::reload() {
 // The member stops first, which ends the requests that wait for the cluster.
 void pipeline_service::stop() {
     if (member_) member_->stop();
+    if (registry_) registry_->stop();
     if (server_) server_->stop(std::chrono::milliseconds(1000));
 }
 

@@ -1,4 +1,5 @@
-// service: the herder and the HTTP server of `weir run`. One thread starts, reloads and stops it.
+// service: the herder, the schema registry and the HTTP server of `weir run`. One thread starts,
+// reloads and stops it.
 #pragma once
 
 #include <memory>
@@ -7,6 +8,7 @@
 #include "cli/pipeline/node_link.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/http/server.hpp"
+#include "connect/registry/service.hpp"
 
 namespace weir::cli {
 
@@ -32,6 +34,7 @@ class pipeline_service {
     pipeline_loader& loader_;
     connect::pipeline::pipeline current_;
     std::unique_ptr<node_link> link_;  // in an embedded cluster
+    std::unique_ptr<connect::registry::service> registry_;
     std::unique_ptr<connect::herder::member> member_;
     std::unique_ptr<connect::herder::herder> requests_;
     std::unique_ptr<connect::http::server> server_;

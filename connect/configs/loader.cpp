@@ -6,7 +6,6 @@
 
 #include "base/log_hiding.hpp"
 #include "base/text/ascii.hpp"
-#include "base/text/lists.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/configs/component_graph.hpp"
 #include "connect/configs/definitions.hpp"
@@ -115,13 +114,6 @@ void add_problems(std::vector<config::problem>& from, std::string_view prefix,
     from.clear();
 }
 
-// An error about a list quotes only one item of it.
-void add_with_items(std::string_view value, std::vector<std::string>& into) {
-    into.emplace_back(value);
-    for (const auto each : base::split(value.substr(0, 4096), ','))
-        into.emplace_back(base::trim(each));
-}
-
 }  // namespace
 
 connector_loader::connector_loader(const pipeline::reading& file,
@@ -139,6 +131,7 @@ connector_loader::connector_loader(const pipeline::reading& file,
       directory_(std::move(directory)),
       data_dir_(file.result.data_dir),
       defaults_(file.result.connector_defaults),
+      registry_(file.result.registry),
       limits_(confinement_of(file, options, directory_)),
       sources_(confined_sources(limits_, options_.external, directory_)) {}
 
@@ -227,6 +220,7 @@ pipeline::component connector_loader::read_table(pipeline::component_kind kind,
                                                  pipeline::reading& into) const {
     auto options = options_;
     options.reach = how.reach;
+    into.result.registry = registry_;
     const auto guard = [&](pipeline::component& component) {
         const auto refused = confine(component, limits_, options);
         into.errors.insert(into.errors.end(), refused.begin(), refused.end());

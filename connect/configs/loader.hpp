@@ -68,6 +68,7 @@ class connector_loader {
     std::string directory_;
     std::string data_dir_;
     flat_config defaults_;
+    pipeline::registry_config registry_;
     sdk::confinement limits_;
     config::substitution_sources sources_;  // within the limits
 };

@@ -5,23 +5,29 @@
 
 namespace weir::connect::herder {
 
-stores::log_options log_options_of(topic_role role, const std::string& scope,
-                                   const worker::worker_options& worker,
-                                   std::function<void(stores::log_update)> on_update) {
-    std::string name = role == topic_role::configs ? "weir-configs" : "weir-status";
-    if (!scope.empty()) name += "." + scope;
+stores::log_options log_options_of(const worker::worker_options& worker,
+                                   const std::string& client_id) {
     stores::log_options out;
-    // No pattern of any release matches a topic with this prefix.
-    out.topic = "__" + name;
-    // The ACL that covers the ids of the components also covers this one.
-    if (role == topic_role::configs) out.transactional_id = "connect-" + name;
     out.client.settings = worker.client_settings;
-    out.client.settings.emplace(out.client.settings.begin(), "client.id", name);
+    out.client.settings.emplace(out.client.settings.begin(), "client.id", client_id);
     out.client.settings.emplace_back("bootstrap.servers", worker.bootstrap);
     out.client.security = worker.security;
     out.producer = worker.producer;
     out.consumer = worker.consumer;
     out.replication_min = worker.replication_min;
+    return out;
+}
+
+stores::log_options log_options_of(topic_role role, const std::string& scope,
+                                   const worker::worker_options& worker,
+                                   std::function<void(stores::log_update)> on_update) {
+    std::string name = role == topic_role::configs ? "weir-configs" : "weir-status";
+    if (!scope.empty()) name += "." + scope;
+    auto out = log_options_of(worker, name);
+    // No pattern of any release matches a topic with this prefix.
+    out.topic = "__" + name;
+    // The ACL that covers the ids of the components also covers this one.
+    if (role == topic_role::configs) out.transactional_id = "connect-" + name;
     out.starts_idle = true;
     out.on_update = std::move(on_update);
     return out;

@@ -9,6 +9,9 @@ namespace weir::connect::herder {
 
 enum class topic_role : std::uint8_t { configs, status };
 
+// Only the client settings, without a topic.
+stores::log_options log_options_of(const worker::worker_options& worker,
+                                   const std::string& client_id);
 stores::log_options log_options_of(topic_role role, const std::string& scope,
                                    const worker::worker_options& worker,
                                    std::function<void(stores::log_update)> on_update);

@@ -8,12 +8,15 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
+#include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/pipeline/connect_keys.hpp"
+#include "connect/pipeline/converter_keys.hpp"
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/shared_options.hpp"
 #include "connect/pipeline/topic_creation.hpp"
 #include "connect/plugin/connector_check.hpp"
+#include "connect/sdk/avro_output.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
@@ -51,14 +54,20 @@ class component_reader {
         if (auto why = check_component_name(made_.name); !why.empty())
             error(from_.place, "", std::move(why));
         entries_ = config::flattened(from_.value);
+        for (auto& each : entries_)
+            each.name = without_delegate(std::move(each.name));
         if (!is_transform()) find_connector();
         for (const auto& each : entries_)
             read_entry(each);
         if (is_source()) read_topic_groups();
-        auto problems = refuse_transforms(entries_, context_);
+        for (auto& each : read_transform_keys(entries_, key_, context_))
+            made_.smt.push_back(std::move(each));
+        std::vector<config::problem> problems;
         apply_shared(shared_, made_, problems);
         for (auto& each : problems)
             error(each.place, each.key, std::move(each.reason));
+        fit_partitions();
+        read_converters();
         if (connector_ != nullptr) {
             complete();
             check_required();
@@ -69,6 +78,8 @@ class component_reader {
                                     !made_.errors.dead_letter_topic.empty());
         made_.stream.is_tolerant = made_.errors.tolerated == tolerance::all;
         if (is_transform()) read_sql(from_, context_, made_);
+        if (auto why = check_registry_topic(made_, context_.into.result.registry); !why.empty())
+            error(from_.place, "", std::move(why));
         list_files(context_.options, made_);
         const bool is_allowed = !context_.guard || context_.guard(made_);
         if (connector_ != nullptr && is_allowed) ask_connector(errors_before);
@@ -167,6 +178,29 @@ class component_reader {
         if (connector_ != nullptr) unknown(each);
     }
 
+    void read_converters() {
+        auto found = apply_converters(shared_, context_.into.result.registry.exists(), made_);
+        for (auto& each : found.errors)
+            error(each.place, each.key, std::move(each.reason));
+        for (auto& each : found.warnings)
+            warn(each.place, each.key, std::move(each.reason));
+        add_converter_secrets(made_, context_.into.secrets);
+        if (!is_source()) return;
+        announce_avro(made_.key_converter, sdk::avro_keys_setting);
+        announce_avro(made_.value_converter, sdk::avro_values_setting);
+    }
+
+    void announce_avro(const converter_config& converter, const char* setting) {
+        if (!converter.is_avro()) return;
+        settings_.push_back(
+            {.name = setting, .type = WEIR_OPTION_BOOLEAN, .integer = 1, .written = "true"});
+        if (converter.avro.scrubs_names) return;
+        // Only the host can tell a default from a written value.
+        for (auto& row : rows_) {
+            if (row.name.ends_with(".name.adjustment.mode")) row.initial = "avro";
+        }
+    }
+
     void read_topic_groups() {
         auto read = read_topic_creation(entries_);
         made_.topic_groups = std::move(read.groups);
@@ -174,6 +208,23 @@ class component_reader {
             error(each.place, each.key, std::move(each.reason));
         for (auto& each : read.warnings)
             warn(each.place, each.key, std::move(each.reason));
+    }
+
+    // The topics that a source creates must have the partitions that PartitionRouting chooses.
+    void fit_partitions() {
+        for (const auto& step : made_.smt) {
+            if (!step.type.ends_with("PartitionRouting")) continue;
+            if (!is_source())
+                return error(from_.place, steps_key, "PartitionRouting applies only to a source");
+            const auto text = kafka::value_of(step.options, "partition.topic.num");
+            const auto count = base::parse_number<std::int32_t>(text).value_or(1);
+            if (count <= made_.partitions) continue;
+            if (is_written("partitions"))
+                return warn(from_.place, "partitions", "is less than partition.topic.num");
+            if (count > 10000)  // the limit of the option `partitions`
+                return error(from_.place, steps_key, "partition.topic.num must be at most 10000");
+            made_.partitions = count;
+        }
     }
 
     void read_own(const option_row& row, const flat_entry& each) {
@@ -205,6 +256,7 @@ class component_reader {
     }
 
     void read_shared(const shared_option& of, const flat_entry& each, bool told) {
+        remember(of.row, *each.value);
         auto value = plugin::read_value(of.row, *each.value);
         if (value) return shared_.push_back({std::move(*value), each.value->place});
         if (!told) error(each.value->place, each.name, std::move(value.error()));
@@ -231,6 +283,9 @@ class component_reader {
     }
 
     void unknown(const flat_entry& each) {
+        if (each.name.starts_with("key.converter.") || each.name.starts_with("value.converter."))
+            return error(each.place, each.name,
+                         fmt::format("is not supported: {}", unknown_converter_option(each.name)));
         if (const auto* connects = find_connect_key(each.name)) {
             if (connects->harmless)
                 return warn(each.place, each.name,

@@ -39,9 +39,12 @@ class describer {
         add_topic_groups(of);
         add("group", of.group);
         add("start", of.from_beginning ? "beginning" : "end");
+        if (!of.start_offsets.empty()) add("start_offsets", of.start_offsets);
         add("tasks", std::to_string(of.tasks));
         add("key_converter", converter(of.key_converter));
         add("converter", converter(of.value_converter));
+        add_avro("key.converter.*", of.key_converter);
+        add_avro("value.converter.*", of.value_converter);
         add("dlq", of.errors.dead_letter_topic);
         add("tolerance", of.errors.tolerated == tolerance::all ? "all" : "none");
         add("retry.for", fmt::format("{}ms", of.errors.retry_for.count()));
@@ -71,12 +74,23 @@ class describer {
   private:
     static std::string converter(const converter_config& of) {
         auto out = of.name;
+        if (of.passes_bytes) out += " or bytes";
         if (of.decimal_format != "BASE64") out += " " + of.decimal_format;
         if (of.replace_null_with_default)
             out += fmt::format(" replace.null.with.default={}", *of.replace_null_with_default);
         return out;
     }
     void add(const std::string& name, std::string value) { out_[name] = {value, std::move(value)}; }
+    // URLs and logins are not shown.
+    void add_avro(const char* name, const converter_config& of) {
+        const auto& avro = of.avro;
+        if (of.registry_urls.empty() && avro == converters::avro_options()) return;
+        out_[name] = {
+            fmt::format("{} {} {} {} {} {} {}", static_cast<int>(avro.strategy),
+                        avro.registers_schemas, avro.normalizes_schemas, avro.writes_metadata,
+                        avro.scrubs_names, of.registry_urls, of.registry_login),
+            "..."};
+    }
     // The text is too long for a line of the log, and may hold secrets.
     void add_stream(const data::stream_definition& of) {
         out_["sql"] = {of.sql, "..."};
@@ -167,6 +181,7 @@ std::vector<std::string> node_changes(const pipeline& before, const pipeline& no
     compare("node.producer", before.producer, now.producer);
     compare("node.consumer", before.consumer, now.consumer);
     compare("a converter in [node]", before.connector_defaults, now.connector_defaults);
+    compare("[registry]", before.registry.settings.all(), now.registry.settings.all());
     compare("kafka.bootstrap", before.bootstrap, now.bootstrap);
     compare("kafka.group", before.group, now.group);
     compare("kafka.session_timeout", before.session_timeout, now.session_timeout);

@@ -12,6 +12,7 @@
 #include "base/text/regex.hpp"
 #include "config/settings.hpp"
 #include "config/text_places.hpp"
+#include "connect/converters/converter.hpp"
 #include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
 #include "connect/kafka/client.hpp"
@@ -51,7 +52,12 @@ struct converter_config {
     std::string name = "auto";
     std::string decimal_format = "BASE64";
     std::optional<bool> replace_null_with_default;
+    bool passes_bytes = false;   // BinaryDataConverter: `name` converts only the other values
+    std::string registry_urls;   // separated by commas; empty means [registry]
+    std::string registry_login;  // USER:PASSWORD
+    converters::avro_options avro;
 
+    bool is_avro() const { return name == "avro"; }
     bool operator==(const converter_config&) const = default;
 };
 
@@ -89,6 +95,8 @@ struct component {
     std::optional<bool> types_header;
     std::string compression;                // empty: as the client's settings have it
     std::vector<topic_group> topic_groups;  // the first that matches applies
+    // Also of a sink: offsets as the REST API lists them, used only while none are stored.
+    std::string start_offsets;
 
     // Of a sink: topics, with * and ? as in file names; its group ("connect-NAME", as Connect's).
     std::vector<std::string> from;
@@ -109,12 +117,26 @@ struct component {
     std::string late_topic;    // empty: late records are only counted
     std::int64_t state_bytes_max = std::int64_t{16} << 30;
 
-    bool writes_types() const { return types_header.value_or(value_converter.name == "auto"); }
+    bool writes_types() const {
+        return types_header.value_or(value_converter.name == "auto" || value_converter.is_avro());
+    }
     // "pipeline.toml:3:14: division by zero"
     std::string describe(const data::stream_problem& what) const;
     config::problem sql_problem(const data::stream_problem& what) const;
     // Whether they are the same but for their places.
     bool same_as(const component& other) const;
+};
+
+// [registry]: the embedded schema registry, or an external one.
+struct registry_config {
+    std::string place;              // empty: the pipeline has no registry
+    std::vector<std::string> urls;  // of an external one
+    std::string listen;             // of the embedded one
+    // All options by name, with their defaults.
+    plugin::component_settings settings;
+
+    bool exists() const { return !place.empty(); }
+    bool is_embedded() const { return exists() && urls.empty(); }
 };
 
 struct pipeline {
@@ -138,6 +160,7 @@ struct pipeline {
     milliseconds session_timeout{10000};
     // key.converter, value.converter and their options in [node], for Connect's classes.
     std::vector<std::pair<std::string, std::string>> connector_defaults;
+    registry_config registry;
     std::vector<component> components;
     std::vector<test_case> tests;
 };

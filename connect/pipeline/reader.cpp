@@ -20,8 +20,8 @@ using config::document_entry;
 using config::document_value;
 using config::value_kind;
 
-constexpr std::array<std::string_view, 7> tables = {"node", "broker",    "kafka", "source",
-                                                    "sink", "transform", "test"};
+constexpr std::array<std::string_view, 8> tables = {"node",   "registry", "broker",    "kafka",
+                                                    "source", "sink",     "transform", "test"};
 constexpr std::string_view plugin_path_key = "plugin_path";
 constexpr std::string_view rest_paths_key = "rest_paths";
 constexpr std::string_view rest_env_key = "rest_env";
@@ -83,7 +83,8 @@ class node_reader {
                        each.key == consumer_key || each.key == rest_paths_key ||
                        each.key == rest_env_key;
             });
-            take_connector_defaults(rest, into_);
+            take_connector_defaults(rest, config::find_entry(from_.root, "registry") != nullptr,
+                                    into_);
             read_broker("node", rest, broker);
             read_list(*node, plugin_path_key);
             read_rest_limits(*node);
@@ -237,8 +238,8 @@ void complain_of_table(const document_entry& of, reading& into) {
         {.place = of.place,
          .key = of.key,
          .reason = nearest.empty()
-                       ? "unknown; a pipeline has [node], [broker] or [kafka], [source.NAME], "
-                         "[transform.NAME], [sink.NAME] and [[test]]"
+                       ? "unknown; a pipeline has [node], [broker] or [kafka], [registry], "
+                         "[source.NAME], [transform.NAME], [sink.NAME] and [[test]]"
                        : fmt::format("unknown; did you mean [{}]?", nearest)});
 }
 
@@ -266,6 +267,7 @@ reading read_pipeline(const config::document& from, const reading_options& optio
     reading out;
     out.errors = from.errors;
     node_reader(from, out).read(options);
+    if (const auto* table = config::find_entry(from.root, "registry")) read_registry(*table, out);
     const component_context context{
         .options = options, .data_dir = out.result.data_dir, .into = out, .files = from};
     // Sources are read first, because a sink's check needs them. They keep their place in the list.

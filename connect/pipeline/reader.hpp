@@ -95,6 +95,10 @@ void check_escapes(const config::document_value& value, const std::string& key, 
 
 // [kafka].
 void read_cluster(const config::document_value& from, reading& into);
+// [registry], after [node] and before the components.
+void read_registry(const config::document_entry& from, reading& into);
+// Why the component conflicts with the embedded registry's topic; empty if it does not.
+std::string check_registry_topic(const component& user, const registry_config& registry);
 
 // A Connect schema cannot say that a string is a char(n) or a decimal, but the types header can.
 void add_types_for_sql(pipeline& of);

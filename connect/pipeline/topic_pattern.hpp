@@ -11,10 +11,13 @@ namespace weir::connect::pipeline {
 // Followed by its group, this is the topic with the state of a stateful transform.
 inline constexpr std::string_view state_topic_prefix = "weir-state.";
 
+// The usual topic of a schema registry.
+inline constexpr std::string_view schemas_topic = "_schemas";
+
 // Whether Kafka or Weir keeps its own data in the topic.
 constexpr bool is_internal_topic(std::string_view name) {
     return name.starts_with("__") || name == "connect-offsets" || name == "weir-cuts" ||
-           name.starts_with(state_topic_prefix);
+           name == schemas_topic || name.starts_with(state_topic_prefix);
 }
 
 // The internal topics that a connector created by REST may not use: all but Debezium's heartbeats.

@@ -28,6 +28,7 @@ bool is_subscribed(const std::string& topic, const std::vector<std::string>& fro
     if (std::ranges::find(from, topic) != from.end()) return true;
     if (topic == stores::positions_topic || topic == core::cuts_topic || topic == dead_letters)
         return false;
+    if (topic == pipeline::schemas_topic) return false;
     for (const auto prefix : hidden_prefixes) {
         if (topic.starts_with(prefix) && !names_topic_with(prefix, from)) return false;
     }

@@ -13,6 +13,10 @@
 #include "connect/data/transform.hpp"
 #include "connect/kafka/client.hpp"
 
+namespace weir::connect::registry {
+class directory;
+}
+
 namespace weir::connect::worker {
 
 using milliseconds = std::chrono::milliseconds;
@@ -54,6 +58,8 @@ struct worker_options {
     data::transform_factory transforms;
     // Makes the SQL engine of a [transform.NAME]; may be empty when there is none.
     data::stream_factory streams;
+    // Finds the schema registry of a converter; may be null when no converter needs one.
+    std::shared_ptr<registry::directory> registries;
     // Tells apart workers that share a cluster; the same after a restart. May be empty.
     // Not used with `is_clustered`, where the owners of a task must fence each other.
     std::string worker_id;

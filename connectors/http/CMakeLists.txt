@@ -1,6 +1,4 @@
 find_package(ZLIB REQUIRED)
-# The part that connectors/prometheus shares.
-weir_plugin_library(weir_http_access COLD access_options.cpp LINK weir_http_client)
 weir_connector(http record_template.cpp retry_policy.cpp fact_finder.cpp batch_plan.cpp
   dispatch.cpp body.cpp bulk.cpp loki.cpp json_text.cpp json_reply.cpp gzip.cpp record_fields.cpp
   record_origins.cpp judge.cpp http_sink.cpp sink_answers.cpp

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "connectors/http/access_options.hpp"
+#include "connectors/http/client_names.hpp"
 #include "connectors/http/json_reply.hpp"
 #include "connectors/http/retry_policy.hpp"
 

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "connectors/http/access_options.hpp"
 #include "connectors/http/batch_plan.hpp"
 #include "connectors/http/body.hpp"
+#include "connectors/http/client_names.hpp"
 #include "connectors/http/record_template.hpp"
 #include "connectors/http/retry_policy.hpp"
 

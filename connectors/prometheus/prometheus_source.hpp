@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "connect/sdk/plugin.hpp"
-#include "connectors/http/access_options.hpp"
 #include "connectors/http/client_names.hpp"
 #include "connectors/prometheus/exposition.hpp"
 #include "connectors/prometheus/scrape_records.hpp"

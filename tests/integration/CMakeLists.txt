@@ -63,6 +63,7 @@ weir_integration_tests(herder
   herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_tools)
 weir_integration_tests("herder;postgres" herder_classes import migration)
 weir_integration_tests(avro avro_capture avro_options avro_readers avro_transforms)
+weir_integration_tests(avro avro_serializer)
 weir_integration_tests(avro registry registry_client)
 weir_integration_tests("avro;full_only" registry_peers)
 weir_integration_tests(docs docs examples dashboards restore)

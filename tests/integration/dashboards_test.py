@@ -17,6 +17,8 @@ from prometheus_server import DASHBOARDS, Prometheus, program
 from raw_client import RawClient, batch
 
 PIPELINE = """
+[registry]
+listen = "127.0.0.1:0"
 [source.shop]
 type = "postgres"
 dsn = "{dsn}"
@@ -83,6 +85,7 @@ ALERTS = {
                             [1001, 7], [1000, 7], [1001, "7+1"]),
     "WeirTaskFailed": (1, [FAILED_TASKS], [1], [0]),
     "WeirWorkerProblem": (2, ["weir_worker_problem"], [1], [0]),
+    "WeirRegistryProblem": (2, ["weir_registry_problems"], [1], [0]),
     "WeirTaskRetrying": (5, ["weir_task_problem", FAILED_TASKS], [1, 0], [0, 0], [1, 1]),
     "WeirRecordsRejected": (1, ["kafka_connect_task_error_total_record_errors"], ["3+1"], [3]),
     "WeirCaptureBehind": (5, ["debezium_metrics_MilliSecondsBehindSource"], [301_000], [299_000]),

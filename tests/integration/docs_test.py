@@ -1,7 +1,7 @@
 """Goal: the examples in README.md and docs/ work as shown. Method: the snippets of each page run in
 order in a temporary directory. Arguments select pages; the default is all of them.
 
-- ```sh runs in bash -eu. 127.0.0.1:9092, :9644, :8083 and :8084 become free ports. A snippet
+- ```sh runs in bash -eu. 127.0.0.1:9092, :9644, :8081, :8083, :8084 become free ports. A snippet
   that ends with `weir broker` or `weir run` starts a server, which runs until the next such snippet
   or the end of the page. If a page needs a broker and starts none, the test starts one.
 - ``` without a language, directly below a snippet, is its expected output.
@@ -63,12 +63,14 @@ class Document:
         self.metrics_port = free_port()
         self.pages_port = free_port()
         self.second_pages_port = free_port()
+        self.registry_port = free_port()
         self.server = None
         self.postgres = None
 
     def replaced(self, text):
         return (text.replace("127.0.0.1:9092", f"127.0.0.1:{self.port}")
                 .replace("127.0.0.1:9644", f"127.0.0.1:{self.metrics_port}")
+                .replace("127.0.0.1:8081", f"127.0.0.1:{self.registry_port}")
                 .replace("127.0.0.1:8083", f"127.0.0.1:{self.pages_port}")
                 .replace("127.0.0.1:8084", f"127.0.0.1:{self.second_pages_port}")
                 .replace("127.0.0.1:5432", f"127.0.0.1:{self.database().port}"
@@ -232,4 +234,5 @@ def main():
         print(f"{path}: {run_document(path, read_text(os.path.join(ROOT, path)))} snippets")
 
 
-main()
+if __name__ == "__main__":
+    main()

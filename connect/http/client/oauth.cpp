@@ -56,7 +56,9 @@ std::expected<token_reply, std::string> parse_token_reply(std::string_view text)
     const auto reply = json::value::parse(text, depth_max);
     if (!reply || !reply->is_object())
         return std::unexpected("the token endpoint's reply is not a JSON object");
-    const auto token = (*reply)["access_token"].string();
+    auto token = (*reply)["access_token"].string();
+    // Some servers deviate from RFC 6749.
+    if (token.empty()) token = (*reply)["accessToken"].string();
     if (token.empty()) return std::unexpected("the token endpoint's reply has no access_token");
     const bool is_header_text =
         std::ranges::all_of(token, [](char letter) { return letter > 0x20 && letter < 0x7f; });

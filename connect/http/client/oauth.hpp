@@ -5,6 +5,20 @@
 
 namespace weir::connect::http::client {
 
+enum class auth_kind : std::uint8_t { none, basic, bearer, oauth2 };
+
+struct auth_options {
+    auth_kind kind = auth_kind::none;
+    std::string user;
+    std::string password;
+    std::string token;
+    url token_url;
+    std::string client_id;
+    std::string client_secret;
+    std::string scope;
+    bool credentials_in_body = false;  // else in the Authorization header of the token request
+};
+
 // The value of an Authorization header: "Basic ...".
 std::string basic_credentials(std::string_view user, std::string_view password);
 

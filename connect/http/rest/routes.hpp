@@ -16,9 +16,11 @@ enum class probe : std::uint8_t { health, ready, cluster_ready };
 struct backend {
     herder::herder& connectors;  // must outlive the server
     std::string version;         // of Weir
-    // Both are optional. They run on the server's thread and must not wait.
+    // These are optional. They run on the server's thread and must not wait.
     std::function<std::string(probe)> trouble = {};  // empty: the probe succeeds
     std::function<std::vector<base::metric_family>()> broker_metrics = {};
+    std::function<std::vector<base::metric_family>()> registry_metrics = {};
+    std::function<std::vector<std::string>()> registry_problems = {};
 };
 
 std::vector<route> routes(backend from);

@@ -47,7 +47,11 @@ response get_health(const backend& from, const request& asked) {
     auto out =
         json::object({{"status", is_healthy ? "healthy" : "unhealthy"}, {"message", message}});
     if (!asked.hides_details) {
-        const auto problems = from.connectors.problems();
+        auto problems = from.connectors.problems();
+        if (from.registry_problems) {
+            for (auto& each : from.registry_problems())
+                problems.push_back(std::move(each));
+        }
         if (!problems.empty()) out.set("problems", json::array_of(problems));
     }
     return json_response(out, is_healthy ? 200 : 500);
@@ -64,6 +68,7 @@ response get_cluster_ready(const backend& from, const request& asked) {
 response get_metrics(const backend& from, const request&) {
     auto page = base::metrics_page(from.connectors.metrics());
     if (from.broker_metrics) page += base::metrics_page(from.broker_metrics());
+    if (from.registry_metrics) page += base::metrics_page(from.registry_metrics());
     return {.content_type = "text/plain; version=0.0.4; charset=utf-8", .body = std::move(page)};
 }
 

@@ -1,11 +1,11 @@
-#include "connectors/http/access_options.hpp"
+#include "connect/http/client/access_options.hpp"
 
 #include "connect/sdk/confinement.hpp"
 
 #include <algorithm>
 #include <set>
 
-namespace weir::connectors::http {
+namespace weir::connect::http::client {
 
 namespace {
 
@@ -80,4 +80,4 @@ void log_proxies(const sdk::host& host, const client_options& options,
     }
 }
 
-}  // namespace weir::connectors::http
+}  // namespace weir::connect::http::client

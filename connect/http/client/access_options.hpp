@@ -1,4 +1,4 @@
-// access_options: the credential, TLS and timeout options shared by all HTTP connectors.
+// access_options: the credential, TLS and timeout options of HTTP connectors and of [registry].
 #pragma once
 
 #include <array>
@@ -6,10 +6,10 @@
 #include <span>
 #include <string_view>
 
+#include "connect/http/client/oauth.hpp"
 #include "connect/sdk/plugin.hpp"
-#include "connectors/http/client_names.hpp"
 
-namespace weir::connectors::http {
+namespace weir::connect::http::client {
 
 inline constexpr std::array access_option_table = {
     sdk::option{.name = "auth.type",
@@ -50,20 +50,6 @@ inline constexpr std::array access_option_table = {
                 .text = "Maximum time to connect, including the TLS handshake."},
 };
 
-enum class auth_kind : std::uint8_t { none, basic, bearer, oauth2 };
-
-struct auth_options {
-    auth_kind kind = auth_kind::none;
-    std::string user;
-    std::string password;
-    std::string token;
-    url token_url;
-    std::string client_id;
-    std::string client_secret;
-    std::string scope;
-    bool credentials_in_body = false;  // else in the Authorization header of the token request
-};
-
 // Told of each problem: the option, and what is wrong.
 using report_function = std::function<void(std::string_view, std::string)>;
 
@@ -86,4 +72,4 @@ constexpr std::array<sdk::option, First + Second> joined(
     return out;
 }
 
-}  // namespace weir::connectors::http
+}  // namespace weir::connect::http::client
