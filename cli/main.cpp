@@ -105,6 +105,7 @@ constexpr verb verbs[] = {
     {"snapshot", "Read tables of a running source again", pipeline_tools::run_snapshot},
     {"verify", "Compare a sink's copy with the source's tables", pipeline_tools::run_verify},
     {"export", "Print a running pipeline as one file", pipeline_tools::run_export},
+    {"import", "Print connectors of Kafka Connect as a pipeline", pipeline_tools::run_import},
     {"acls", "List, add and remove ACLs", run_acls, acls_help},
     {"tool", "Run one of Kafka's command line tools", run_tool_verb},
     {"help", "Print the arguments and options of a verb", run_help_verb, help_help},

@@ -64,6 +64,8 @@ std::string home_directory() {
     return home == nullptr ? "" : home;
 }
 
+}  // namespace
+
 connect::pipeline::reading_options reading_options_of(const connect::plugin::catalogue& connectors,
                                                       bool reach) {
     return {.connectors = connectors,
@@ -77,8 +79,6 @@ connect::pipeline::reading_options reading_options_of(const connect::plugin::cat
             .external = secret_sources(""),
             .real_path = sdk::resolved_path};
 }
-
-}  // namespace
 
 connect::pipeline::reading pipeline_loader::load(bool reach) {
     connect::pipeline::reading failed;

@@ -38,6 +38,10 @@ class pipeline_loader {
     connect::plugin::catalogue connectors_;
 };
 
+// This program's transforms, environment and files, for the reader.
+connect::pipeline::reading_options reading_options_of(const connect::plugin::catalogue& connectors,
+                                                      bool reach);
+
 // Adds an error if the HTTP port's certificate or key is unusable. Not part of load(), because
 // other verbs need no access to the key.
 void check_http_certificate(connect::pipeline::reading& read);

@@ -12,7 +12,9 @@ weir_library(weir_pipeline_tools
   COLD command.cpp dlq.cpp dlq_list.cpp dlq_replay.cpp dlq_show.cpp sql.cpp
   tap.cpp top.cpp last_records.cpp terminal.cpp topic_reader.cpp topic_sample.cpp csv_spool.cpp
   later_records.cpp input_mark.cpp snapshot.cpp verify.cpp local_run.cpp operator_query.cpp
+  avro_text.cpp registry_search.cpp
   query_printer.cpp http_port.cpp export.cpp stored_connectors.cpp
+  import.cpp running_connect.cpp
   LINK weir_pipeline_forms weir_config weir_verb_options weir_http weir_kafka weir_loading
   weir_tool_support
-       weir_regex weir_tools weir_worker weir_herder)
+       weir_regex weir_tools weir_worker weir_herder weir_migration)

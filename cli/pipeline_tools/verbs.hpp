@@ -23,6 +23,9 @@ int run_snapshot(const arguments& given);
 // weir export: prints a running pipeline and its REST connectors as one file.
 int run_export(const arguments& given);
 
+// weir import INPUT...: prints connectors of Kafka Connect as a pipeline file.
+int run_import(const arguments& given);
+
 // weir verify SINK: compares a sink's copy with the source.
 int run_verify(const arguments& given);
 

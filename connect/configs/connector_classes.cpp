@@ -26,6 +26,10 @@ constexpr key_rule every_class[] = {
         .when("errors.retry.timeout=0"),
     ignore("errors.deadletterqueue.context.headers.enable", "dead letters always have the headers")
         .unless("true"),
+    choose("key.converter.ignore.default.for.nullables", "key.converter.replace.null.with.default",
+           "true=false|false=true"),
+    choose("value.converter.ignore.default.for.nullables",
+           "value.converter.replace.null.with.default", "true=false|false=true"),
     refuse("smt|weir.smt", "use transforms and transforms.NAME.type"),
 };
 

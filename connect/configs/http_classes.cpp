@@ -79,7 +79,7 @@ constexpr key_rule http_family[] = {
     fix("order", "partition"),
     refuse("*store.location|*store.certificate*|*store.key", use_pem),
     refuse("http.proxy.host", use_proxy),
-    refuse("oauth2.*token.property", standard_oauth).unless("access_token"),
+    refuse("oauth2.*token.property", standard_oauth).unless("access_token|accesstoken"),
     ignore("max.retries|*retry.backoff.*|retry.on.status.codes", http_retries),
 };
 

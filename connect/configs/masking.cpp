@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 
 namespace weir::connect::configs {
 namespace {
@@ -27,7 +28,7 @@ bool is_wholly_secret(const written_value& value) {
     const auto word = base::lower(value.key.substr(value.key.find_last_of("._-") + 1));
     const bool is_named = config::names_secret(value.key) || word == "pass" || word == "pw" ||
                           word == "license" || value.key.contains("sensitive.") ||
-                          text.contains("PRIVATE KEY-----");
+                          value.key.ends_with(".user.info") || text.contains("PRIVATE KEY-----");
     if (is_named) return value.has_secret_type || (text != "true" && text != "false");
     if (value.key.starts_with("headers.") && !text.starts_with('{'))
         return value.has_secret_type || config::names_secret_header(value.key);
@@ -114,6 +115,12 @@ std::vector<config::text_span> literal_secrets(const written_value& value) {
     for (auto at = marks.find('x'); at != marks.npos; at = marks.find('x', at + spans.back().size))
         spans.push_back({at, std::min(marks.find(' ', at), marks.size()) - at});
     return spans;
+}
+
+void add_with_items(std::string_view value, std::vector<std::string>& into) {
+    into.emplace_back(value);
+    for (const auto each : base::split(value.substr(0, 4096), ','))
+        into.emplace_back(base::trim(each));
 }
 
 std::string mask_secrets(const written_value& value) {

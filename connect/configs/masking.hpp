@@ -28,6 +28,9 @@ std::vector<config::text_span> find_references(std::string_view text);
 // In order, and not adjacent.
 std::vector<config::text_span> literal_secrets(const written_value& value);
 
+// Adds a value to hide, and its items, because an error about a list quotes only one of them.
+void add_with_items(std::string_view value, std::vector<std::string>& into);
+
 std::string mask_secrets(const written_value& value);
 
 // Replaces each mask in `given` with the secret that follows the same name in `stored`, so the

@@ -1,7 +1,7 @@
 #include "connect/offsets/source_offsets.hpp"
 
-#include "connect/data/value.hpp"
 #include "connect/stores/position_json.hpp"
+#include "connect/worker/given_offsets.hpp"
 #include "connect/worker/topic_maker.hpp"
 
 namespace weir::connect::offsets {
@@ -22,52 +22,22 @@ result<position_map> read_stored(const access& to, kafka::producer& cluster) {
     return std::move(*stored);
 }
 
-std::vector<weir_position> abi_positions(const position_map& positions) {
-    std::vector<weir_position> out;
-    for (const auto& [partition, offset] : positions)
-        out.push_back({data::text_of(partition), data::text_of(offset)});
-    return out;
-}
-
-struct hook_output {
-    position_map positions;
-    bool is_valid = true;
-
-    static void put(void* context, const weir_position* position) {
-        auto& self = *static_cast<hook_output*>(context);
-        const auto partition = stores::compact_object(data::view(position->partition));
-        const auto offset = stores::compact_object(data::view(position->offset));
-        if (!partition || (!offset && position->offset.size > 0)) self.is_valid = false;
-        if (self.is_valid) self.positions[*partition] = offset.value_or("");
-    }
-};
-
 // Returns the positions to show or to write.
 result<position_map> ask_connector(const access& to, const position_map& stored,
                                    weir_offsets_action action, const position_map& wanted = {}) {
-    hook_output out;
-    if (action == WEIR_OFFSETS_RESET) {
-        for (const auto& each : stored)
-            out.positions[each.first].clear();
+    position_map out;
+    if (worker::source_table(*to.setup().connector).offsets != nullptr) {
+        auto translated = worker::translate_positions(to.setup(), stored, action, wanted);
+        if (!translated) return connector_failure(to, translated.error());
+        out = std::move(*translated);
+    } else if (action != WEIR_OFFSETS_RESET) {
+        return action == WEIR_OFFSETS_SHOW ? stored : with_stored_keys(wanted, stored);
     }
-    if (worker::source_table(*to.setup().connector).offsets == nullptr) {
-        if (action == WEIR_OFFSETS_ALTER) return with_stored_keys(wanted, stored);
-        return action == WEIR_OFFSETS_SHOW ? stored : out.positions;
+    // A reset deletes each position that the connector has not kept.
+    for (const auto& each : stored) {
+        if (action == WEIR_OFFSETS_RESET) out.try_emplace(each.first);
     }
-    const auto stored_views = abi_positions(stored);
-    const auto wanted_views = abi_positions(wanted);
-    const auto call = worker::call_offsets(to.setup(), {.size = sizeof(weir_offsets_request),
-                                                        .action = action,
-                                                        .stored = stored_views.data(),
-                                                        .stored_count = stored_views.size(),
-                                                        .wanted = wanted_views.data(),
-                                                        .wanted_count = wanted_views.size(),
-                                                        .context = &out,
-                                                        .put = hook_output::put});
-    if (!call.is_ok()) return connector_failure(to, call);
-    if (out.is_valid) return std::move(out.positions);
-    return connector_failure(
-        to, {WEIR_RETRY, "The connector returned a position that is not a JSON object"});
+    return out;
 }
 
 kafka::client_result<void> send_positions(const access& to, kafka::producer& producer,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/json/value.hpp"
 #include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
 #include "config/units.hpp"
@@ -37,18 +38,12 @@ class applier {
             const auto shown = each.value.secret ? std::string("invalid value") : done.error();
             errors_.push_back({.place = each.place, .key = each.value.name, .reason = shown});
         }
-        converters();
         if (!to_.errors.dead_letter_topic.empty() && !has("tolerance")) {
             to_.errors.tolerated = tolerance::all;
         }
     }
 
   private:
-    const shared_setting* find(std::string_view name) const {
-        const auto found =
-            std::ranges::find_if(from_, [&](const auto& each) { return each.value.name == name; });
-        return found == from_.end() ? nullptr : &*found;
-    }
     static std::string_view our_name(const shared_setting& of) {
         for (const auto& each : rows) {
             if (each.row.name == of.value.name && !each.same_as.empty()) return each.same_as;
@@ -94,6 +89,7 @@ class applier {
             if (value.text.empty()) return std::unexpected("the group name must not be empty");
             to_.group = value.text;
         }
+        if (name == "start_offsets") return start_offsets(value.text);
         if (name == "start") to_.from_beginning = value.text == "beginning";
         if (name == "consumer.override.auto.offset.reset") {
             to_.from_beginning = value.text == "earliest";
@@ -151,6 +147,21 @@ class applier {
         return {};
     }
 
+    outcome start_offsets(const std::string& text) {
+        to_.start_offsets = text;
+        if (to_.kind == component_kind::sink)
+            return text == "group" ? outcome() : std::unexpected("must be \"group\" in a sink");
+        const auto list = base::json::value::parse(text, 8).value_or(base::json::value());
+        bool is_valid = !list.items().empty();
+        for (const auto& each : list.items()) {
+            const std::size_t members = each["offset"].is_object() ? 2 : 1;
+            if (!each["partition"].is_object() || each.members().size() != members)
+                is_valid = false;
+        }
+        if (is_valid) return {};
+        return std::unexpected(R"(must be JSON such as [{"partition": {...}, "offset": {...}}])");
+    }
+
     outcome topic(const std::string& text) {
         // A template is its connector's business.
         to_.topic = text;
@@ -190,45 +201,6 @@ class applier {
         to_.errors.retry_backoff_min = milliseconds(*low);
         to_.errors.retry_backoff_max = milliseconds(*high);
         return {};
-    }
-
-    void converters() {
-        converter("converter", "value.converter", to_.value_converter);
-        converter("key_converter", "key.converter", to_.key_converter);
-        if (const auto* all = find("decimal_format")) {
-            to_.value_converter.decimal_format = all->value.text;
-            to_.key_converter.decimal_format = all->value.text;
-        }
-        if (const auto* own = find("value.converter.decimal.format")) {
-            to_.value_converter.decimal_format = own->value.text;
-        }
-        if (const auto* own = find("key.converter.decimal.format")) {
-            to_.key_converter.decimal_format = own->value.text;
-        }
-        if (const auto* own = find("value.converter.replace.null.with.default"))
-            to_.value_converter.replace_null_with_default = own->value.integer != 0;
-        if (const auto* own = find("key.converter.replace.null.with.default"))
-            to_.key_converter.replace_null_with_default = own->value.integer != 0;
-    }
-
-    void converter(std::string_view ours, const std::string& connects, converter_config& into) {
-        if (const auto* own = find(ours)) into.name = own->value.text;
-        const auto* written = find(connects);
-        if (written == nullptr) return;
-        const auto found = std::ranges::find(converter_classes, written->value.text,
-                                             [](const auto& each) { return each.first; });
-        if (found == std::end(converter_classes)) {
-            errors_.push_back(
-                {.place = written->place,
-                 .key = connects,
-                 .reason = "is not a supported converter; use JsonConverter, StringConverter or "
-                           "ByteArrayConverter from org.apache.kafka.connect"});
-            return;
-        }
-        into.name = found->second;
-        const auto* schemas = find(connects + ".schemas.enable");
-        const bool without = schemas != nullptr && schemas->value.integer == 0;
-        if (into.name == "json_schema" && without) into.name = "json";
     }
 
     static std::string bad_name(std::string_view text) {

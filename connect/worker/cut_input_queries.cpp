@@ -7,6 +7,7 @@
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/worker/cut_input.hpp"
+#include "connect/worker/given_offsets.hpp"
 #include "connect/worker/sink_origin.hpp"
 #include "connect/worker/sink_reader.hpp"
 
@@ -135,6 +136,8 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
     auto& first_ends = setup_.history->first_ends;
     if (!setup_.component->from_beginning && !first_ends) first_ends = stable;
     if (added.empty()) return true;
+    const auto committed = group_starts(setup_);
+    if (!committed) return std::unexpected(committed.error());
     std::vector<weir_partition> stored;
     for (const auto& [name, first] : *starts)
         stored.push_back({data::text_of(name.first), name.second, 0, first});
@@ -152,8 +155,9 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
                 "topic was recreated or has lost records. Delete the sink's stored offsets of it",
                 name.first, name.second, given.offset, start, mark)));
         }
-        const auto first_end = first_ends ? core::offset_in(*first_ends, name) : 0;
-        if (first_end <= mark) start = std::max(start, first_end);
+        auto wanted = first_ends ? core::offset_in(*first_ends, name) : 0;
+        if (committed->contains(name)) wanted = core::offset_in(*committed, name);
+        if (wanted <= mark) start = std::max(start, wanted);
         if (given.offset >= 0) start = given.offset;
         queues_.add(name, start);
         core::raise_offset(topic_ids_, name, given.topic_id);

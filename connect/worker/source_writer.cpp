@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/stores/position_store.hpp"
+#include "connect/worker/given_offsets.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -39,6 +40,21 @@ write_result source_writer::open() {
     return positions_out_->open({.transactional_id = id,
                                  .transaction_timeout = setup_.options->request_timeout,
                                  .required_topic = positions});
+}
+
+[[gnu::cold]] write_result source_writer::store_start(stores::positions& stored) {
+    const auto start = start_positions(setup_, stored);
+    if (!start) return std::unexpected(start.error());
+    if (start->empty()) return {};
+    core::progress all;
+    for (const auto& [partition, offset] : *start) {
+        all.positions.push_back({partition, offset});
+        stored[partition] = offset;
+        if (offset.empty()) stored.erase(partition);
+    }
+    auto sent = is_exactly_once() ? send_positions(all, position_tag) : store_positions(all);
+    if (!sent) return sent;
+    return is_exactly_once() ? out_.commit() : out_.flush(setup_.options->request_timeout);
 }
 
 void source_writer::check_retention() {

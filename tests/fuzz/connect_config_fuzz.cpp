@@ -1,10 +1,13 @@
 // A connector configuration from REST becomes a table or problems, and what a reference resolves to
-// appears in neither. Input: lines of KEY=VALUE.
+// appears in neither. Input: lines of KEY=VALUE. The same text is also imported, as connectors and
+// as their worker, which must print valid TOML.
 #include <array>
 #include <set>
 
 #include "base/text/lists.hpp"
 #include "connect/configs/connector_classes.hpp"
+#include "connect/migration/import.hpp"
+#include "connect/migration/worker_file.hpp"
 #include "tests/fuzz/target.hpp"
 #include "transforms/smt/chain.hpp"
 
@@ -60,6 +63,18 @@ void try_config(const configs::flat_config& given) {
         (void)made.key_of(each.key.substr(each.key.find(".c.") + 3));
 }
 
+void try_import(std::string_view text) {
+    migration::import_request request;
+    if (!migration::read_saved({"file", text}, request.connectors).empty()) return;
+    (void)migration::read_worker(text, request.worker);
+    pipeline::reading_options options{.connectors = connectors(),
+                                      .transforms = transforms::smt::make_chain,
+                                      .steps = transforms::smt::describe_steps};
+    options.external.environment = [](const std::string&) { return std::optional<std::string>(); };
+    const auto made = migration::import_pipeline(request, options);
+    require(config::read_document(made.text, "import").errors.empty());
+}
+
 }  // namespace
 
 std::vector<base::bytes> seeds() {
@@ -81,6 +96,9 @@ std::vector<base::bytes> seeds() {
           "connector.class=http\ntopics.regex=^a\\.(b|c)[0-9]+\nfrom=[\"a\", 1]\ntransforms=t\n"
           "transforms.t.type=ReplaceField$Value\ntransforms.t.blacklist=x\npredicates=p\n"
           "transforms.t.predicate=p\npredicates.p.type=HasHeaderKey\npredicates.p.name=h",
+          R"({"a": {"info": {"config": {"connector.class": "file", "topic": "${T}${v:a:b}"}}}})",
+          R"([{"name": "a.b", "config": {"connector.class": "FileStreamSink", "topics": 1}}])",
+          "connector.class=file\nbootstrap.servers=a:1\nproducer.sasl.mechanism=${dir:a:b}",
           "connector.class=sql\nsql=SELECT 1\nvalue.converter=Json"})
         made.push_back(base::to_bytes(each));
     return made;
@@ -100,5 +118,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         if (keys.insert(key).second) given.emplace_back(key, line.substr(line.find('=') + 1));
     }
     fuzz::try_config(given);
+    fuzz::try_import(text);
     return 0;
 }

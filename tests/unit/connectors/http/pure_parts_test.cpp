@@ -251,6 +251,7 @@ TEST(judge, leaves_no_secret_and_no_line_break_in_a_reason) {
 TEST(credentials, are_encoded_as_their_standards_say) {
     EXPECT_EQ(basic_credentials("foo", "ba"), "Basic Zm9vOmJh");
     EXPECT_EQ(parse_token_reply(R"({"access_token":"a","expires_in":"60"})")->expires_in_s, 60);
+    EXPECT_EQ(parse_token_reply(R"({"accessToken":"a"})")->access_token, "a");
     for (const auto* wrong :
          {"", "{}", R"({"access_token":"a b"})", R"({"access_token":"a\r\nb"})"})
         EXPECT_FALSE(parse_token_reply(wrong)) << wrong;

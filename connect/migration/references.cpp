@@ -1,0 +1,65 @@
+#include "connect/migration/references.hpp"
+
+#include <fmt/format.h>
+
+#include "base/text/ascii.hpp"
+#include "connect/configs/connector_classes.hpp"
+#include "connect/configs/masking.hpp"
+#include "connect/configs/secret_variables.hpp"
+
+namespace weir::connect::migration {
+namespace {
+
+constexpr std::size_t references_max = 200;
+
+// `inside` is the text between ${ and }. Returns its replacement.
+std::string rewritten_reference(std::string_view inside, const flat_config& worker) {
+    const auto colon = inside.find(':');
+    const auto provider = inside.substr(0, colon);
+    const bool is_shell = colon == inside.npos || inside.substr(colon).starts_with(":-");
+    if (is_shell && provider == base::upper(provider) && provider != base::lower(provider))
+        return fmt::format("env:{}", inside);
+    if (colon == inside.npos) return std::string(inside);
+    std::string rest(inside.substr(colon + 1));
+    auto kind = configs::trimmed_value(worker, fmt::format("config.providers.{}.class", provider));
+    if (kind.empty()) kind = provider;
+    if (configs::matches_any("env|*.EnvVarConfigProvider", kind)) return "env:" + rest;
+    if (configs::matches_any("file|*.FileConfigProvider", kind)) return "file:" + rest;
+    if (configs::matches_any("dir|directory|*.DirectoryConfigProvider", kind) && rest.contains(':'))
+        return "file:" + rest.replace(rest.find(':'), 1, "/");
+    return "env:" + configs::variable_for(inside);
+}
+
+}  // namespace
+
+void rewrite_references(section& of, const flat_config& worker) {
+    std::size_t count = 0;
+    for (auto& [key, text] : of.given) {
+        // Within a password, ${ is more likely a part of it, which must not be printed.
+        const bool is_password = configs::mask_secrets({key, text}) == configs::secret_mask;
+        const bool is_whole = text.starts_with("${") && text.find('}') + 1 == text.size();
+        const bool is_literal = key == "name" || (is_password && !is_whole);
+        for (auto at = text.find("${"); at != text.npos; at = text.find("${", at)) {
+            const auto end = text.find('}', at);
+            if (end == text.npos) break;
+            if (++count > references_max) {
+                of.comment(error_label, key, "a configuration may have up to 200 references");
+                text.clear();
+                break;
+            }
+            const auto inside = text.substr(at + 2, end - at - 2);
+            auto replacement = "${" + rewritten_reference(inside, worker);
+            // A router's ${NAME} is a group of its regular expression.
+            const bool is_group = key.ends_with("replacement") && !inside.contains(':');
+            if (is_group && replacement.contains(':')) replacement = "$${" + inside;
+            if (is_literal || (at > 0 && text[at - 1] == '$')) replacement = "${" + inside;
+            if (replacement.starts_with("${env:WEIR_") && !inside.contains("WEIR_"))
+                of.comment(note_label, key,
+                           "Weir lacks this config provider, so it uses a variable");
+            text.replace(at, end - at, replacement);
+            at += replacement.size();
+        }
+    }
+}
+
+}  // namespace weir::connect::migration

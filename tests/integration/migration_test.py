@@ -1,0 +1,157 @@
+"""Goal: an imported connector continues where Connect stopped: no table is read again, and no
+change is lost. Method: start_offsets with a prepared slot, file and group. With --full, the commands
+of docs/MIGRATE.md replace the real Debezium while the database is written."""
+import concurrent.futures
+import json
+import os
+import sys
+import threading
+
+import confluent_kafka
+
+import connect_configs as names
+from connector_data import await_equal, produce
+from docs_test import FENCE, ROOT, Document
+from node import Node, read_text, wait_for, write_text
+from postgres_server import PASSWORD, Postgres, lsn, needs_postgres
+from reading import read_to_end
+from workers import SECONDS, Rest, Worker, kafka_connect, run_scenarios
+
+sys.path.append(os.path.join(ROOT, "tests/bench"))
+from systems import run_tool
+
+
+def values(address, topic):
+    produce(address, {topic: []})
+    return [each.value().decode() for each in read_to_end(address, topic, 1, fetch_wait_max_ms=10)]
+
+
+def changes(address, prefix):
+    events = map(json.loads, values(address, prefix + ".public.t"))
+    return [(each["op"], each["after"]["id"]) for each in events]
+
+
+def capture(database, name, at):
+    start = [{"partition": {"server": name}, "offset": {"lsn": at}}]
+    return (f'[source.{name}]\ntype = "postgres"\ndsn = "{database.dsn()}"\nslot.name = "{name}"\n'
+            f'"topic.prefix" = "{name}"\ntables = ["public.t"]\npublication.name = "p"\n'
+            f"publication.autocreate.mode = 'disabled'\nstart_offsets = '{json.dumps(start)}'\n")
+
+
+def prepare_offsets(database, address):
+    """Leaves what Connect would. Returns a position within the transaction of the rows 3 and 4."""
+    database.sql("create table t (id int primary key); create table copy (id int);"
+                 "create table mirror (id int primary key); insert into mirror values (1), (2);"
+                 "insert into t values (1); create publication p for table t")
+    for slot in ("given", "stored", "outdated"):
+        database.sql(f"select pg_create_logical_replication_slot('{slot}', 'pgoutput')")
+    database.sql("insert into t values (2)")
+    at = lsn(database.value("insert into t values (3), (4) returning pg_current_wal_insert_lsn()"))
+    produce(address, {"connect-offsets": [('["stored",{"server":"stored"}]', f'{{"lsn":{at}}}')],
+                      "rows": ['{"id":1}', '{"id":2}']})
+    group = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "connect-copy"})
+    read = [confluent_kafka.TopicPartition("rows", 0, 1)]
+    group.committed(read, SECONDS)  # waits for the coordinator
+    group.commit(offsets=[confluent_kafka.TopicPartition("rows", 0, 1)], asynchronous=False)
+    group.close()
+    return at
+
+
+def start_offsets():
+    with Postgres() as database, Node(offsets_topic_num_partitions=1) as broker:
+        at = prepare_offsets(database, broker.address)
+        file = os.path.join(broker.directory, "in.txt")
+        write_text(file, "one\ntwo\n")
+        start = json.dumps([{"partition": {"filename": file}, "offset": {"position": 4}}])
+        body = (capture(database, "given", at) + capture(database, "stored", 1) +
+                capture(database, "outdated", 1) +
+                f'[source.lines]\ntype = "file"\npaths = ["{file}"]\ntopic = "lines"\n'
+                f"format = 'text'\ndelivery = 'at_least_once'\nstart_offsets = '{start}'\n"
+                f'[sink.copy]\ntype = "postgres"\ndsn = "{database.dsn()}"\nfrom = ["rows"]\n'
+                'table = "copy"\n"insert.mode" = "insert"\nstart_offsets = "group"\n'
+                f'[sink.mirror]\ntype = "postgres"\ndsn = "{database.dsn()}"\ntable = "mirror"\n'
+                'from = ["given.public.t"]\nstart_offsets = "group"\n')
+
+        def await_output(rows, lines, copied):
+            for prefix in ("given", "stored"):
+                await_equal(lambda prefix=prefix: changes(broker.address, prefix),
+                            [("c", each) for each in rows])
+            await_equal(lambda: values(broker.address, "lines"), lines)
+            for table, ids in (("copy", copied), ("mirror", [1, 2, *rows])):
+                query = f"select array_agg(id order by id) from {table}"
+                await_equal(lambda query=query: database.value(query), ids)
+
+        with Worker(body, broker.address) as worker:
+            await_output([3, 4], ["two"], [2])
+            worker.rest.await_trace("outdated", "import again")
+            worker.stop()
+            database.sql("insert into t values (5)")
+            write_text(file, "one\ntwo\nthree\n")
+            produce(broker.address, {"rows": ['{"id":3}']})
+            worker.start()
+            await_output([3, 4, 5], ["two", "three"], [2, 3])
+
+
+def write_rows(database, ended):
+    """Two writers overlap, so transactions do not commit in the order of their changes."""
+    while not ended.is_set():
+        database.sql("insert into t select from generate_series(1, 10); select pg_sleep(0.05);"
+                     "insert into t select from generate_series(1, 10)")
+
+
+def follow_guide(guide, connect, directory):
+    text = read_text(os.path.join(ROOT, guide.path)).split("## Switch a running connector")[1]
+    guide.pages_port = connect.port
+    write_text(os.path.join(guide.directory, "worker.properties"),
+               read_text(os.path.join(directory, "worker.properties")))
+    commands = guide.replaced("".join(content for _, content in FENCE.findall(text)))
+    guide.start(["bash", "-euc", commands], listens=False)
+    Rest(guide.second_pages_port).await_state("shop")
+    connect.ok("DELETE", "/connectors/shop")
+
+
+def start_debezium(database, connect, address):
+    """The connector `idle` stops after its snapshot, without any change."""
+    database.sql("create table t (id serial primary key);"
+                 "insert into t select from generate_series(1, 100)")
+    for name, keys in (("shop", {}), ("idle", {"slot.name": "idle"})):
+        connect.create(name, {**names.captures(database.port, PASSWORD)["library"], **keys,
+                              "topic.prefix": name, "schema.include.list": "public",
+                              "plugin.name": "pgoutput"})
+        await_equal(lambda name=name: len(changes(address, name)), 100)
+    connect.ok("PUT", "/connectors/idle/stop")
+    connect.await_state("idle", "STOPPED")
+
+
+def debezium_under_load():
+    settings = {"plugin.path": run_tool("tests/peers/debezium.sh"), **names.PLAIN_JSON,
+                "offset.storage.topic": "offsets", "offset.flush.interval.ms": "60000"}
+    with (Postgres() as database, kafka_connect(settings) as (connect, address, directory),
+          concurrent.futures.ThreadPoolExecutor() as pool):
+        start_debezium(database, connect, address)
+        guide, ended = Document("docs/MIGRATE.md"), threading.Event()
+        guide.port = int(address.split(":")[1])
+        writers = [pool.submit(write_rows, database, ended) for _ in range(2)]
+        try:
+            wait_for(lambda: len(changes(address, "shop")) > 2000, SECONDS, "Debezium streams")
+            follow_guide(guide, connect, directory)
+            count = database.value("select count(*) from t") + 1000
+            wait_for(lambda: len(changes(address, "shop")) > count, SECONDS, "Weir streams")
+            ended.set()
+            for each in writers:
+                each.result()
+            rows = {("r" if each <= 100 else "c", each) for each, in database.sql("table t")}
+            for name, repeats_max in (("shop", 20), ("idle", 0)):
+                await_equal(lambda name=name: rows ^ set(changes(address, name)), set())
+                repeats = len(changes(address, name)) - len(rows)
+                print(f"{name}: {len(rows)} rows, {repeats} repeated")
+                assert repeats <= repeats_max
+        finally:
+            ended.set()
+            print(guide.log()[-4000:] if guide.server else "")
+            guide.close()
+
+
+if __name__ == "__main__":
+    needs_postgres()
+    run_scenarios([start_offsets], [debezium_under_load])
