@@ -7,6 +7,7 @@
 
 #include "base/time/clock.hpp"
 #include "cli/pipeline/loading.hpp"
+#include "cli/pipeline/registry_setup.hpp"
 #include "cli/pipeline_tools/local_run.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
 #include "connect/pipeline/view_check.hpp"
@@ -31,12 +32,13 @@ class sample_trial {
     void run_stateless(connect::data::stream_transform& transform) {
         std::set<std::string_view> topics;
         connect::data::arena memory;
+        transform.start_batch();
         for (const auto& each : sample_) {
             std::vector<topic_record> results;
             const auto done = transform.apply(each, base::wall_ms() * 1000, memory, results);
             const bool is_newest = topics.insert(each.topic).second;
-            if (!done && is_newest && done.error().is_of_statement)
-                return report(done.error().problem, into_.errors);
+            if (!done && (is_newest ? done.error().is_of_statement : done.error().is_of_registry))
+                return give_up(done.error());
             if (!done) failures_.push_back(done.error().problem);
             memory.clear();
         }
@@ -48,7 +50,7 @@ class sample_trial {
                       std::span<const connect::data::partition_facts> facts) {
         auto fits = run.assign(facts);
         if (fits) fits = run.inspect(sample_);
-        if (!fits) return report(fits.error().problem, into_.errors);
+        if (!fits) return give_up(fits.error());
         if (const auto planned = run.publish(base::wall_us()); !planned)
             return report(planned.error().problem, into_.errors);
         for (auto each : sample_) {
@@ -68,6 +70,11 @@ class sample_trial {
                 std::vector<weir::config::problem>& list) const {
         what.reason = weir::config::without_secrets(std::move(what.reason), into_.secrets);
         list.push_back(of_.sql_problem(what));
+    }
+
+    void give_up(connect::data::stream_error error) const {
+        if (error.is_of_registry) error.problem.reason.insert(0, "the columns were not checked: ");
+        report(error.problem, error.is_of_registry ? into_.warnings : into_.errors);
     }
 
     void report_findings(connect::data::stream_transform& transform) const {
@@ -93,7 +100,13 @@ class sample_trial {
 void try_on_sample(const connect::pipeline::component& of, const std::vector<topic_record>& sample,
                    std::span<const connect::data::partition_facts> facts,
                    connect::pipeline::reading& into) {
-    auto transform = transforms::views::make_transform(of.stream);
+    const auto registries = registries_of(into.result);
+    const auto find = [&](const connect::pipeline::converter_config& converter) {
+        return registries->find({converter.registry_urls, converter.registry_login});
+    };
+    auto definition = of.stream;
+    definition.registries = {find(of.key_converter), find(of.value_converter)};
+    auto transform = transforms::views::make_transform(definition);
     if (!transform) return;
     sample_trial trial(of, sample, into);
     if (!of.is_stateful) return trial.run_stateless(**transform);

@@ -74,6 +74,18 @@ std::vector<const component*> writers_first(const connect::pipeline::pipeline& o
     return order;
 }
 
+// Cases are written in JSON, and run without a registry.
+connect::pipeline::pipeline without_avro(const connect::pipeline::pipeline& of) {
+    connect::pipeline::pipeline out;
+    out.components = of.components;
+    for (auto& each : out.components) {
+        if (each.key_converter.is_avro()) each.key_converter.name = "auto";
+        if (each.value_converter.is_avro()) each.value_converter.name = "auto";
+        each.stream.writes_avro_keys = each.stream.writes_avro_values = false;
+    }
+    return out;
+}
+
 class case_run {
   public:
     case_run(const connect::pipeline::pipeline& of, const connect::pipeline::test_case& test,
@@ -305,7 +317,8 @@ std::expected<test_records, std::string> run_test_case(const connect::pipeline::
                                                        const connect::pipeline::test_case& test) {
     const auto now_ms = test.now ? test_time_ms(*test.now) : base::wall_ms();
     if (!now_ms) return std::unexpected(fmt::format("{}: now: {}", test.place, now_ms.error()));
-    case_run run(of, test, *now_ms);
+    const auto tested = without_avro(of);
+    case_run run(tested, test, *now_ms);
     for (const auto& each : test.input) {
         if (auto fed = run.feed(each); !fed)
             return std::unexpected(fmt::format("{}: {}", each.place, fed.error()));

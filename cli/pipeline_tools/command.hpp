@@ -15,6 +15,7 @@ struct broker_choice {
     std::string bootstrap;
     std::string file;
     std::string properties;
+    std::string registry = {};  // see registry_search.hpp
 };
 verb_option bootstrap_option(broker_choice& into);
 verb_option file_option(broker_choice& into);

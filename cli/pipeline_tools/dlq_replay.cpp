@@ -8,7 +8,7 @@
 #include <map>
 
 #include "base/text/numbers.hpp"
-#include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/later_records.hpp"
 #include "cli/pipeline_tools/replay_progress.hpp"
@@ -98,6 +98,7 @@ class replay {
     }
 
     const replay_options& how_;
+    avro_text avro_{how_.broker, how_.cluster};
     std::string group_;
     std::unique_ptr<topic_reader> reader_;
     std::unique_ptr<producer> producer_;
@@ -229,7 +230,11 @@ void replay::take(const message& what) {
         return;
     }
     const bool has_later = later_.exist_for(what, letter);
-    const bool is_outdated = has_later && is_row_change(what);
+    const bool is_outdated = has_later && is_row_change(avro_.decode(what));
+    if (avro_.has_trouble()) {
+        failure_ = "cannot decide without the schema registry whether a dead letter is outdated";
+        return;
+    }
     if (!how_.dry_run) begin();
     if (!how_.dry_run && !is_outdated) send(what, letter, target);
     if (failure_) return;
@@ -381,6 +386,7 @@ std::optional<int> parse_replay(const arguments& given, replay_options& into) {
         bootstrap_option(into.broker),
         file_option(into.broker),
         config_option(into.broker),
+        registry_option(into.broker),
         {"--to", &into.to, "Send the records to this topic", "TOPIC",
          "the original topic of each record"},
         {"--filter", &into.filter_texts,

@@ -6,7 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
-#include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
@@ -93,6 +93,7 @@ int dlq_show(const arguments& given) {
         bootstrap_option(how.broker),
         file_option(how.broker),
         config_option(how.broker),
+        registry_option(how.broker),
         {"--count", &how.count, "Exit after N records", "N", "no limit"},
         {"--partition", &how.partition, "Read only this partition", "N", "all"},
         {"--from", &how.from, "Start at this offset", "OFFSET", "the oldest"},
@@ -115,6 +116,7 @@ int dlq_show(const arguments& given) {
     }
     auto cluster = cluster_of(how.broker);
     if (!cluster) return exit_usage;
+    avro_text avro(how.broker, *cluster);
     auto reader = topic_reader::open({.cluster = std::move(*cluster),
                                       .topics = {how.topic},
                                       .partition = how.partition,
@@ -127,11 +129,13 @@ int dlq_show(const arguments& given) {
     const auto has_enough = [&] { return how.count >= 0 && shown >= how.count; };
     while (!(*reader)->at_end() && !has_enough() && !tools::console::stop_requested()) {
         constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
+        avro.start_batch();
         const auto came = (*reader)->poll(interval, 10'000, [&](const message& record) {
             const auto letter = letter_of(record);
             if (has_enough() || !matches(filters, letter)) return;
             ++shown;
-            how.json ? show_json(record, letter, to) : show(record, letter, how, to);
+            const auto plain = avro.decode(record);
+            how.json ? show_json(plain, letter, to) : show(plain, letter, how, to);
         });
         if (!to.flush()) return exit_ok;
         if (!came) return fail("dlq show", came.error());

@@ -6,6 +6,8 @@
 
 namespace weir::cli::pipeline_tools {
 
+inline constexpr const char* default_http_address = "127.0.0.1:8083";
+
 class http_port {
   public:
     // Rows for the verb's table, in this order.
@@ -25,7 +27,7 @@ class http_port {
   private:
     bool read_file();
 
-    connect::http::client::get_options options_ = {.address = "127.0.0.1:8083"};
+    connect::http::client::get_options options_ = {.address = default_http_address};
     std::string file_;
     std::string user_;
     std::string password_;

@@ -38,6 +38,7 @@ local_run::outcome local_run::assign(std::span<const connect::data::partition_fa
 
 local_run::outcome local_run::inspect(std::span<const record> sample) {
     std::vector<std::string_view> known;
+    transform().start_batch();
     for (const auto& each : sample) {
         const auto from = std::ranges::find(partitions_, each.topic, &partition::topic);
         if (from == partitions_.end() || std::ranges::count(known, each.topic) > 0) continue;

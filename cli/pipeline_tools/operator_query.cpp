@@ -6,6 +6,7 @@
 
 #include "base/time/clock.hpp"
 #include "cli/pipeline_tools/local_run.hpp"
+#include "cli/pipeline_tools/registry_search.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "transforms/views/view_transform.hpp"
@@ -124,6 +125,7 @@ class operator_query final : public local_run {
         }
         pass_ = rewinds();
         while (continues() && !reader_->at_end()) {
+            transform().start_batch();
             const auto came = reader_->poll(std::chrono::milliseconds(100), 10'000,
                                             [this](const auto& each) { take_message(each); });
             if (!came) return printer_.fail_with(came.error());
@@ -191,8 +193,8 @@ class operator_query final : public local_run {
 
 }  // namespace
 
-int run_operator_query(const connect::data::stream_definition& definition,
-                       const broker_choice& broker, query_printer& printer) {
+int run_operator_query(connect::data::stream_definition definition, const broker_choice& broker,
+                       query_printer& printer) {
     const auto refuse = [&](const connect::data::stream_problem& what) {
         return refuse_query(definition.sql, {.at = what.at, .text = what.reason});
     };
@@ -201,16 +203,18 @@ int run_operator_query(const connect::data::stream_definition& definition,
     const auto on_row = [&](std::span<const transforms::sql::datum> row) {
         return printer.add(row) && (++rows % flushed_rows != 0 || printer.flush());
     };
+    auto cluster = cluster_of(broker);
+    if (!cluster) return exit_usage;
+    definition.registries = find_registries(broker, *cluster);
     auto made = transforms::views::make_query(
         definition, {.on_columns = [&](auto columns) { printer.set_columns(columns); },
                      .on_row = on_row,
                      .now_us = base::wall_us()});
     if (!made) return refuse(made.error().front());
-    auto cluster = cluster_of(broker);
-    if (!cluster) return exit_usage;
     operator_query query(std::move(*made), std::move(*cluster), printer);
     auto done = query.prepare();
     if (done) done = query.run();
+    if (!done && done.error().is_of_registry) return fail("sql", done.error().problem.reason);
     return done ? printer.finish() : refuse(done.error().problem);
 }
 

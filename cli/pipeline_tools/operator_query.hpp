@@ -8,7 +8,7 @@
 namespace weir::cli::pipeline_tools {
 
 // Reads the topics up to their current ends. Returns the exit code.
-int run_operator_query(const connect::data::stream_definition& definition,
-                       const broker_choice& broker, query_printer& printer);
+int run_operator_query(connect::data::stream_definition definition, const broker_choice& broker,
+                       query_printer& printer);
 
 }  // namespace weir::cli::pipeline_tools

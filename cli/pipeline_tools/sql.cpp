@@ -10,8 +10,8 @@
 
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
-#include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/operator_query.hpp"
+#include "cli/pipeline_tools/registry_search.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
@@ -50,8 +50,9 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         bootstrap_option(into.broker),
         file_option(into.broker),
         config_option(into.broker),
+        registry_option(into.broker),
         {"--input", &into.input, "What the values of the topic are; auto decides for each record",
-         "auto|debezium|json|text", "auto"},
+         "auto|debezium|json|text|avro", "auto"},
         {"--format", &into.format, "Output format, where json is one object per line",
          "table|csv|json", "table"},
         {"--csv", &into.csv, "Same as --format csv"},
@@ -89,11 +90,13 @@ int scan(query& asked, topic_reader& reader, query_printer& printer, bool follow
         const auto from = connect::kafka::topic_record_of(record, memory);
         const auto taken = asked.take(from, memory, give);
         wants_more = taken.value_or(true);
+        if (!taken && asked.failed_at_registry()) return printer.fail_with(taken.error());
         if (!taken) printer.reject(from, taken.error());
         memory.clear();
     };
     printer.set_columns(asked.columns());
     while (wants_more && !printer.has_failed() && !tools::console::stop_requested()) {
+        asked.start_batch();
         const auto came = reader.poll(interval, batch, take);
         if (!came) {
             printer.fail_with(came.error());
@@ -132,17 +135,20 @@ std::expected<void, std::string> begin_at(topic_reader& reader, std::int64_t fro
 }
 
 // The column types that the topic's newest row declares. Several topics have none in common.
-text_result<transforms::sql::schema_pointer> latest_schema(read_plan plan, stream_input input) {
+text_result<transforms::sql::schema_pointer> latest_schema(
+    read_plan plan, stream_input input, const connect::data::record_registries& registries) {
     if (base::is_glob(plan.topics.front())) return nullptr;
     plan.number = schema_sample_records;
     connect::data::arena memory;
     const auto sample = sample_topics(std::move(plan), memory);
     if (!sample) return std::unexpected(sample.error());
     transforms::sql::value_decoder decoder;
-    decoder.set_input(input);
+    decoder.set_input(input, registries);
+    decoder.start_batch();
     for (const auto& each : *sample) {
-        if (const auto& record = decoder.decode(each, memory); record.row != nullptr)
-            return record.schema;
+        const auto& record = decoder.decode(each, memory);
+        if (record.is_of_registry) return std::unexpected(std::string(record.error));
+        if (record.row != nullptr && !record.may_be_avro) return record.schema;
     }
     return nullptr;
 }
@@ -188,9 +194,10 @@ int run_sql(const arguments& given) {
     read_plan plan{.cluster = std::move(*cluster),
                    .topics = {topic_of(statement)->name},
                    .to_end = !options.follow};
-    const auto schema = latest_schema(plan, input);
+    const auto registries = find_registries(options.broker, plan.cluster);
+    const auto schema = latest_schema(plan, input, registries);
     if (!schema) return fail("sql", schema.error());
-    if (*schema) asked = query::prepare(statement, now_us, {.schema = *schema, .input = input});
+    asked = query::prepare(statement, now_us, {.schema = *schema, .input = input}, registries);
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
         return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "base/text/regex.hpp"
-#include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/last_records.hpp"
 #include "cli/pipeline_tools/record_form.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
@@ -50,6 +50,7 @@ std::optional<int> parse_tap(const arguments& given, tap_options& into) {
         bootstrap_option(into.broker),
         file_option(into.broker),
         config_option(into.broker),
+        registry_option(into.broker),
         {"--from-beginning", &into.from_beginning, "Start at the oldest record"},
         {"--from",
          &into.from,
@@ -108,13 +109,17 @@ std::optional<std::string_view> optional_text(const std::optional<base::bytes_vi
 // Prints what is read: records, or once a second how many there were.
 class tap {
   public:
-    tap(const tap_options& options, std::optional<base::regex> filter)
-        : options_(options), how_(shown_as_of(options)), filter_(std::move(filter)) {}
+    tap(const tap_options& options, std::optional<base::regex> filter,
+        const cluster_access& cluster)
+        : options_(options),
+          how_(shown_as_of(options)),
+          filter_(std::move(filter)),
+          avro_(options.broker, cluster) {}
 
     int run(topic_reader& reader);
 
   private:
-    void show(const message& record);
+    void show(const message& stored);
     bool is_wanted(const message& record) const;
     void show_rate();
     std::size_t room() const;
@@ -122,6 +127,7 @@ class tap {
     const tap_options& options_;
     shown_as how_;
     std::optional<base::regex> filter_;
+    avro_text avro_;
     output to_{STDOUT_FILENO};
     std::int64_t shown_ = 0;
     std::int64_t shown_before_ = 0;
@@ -137,11 +143,12 @@ bool tap::is_wanted(const message& record) const {
     return in_key || (record.value && filter_->matches_part(base::as_text(*record.value)));
 }
 
-void tap::show(const message& record) {
+void tap::show(const message& stored) {
     if (options_.count && shown_ >= *options_.count) return;
+    const auto record = options_.rate && !filter_ ? stored : avro_.decode(stored);
     if (!is_wanted(record)) return;
     ++shown_;
-    bytes_ += (record.key ? record.key->size() : 0) + (record.value ? record.value->size() : 0);
+    bytes_ += (stored.key ? stored.key->size() : 0) + (stored.value ? stored.value->size() : 0);
     if (options_.rate) return;
     shown_record shown{.topic = record.topic,
                        .partition = record.partition,
@@ -191,6 +198,7 @@ std::size_t tap::room() const {
 int tap::run(topic_reader& reader) {
     constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
     while (!tools::console::stop_requested() && (!options_.count || shown_ < *options_.count)) {
+        avro_.start_batch();
         const auto came =
             reader.poll(interval, room(), [this](const auto& record) { show(record); });
         if (!came) {
@@ -231,7 +239,7 @@ int run_tap(const arguments& given) {
         const auto found = keep_last_records(plan, *options.last, (*reader)->parts());
         if (!found) return fail("tap", found.error());
     }
-    return tap(options, std::move(filter)).run(**reader);
+    return tap(options, std::move(filter), plan.cluster).run(**reader);
 }
 
 }  // namespace weir::cli::pipeline_tools

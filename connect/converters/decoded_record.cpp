@@ -4,6 +4,8 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
+#include "connect/converters/avro_input.hpp"
+#include "connect/converters/json_tree.hpp"
 #include "connect/converters/json_values.hpp"
 
 namespace weir::connect::converters {
@@ -61,6 +63,37 @@ std::string_view types_header_of(const data::topic_record& record) {
 
 }  // namespace
 
+std::optional<std::string_view> decoded_record::value_text(data::arena& memory) const {
+    if (typed_value == nullptr) return record->value;
+    json_writer writer;
+    const auto* tree = event != nullptr ? event : row;
+    return plain_text_of(*tree, writer, memory);
+}
+
+[[gnu::cold]] data::stream_error decoded_record::failure() const {
+    return {.problem = {.reason = std::string(error)},
+            .is_of_statement = is_of_registry,
+            .is_of_registry = is_of_registry};
+}
+
+[[gnu::cold]] value_decoder::value_decoder() = default;
+[[gnu::cold]] value_decoder::~value_decoder() = default;
+
+[[gnu::cold]] void value_decoder::set_input(stream_input input,
+                                            const data::record_registries& registries) {
+    input_ = input;
+    if (input == stream_input::text || (!registries.key && !registries.value)) return;
+    avro_hint_ = registries.accepts_any_id
+                     ? registry_option_hint
+                     : "the value looks like Avro, but no schema of this topic fits it; input = "
+                       "\"avro\" accepts any registered schema";
+    avro_ = std::make_unique<avro_input>(registries, input == stream_input::avro);
+}
+
+void value_decoder::start_batch() {
+    if (avro_) avro_->start_batch();
+}
+
 // What is not a JSON object comes back as a string.
 data::value value_decoder::parse(std::string_view text, data::arena& memory) {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
@@ -88,11 +121,60 @@ data::value value_decoder::parse(std::string_view text, data::arena& memory) {
 }
 
 const decoded_record& value_decoder::decode(const data::topic_record& record, data::arena& memory) {
-    out_ = {.record = &record};
+    out_ = {.record = &record, .stored = &record};
+    if (const auto* read = avro_ ? avro_->read(record, memory) : nullptr) take_avro(*read);
+    return out_.error.empty() ? take_value(memory) : out_;
+}
+
+const decoded_record& value_decoder::decode(const data::topic_record& record,
+                                            const data::value& typed, data::arena& memory) {
+    out_ = {.record = &record, .stored = &record, .typed_value = &typed};
+    return take_value(memory);
+}
+
+void value_decoder::take_avro(const avro_record& read) {
+    out_.record = &read.plain;
+    out_.error = read.error;
+    out_.is_of_registry = read.is_of_registry;
+    if (!data::is_null(read.key)) out_.typed_key = &read.key;
+    if (read.value.kind == WEIR_STRUCT) out_.typed_value = &read.value;
+}
+
+const schema_pointer& value_decoder::types_of(const data::schema& schema) {
+    auto& known = by_struct_[&schema];
+    if (!known) [[unlikely]]
+        known = std::make_shared<row_schema>(data::types_of(schema));
+    return known;
+}
+
+// Avro cannot leave a NOT NULL column of the old row empty, so the source has filled it.
+void value_decoder::clear_fill_values() {
+    const auto& filled = out_.schema->filled;
+    if (out_.before == nullptr || filled.size() != out_.before->count) return;
+    // This decoder has built the tree, in the batch's memory.
+    auto* pairs = const_cast<data::value*>(out_.before->of.items);
+    for (std::size_t index = 0; index < filled.size(); ++index) {
+        if (filled[index] == '1') pairs[index * 2 + 1] = data::make_null();
+    }
+}
+
+const decoded_record& value_decoder::take_value(data::arena& memory) {
+    const auto& record = *out_.record;
+    const auto* typed = out_.typed_value;
     const auto header = types_header_of(record);
-    const auto value = record.value ? parse(*record.value, memory) : data::make_null();
+    const auto value = typed != nullptr ? json_tree_of(*typed, memory)
+                       : record.value   ? parse(*record.value, memory)
+                                        : data::make_null();
     if (value.kind == WEIR_MAP) {
         take_object(value, header, memory);
+        if (out_.has_types_header) {
+            clear_fill_values();
+        } else if (typed != nullptr && out_.row != nullptr) {
+            out_.schema = types_of(*typed->schema);
+            // The types are those of an event's row, but the envelope itself may be the row.
+            if (out_.event == nullptr && !has_columns(*out_.row, out_.schema->columns))
+                out_.schema.reset();
+        }
     } else {
         out_.schema.reset();
         if (value.kind != WEIR_NULL) take_line(value, memory);
@@ -111,6 +193,11 @@ const decoded_record& value_decoder::decode(const data::topic_record& record, da
 }
 
 void value_decoder::take_line(data::value value, data::arena& memory) {
+    if (value.kind == WEIR_STRING && input_ != stream_input::text &&
+        looks_like_avro(data::text(value))) {
+        out_.may_be_avro = true;
+        out_.not_json = avro_hint_;
+    }
     if (input_ == stream_input::json) {
         out_.wrong_input = out_.not_json.empty()
                                ? "the value is not a JSON object, which input = \"json\" requires"
@@ -135,10 +222,13 @@ void value_decoder::take_object(const data::value& value, std::string_view heade
     const bool is_of_transform = !header.empty() && data::role_in(header) != record_role::captured;
     const auto own = is_of_transform ? schema_of_header(header) : nullptr;
     if (own) out_.schema = own;
+    out_.has_types_header = own != nullptr;
     if (input_ != stream_input::json) find_change(!own);
     if (own || header.empty() || out_.row == nullptr || (out_.schema && header.starts_with('1')))
         return;
-    if (auto declared = schema_of_header(header)) out_.schema = std::move(declared);
+    auto declared = schema_of_header(header);
+    out_.has_types_header = declared != nullptr;
+    if (declared) out_.schema = std::move(declared);
 }
 
 // An application's own record may have the same names. Debezium's source names its connector.
@@ -210,6 +300,9 @@ schema_pointer value_decoder::schema_of_header(std::string_view header) {
 
 const data::value* value_decoder::key_columns(const data::topic_record& record,
                                               data::arena& memory) {
+    const auto* typed = &record == out_.record ? out_.typed_key : nullptr;
+    if (typed != nullptr && typed->kind == WEIR_STRUCT)
+        return kept_json(json_tree_of(*typed, memory), memory);
     if (!record.key || !record.key->starts_with('{')) return nullptr;
     const auto key = reader_.read(*record.key, memory, json_numbers::raw);
     if (!key) return nullptr;

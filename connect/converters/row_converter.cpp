@@ -2,12 +2,39 @@
 
 #include <algorithm>
 
+#include "connect/data/number_text.hpp"
 #include "connect/data/row_form.hpp"
 
 namespace weir::connect::converters {
 namespace {
 
 constexpr std::size_t row_schemas_max = 1024;
+
+// Whether `after` is the number or array `before` after a round trip through doubles.
+bool is_same_as_double(const data::value& before, const data::value& after) {
+    if (before.kind != after.kind) return false;
+    if (after.kind == WEIR_ARRAY)
+        return std::ranges::equal(data::items(before), data::items(after), is_same_as_double);
+    if (data::equal(before, after)) return true;
+    return after.kind == WEIR_JSON && data::text(after).contains('.') &&
+           data::parse_double(data::text(before)) == data::parse_double(data::text(after));
+}
+
+// Transforms read JSON's fractions as doubles. Decimals that they left alone get their digits back.
+const data::value* with_original_digits(const decoded_record& original, const data::value& row,
+                                        data::arena& memory) {
+    const auto members = memory.take_array<data::value>(data::items(row).size());
+    std::ranges::copy(data::items(row), members.begin());
+    for (const auto& [name, type] : original.schema->columns) {
+        if (type.is != data::encoding::decimal && type.is != data::encoding::decimal_number)
+            continue;
+        const auto* before = data::find_field(*original.row, name);
+        const auto* after = data::find_field(row, name);
+        if (before != nullptr && after != nullptr && is_same_as_double(*before, *after))
+            members[static_cast<std::size_t>(after - row.of.items)] = *before;
+    }
+    return kept_json(data::make_map(members), memory);
+}
 
 // A member keeps its type if its value is the same. Transforms may write a float differently.
 data::typed_columns surviving_columns(const decoded_record& original, const data::value& row) {
@@ -24,6 +51,23 @@ data::typed_columns surviving_columns(const decoded_record& original, const data
             std::string_view("bhilfgsDM").contains(static_cast<char>(known->type.is));
         if (data::equal(*before, after) || (is_plain && before->kind == after.kind))
             column.type = known->type;
+    }
+    return out;
+}
+
+// The types header says more than a Connect schema. It still applies to the columns whose schema
+// the transforms have not changed. `plain` has the types of `declared` by the schema alone.
+[[gnu::cold]] schema_pointer refined_types(const data::typed_columns& transformed,
+                                           const row_schema& declared,
+                                           const schema_pointer& plain) {
+    auto out = std::make_shared<row_schema>(declared);
+    out->columns = transformed;
+    if (plain->columns.size() != declared.columns.size()) return out;
+    for (auto& each : out->columns) {
+        const auto same = std::ranges::find(plain->columns, each);
+        if (same != plain->columns.end())
+            each.type =
+                declared.columns[static_cast<std::size_t>(same - plain->columns.begin())].type;
     }
     return out;
 }
@@ -54,10 +98,30 @@ data::value row_converter::convert(const data::topic_record& record,
     const bool has_own_schema = decoded.schema && !decoded.schema->text.empty();
     if (has_own_schema || !original.schema || original.row == nullptr || decoded.row == nullptr)
         return form_of(decoded, memory);
+    decoded.row = with_original_digits(original, *decoded.row, memory);
     auto types = *original.schema;
     types.columns = surviving_columns(original, *decoded.row);
     if (!transformed_schema_ || static_cast<const data::row_types&>(types) != *transformed_schema_)
         transformed_schema_ = std::make_shared<row_schema>(std::move(types));
+    original_types_.reset();
+    decoded.schema = transformed_schema_;
+    return form_of(decoded, memory);
+}
+
+data::value row_converter::convert(const data::topic_record& record, typed_row typed,
+                                   data::arena& memory) {
+    const auto original = decoder_.decode(record, typed.original, memory);
+    if (&typed.transformed == &typed.original) return form_of(original, memory);
+    auto decoded = decoder_.decode(record, typed.transformed, memory);
+    if (decoded.row == nullptr) return form_of(decoded, memory);
+    decoded.schema = decoder_.types_of(*typed.transformed.schema);
+    if (!original.has_types_header) return form_of(decoded, memory);
+    if (original_types_ != original.schema || struct_types_ != decoded.schema) {
+        original_types_ = original.schema;
+        struct_types_ = decoded.schema;
+        transformed_schema_ = refined_types(struct_types_->columns, *original_types_,
+                                            decoder_.types_of(*typed.original.schema));
+    }
     decoded.schema = transformed_schema_;
     return form_of(decoded, memory);
 }

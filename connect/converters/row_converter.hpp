@@ -16,6 +16,13 @@ class row_converter {
     // The same for the value that transforms made of it. Unchanged members keep their types.
     data::value convert(const data::topic_record& record,
                         std::optional<std::string_view> transformed, data::arena& memory);
+    // For a value that a converter has decoded to a struct, before and after transforms. Their
+    // schemas outlive this converter.
+    struct typed_row {
+        const data::value& original;
+        const data::value& transformed;
+    };
+    data::value convert(const data::topic_record& record, typed_row typed, data::arena& memory);
 
   private:
     data::value form_of(const decoded_record& decoded, data::arena& memory);
@@ -25,6 +32,9 @@ class row_converter {
     const data::schema* form_schema_ = nullptr;
     std::map<schema_pointer, const data::schema*> schemas_;
     schema_pointer transformed_schema_;  // of the last transformed row
+    // What it was derived from, if that row was a struct.
+    schema_pointer original_types_;
+    schema_pointer struct_types_;
 };
 
 }  // namespace weir::connect::converters

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "connect/data/schema.hpp"
+#include "connect/data/schema_parameter.hpp"
 
 namespace weir::connect::data {
 namespace {
@@ -61,13 +62,6 @@ encoding encoding_of(const schema& of) {
     return encoding::untyped;
 }
 
-std::optional<std::string_view> parameter_of(const schema& of, std::string_view key) {
-    for (const auto& each : std::span(of.parameters, of.parameter_count)) {
-        if (view(each.key) == key) return view(each.value);
-    }
-    return std::nullopt;
-}
-
 column_type column_type_of(const schema& of) {
     const bool is_array = of.type == WEIR_ARRAY && of.item != nullptr;
     const auto& element = is_array ? *of.item : of;
@@ -111,6 +105,7 @@ row_types types_of(const schema& of) {
         if (view(each.key) == omitted_hint) out.omitted.emplace_back(view(each.value));
     }
     out.placeholder = parameter_of(row, placeholder_hint).value_or("");
+    out.filled = parameter_of(of, filled_hint).value_or("");
     out.is_exact = parameter_of(row, exact_hint).has_value();
     return out;
 }

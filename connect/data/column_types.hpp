@@ -28,6 +28,7 @@ inline constexpr std::string_view array_hint = "__weir.array";        // the str
 inline constexpr std::string_view omitted_hint = "__weir.omitted";    // of a row; one per column
 inline constexpr std::string_view placeholder_hint = "__weir.placeholder";  // of a row
 inline constexpr std::string_view exact_hint = "__weir.exact";              // of a row
+inline constexpr std::string_view filled_hint = "__weir.filled";            // of the whole value
 
 // The values are the letters of the header.
 enum class encoding : char {
@@ -117,6 +118,8 @@ struct row_types {
     std::string placeholder = {};           // for such a value; empty: Debezium's
     record_role role = record_role::captured;
     bool is_exact = false;  // values other than booleans and integers are Postgres's text
+    // A digit per column: 1 if the old row has a fill value because the real one is unknown.
+    std::string filled = {};
 
     bool operator==(const row_types&) const = default;
 };

@@ -18,8 +18,9 @@ namespace weir::connect::data {
 enum class stream_format : std::uint8_t { rows, debezium };
 
 // What the values of the input are; `automatic` decides for each record.
-enum class stream_input : std::uint8_t { automatic, debezium, json, text };
-inline constexpr std::string_view stream_input_names[] = {"auto", "debezium", "json", "text"};
+enum class stream_input : std::uint8_t { automatic, debezium, json, text, avro };
+inline constexpr std::string_view stream_input_names[] = {"auto", "debezium", "json", "text",
+                                                          "avro"};
 
 constexpr std::optional<stream_input> stream_input_named(std::string_view name) {
     for (std::size_t index = 0; index < std::size(stream_input_names); ++index) {
@@ -27,6 +28,16 @@ constexpr std::optional<stream_input> stream_input_named(std::string_view name) 
     }
     return std::nullopt;
 }
+
+class result_writer;
+class schema_registry;
+
+// Where the schemas of Avro keys and values are found; null: there is no registry.
+struct record_registries {
+    std::shared_ptr<schema_registry> key = {};
+    std::shared_ptr<schema_registry> value = {};
+    bool accepts_any_id = false;  // also ids of other topics' subjects, as in dead letters
+};
 
 struct stream_definition {
     std::string sql;
@@ -41,6 +52,11 @@ struct stream_definition {
     std::int64_t grace_us = 10'000'000;
     std::int64_t idle_us = 10'000'000;  // 0: a partition is never idle
     bool accepts_gaps = false;
+    bool writes_avro_keys = false;
+    bool writes_avro_values = false;
+    // Set by the driver. Without a writer, the results stay JSON.
+    record_registries registries = {};
+    result_writer* writer = nullptr;  // outlives the transform
 };
 
 struct stream_problem {
@@ -52,6 +68,9 @@ struct stream_error {
     stream_problem problem;
     // The SQL does not fit the topic's schema, so every such record would fail.
     bool is_of_statement = false;
+    // The schema registry is unavailable or refuses a schema, so the record must be retried.
+    // `is_of_statement` is set too, because the run cannot continue.
+    bool is_of_registry = false;
 };
 
 // What one statement reads and writes.
@@ -72,6 +91,8 @@ class stream_transform {
     // Null if it handles each record by itself.
     virtual stateful_transform* stateful() { return nullptr; }
     virtual std::vector<stream_route> routes() const = 0;
+    // Call it after each fetch: schema ids that were unknown may have been registered since.
+    virtual void start_batch() {}
     // Appends the results to `out`, or nothing after an error. They view the record and `memory`.
     virtual std::expected<void, stream_error> apply(const topic_record& record, std::int64_t now_us,
                                                     arena& memory,

@@ -88,6 +88,7 @@ std::vector<std::string> write_types_headers(const row_types& types) {
         append_sized_text(each, second.append(";o"));
     if (!types.placeholder.empty()) append_sized_text(types.placeholder, second.append(";p"));
     if (types.is_exact) second.append(";x(0)");
+    if (!types.filled.empty()) append_sized_text(types.filled, second.append(";f"));
     const bool is_captured = types.role == record_role::captured;
     std::vector<std::string> out;
     if (is_captured) out.push_back("1:" + first);
@@ -129,6 +130,7 @@ std::optional<row_types> read_types_header(std::string_view header, const value&
         if (!from.letter(key) || !from.sized_text(item)) return std::nullopt;
         if (key == 'o') out.omitted.push_back(item);
         if (key == 'p') out.placeholder = item;
+        if (key == 'f') out.filled = item;
         if (key == 'x') out.is_exact = true;
     }
     if (!from.rest.empty()) return std::nullopt;

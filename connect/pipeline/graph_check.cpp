@@ -161,6 +161,8 @@ void check_transforms(reading& of) {
             };
             const bool fails =
                 joins ? std::ranges::all_of(each.from, lacks_types) : lacks_types(route.from);
+            // Nearly all SQL that writes Avro needs types, so a warning would say nothing.
+            if (!fails && each.stream.writes_avro_values) continue;
             const auto input = joins ? "the input" : route.from;
             problem.reason += fails ? fmt::format(" ({} has no column types: add casts)", input)
                                     : fmt::format(" (unless {} has column types that fit)", input);

@@ -12,7 +12,15 @@ namespace weir::connect::pipeline {
 namespace {
 
 // Why the option does not fit the kind of the SQL; empty if it does.
-std::string misfit_of(const component& of, std::string_view option) {
+std::string misfit_of(const component& of, std::string_view option, bool has_registry) {
+    if (option == "converter" || option == "key_converter") {
+        const auto& chosen = option == "converter" ? of.value_converter : of.key_converter;
+        if (chosen.name == "auto" || chosen.is_avro()) return {};
+        return "must be auto or avro in a transform; it selects the format of the results";
+    }
+    if (option == "input" && of.stream.input == data::stream_input::avro && !has_registry &&
+        of.value_converter.registry_urls.empty())
+        return "Avro needs a schema registry; add [registry] to the pipeline file";
     if (!of.is_stateful) {
         for (const auto& [name, value] : state_options(of)) {
             if (name == option) {
@@ -72,6 +80,8 @@ void read_sql(const config::document_entry& from, const component_context& conte
     auto& errors = context.into.errors;
     const auto key = fmt::format("transform.{}.", into.name);
     into.type = "sql";
+    into.stream.writes_avro_keys = into.key_converter.is_avro();
+    into.stream.writes_avro_values = into.value_converter.is_avro();
     if (const auto* to = config::find_entry(from.value, "to");
         to != nullptr && !into.topic.empty()) {
         auto reason = check_output_topic(into.topic);
@@ -96,7 +106,8 @@ void read_sql(const config::document_entry& from, const component_context& conte
     for (const auto& each : config::flattened(from.value)) {
         const auto* option = find_shared(into.kind, each.name);
         if (option == nullptr) continue;
-        auto reason = misfit_of(into, option->same_as.empty() ? option->row.name : option->same_as);
+        auto reason = misfit_of(into, option->same_as.empty() ? option->row.name : option->same_as,
+                                context.into.result.registry.exists());
         if (!reason.empty())
             errors.push_back({each.value->place, key + each.name, std::move(reason)});
     }

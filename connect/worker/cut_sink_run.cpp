@@ -6,6 +6,7 @@
 #include "connect/worker/cut_input.hpp"
 #include "connect/worker/queued_message.hpp"
 #include "connect/worker/record_failure.hpp"
+#include "connect/worker/registry_wait.hpp"
 #include "connect/worker/side_thread.hpp"
 #include "connect/worker/sink_reader.hpp"
 
@@ -156,6 +157,7 @@ class sink_session {
     // A full batch is written on another thread, while this one reads and decodes the next.
     read_result put() {
         add(metrics_.records_in, batch_.records.size());
+        decoder_.start_batch();
         put_call call;
         call.records.reserve(batch_.records.size());
         for (const auto& each : batch_.records) {
@@ -164,6 +166,8 @@ class sink_session {
             auto record = decoder_.decode(message);
             if (!record) {
                 if (auto done = finish_put(); !done) return done;
+                if (record.error().is_of_registry)
+                    return std::unexpected(registry_restart(setup_, record.error().reason));
                 if (auto done = settle(message, std::move(record.error())); !done) return done;
             } else if (*record) {
                 call.records.push_back(**record);

@@ -1,10 +1,13 @@
 #include "connect/worker/record_decoder.hpp"
 
+#include "base/log.hpp"
 #include "base/text/utf8.hpp"
+#include "connect/converters/avro_input.hpp"
 #include "connect/converters/java_text.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/generated_key.hpp"
 #include "connect/data/row_form.hpp"
+#include "connect/worker/registry_wait.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -33,60 +36,132 @@ data::stream_input input_of(const pipeline::converter_config& converter) {
 
 }  // namespace
 
-record_decoder::record_decoder(const task_setup& setup, record_tools tools)
-    : component_(*setup.component),
+[[gnu::cold]] record_decoder::part::part(const task_setup& setup, bool is_key,
+                                         converters::converter& configured)
+    : is_key(is_key),
+      config(is_key ? setup.component->key_converter : setup.component->value_converter),
+      configured(configured),
+      rows(input_of(config)),
+      reader(&configured) {
+    if (config.name != "auto" && !config.is_avro()) return;
+    auto* registries = setup.options->registries.get();
+    has_registry = converter_options_of(*setup.component, is_key, registries).registry != nullptr;
+}
+
+[[gnu::cold]] record_decoder::record_decoder(const task_setup& setup, record_tools tools)
+    : setup_(setup),
       tools_(std::move(tools)),
-      key_rows_(input_of(component_.key_converter)),
-      value_rows_(input_of(component_.value_converter)) {}
+      key_(setup, true, *tools_.key),
+      value_(setup, false, *tools_.value) {
+    // This cannot fail, because the value's converter was made with the same format.
+    plain_ = *converters::make_converter({.decimal_format = value_.config.decimal_format,
+                                          .expand_json = tools_.transform != nullptr,
+                                          .keeps_large_integers = true});
+}
 
 void record_decoder::set_forms(const weir_sink_wish& wish) {
-    key_form_ = wish.key_form;
-    value_form_ = wish.value_form;
-    if (key_form_ != WEIR_FORM_PLAIN && value_form_ != WEIR_FORM_PLAIN) return;
-    // This cannot fail, because the value's converter was made with the same format.
-    plain_ = *converters::make_converter(
-        {.name = "auto", .decimal_format = component_.value_converter.decimal_format});
+    key_.form = wish.key_form;
+    value_.form = wish.value_form;
 }
 
-void record_decoder::set_rows(const kafka::message& from, bool is_transformed, weir_record& into) {
-    if (key_form_ == WEIR_FORM_ROWS) {
-        auto key = text_or_none(into.key);
-        if (key && key->starts_with(data::generated_key_prefix))
-            key.reset();  // exists only for compaction
-        into.key = key_rows_.convert({.value = key}, memory_);
+void record_decoder::start_batch() {
+    if (key_.has_registry) key_.configured.start_batch();
+    if (value_.has_registry) value_.configured.start_batch();
+}
+
+// Definitions and generated keys are JSON in every topic.
+void record_decoder::prepare(part& of, const kafka::message& from) {
+    const auto bytes =
+        base::as_text((of.is_key ? from.key : from.value).value_or(base::bytes_view()));
+    const bool is_json =
+        is_definition_event(from) || (of.is_key && bytes.starts_with(data::generated_key_prefix));
+    of.reader = is_json ? plain_.get() : &of.configured;
+    of.may_be_avro = !is_json && (converters::has_schema_id(bytes) || !of.schema_header.empty() ||
+                                  of.config.is_avro());
+    of.configured.set_context({from.topic, of.schema_header});
+}
+
+void record_decoder::set_key_row(weir_value& key) {
+    if (key.kind == WEIR_STRUCT) {
+        const auto text = plain_->to_bytes(key, memory_).value_or(std::nullopt);
+        key = key_.rows.convert({.value = text_or_none(bytes_value(text))}, {key, key}, memory_);
+        return;
     }
-    if (value_form_ != WEIR_FORM_ROWS) return;
-    const data::topic_record stored{.key = text_or_none(bytes_value(from.key)),
-                                    .value = text_or_none(bytes_value(from.value)),
-                                    .headers = types_headers_};
-    into.value = is_transformed ? value_rows_.convert(stored, text_or_none(into.value), memory_)
-                                : value_rows_.convert(stored, memory_);
+    auto text = text_or_none(key);
+    if (text && text->starts_with(data::generated_key_prefix))
+        text.reset();  // exists only for compaction
+    key = key_.rows.convert({.value = text}, memory_);
 }
 
-record_decoder::value_result record_decoder::formed(const weir_value& from,
-                                                    converters::converter& with,
-                                                    std::uint32_t form) {
-    if (form == WEIR_FORM_JSON) return converters::to_json(from, memory_);
-    if (form == WEIR_FORM_TEXT) return converters::to_java_text(from, memory_);
-    if (form != WEIR_FORM_PLAIN && !needs_bytes(form)) return from;
-    const auto bytes = (form == WEIR_FORM_PLAIN ? *plain_ : with).to_bytes(from, memory_);
+// `original` is the value before the transforms; null if there are none.
+void record_decoder::set_rows(const kafka::message& from, const weir_value* original,
+                              weir_record& into) {
+    if (key_.form == WEIR_FORM_ROWS) set_key_row(into.key);
+    if (value_.form != WEIR_FORM_ROWS) return;
+    data::topic_record stored{.key = text_or_none(bytes_value(from.key)),
+                              .value = text_or_none(bytes_value(from.value)),
+                              .headers = types_headers_};
+    if (into.value.kind == WEIR_STRUCT) {
+        const bool was_struct = original != nullptr && original->kind == WEIR_STRUCT;
+        into.value =
+            value_.rows.convert(stored, {was_struct ? *original : into.value, into.value}, memory_);
+    } else if (original != nullptr) {
+        into.value = value_.rows.convert(stored, text_or_none(into.value), memory_);
+    } else {
+        stored.value = text_or_none(into.value);
+        into.value = value_.rows.convert(stored, memory_);
+    }
+}
+
+record_decoder::value_result record_decoder::formed(const weir_value& from, part& of) {
+    if (of.form == WEIR_FORM_JSON) return converters::to_json(from, memory_);
+    if (of.form == WEIR_FORM_TEXT) return converters::to_java_text(from, memory_);
+    if (of.form != WEIR_FORM_PLAIN && !needs_bytes(of.form)) return from;
+    if (of.form == WEIR_FORM_ROWS && of.may_be_avro && from.kind == WEIR_STRUCT) return from;
+    auto& writer = of.form == WEIR_FORM_PLAIN || of.may_be_avro ? *plain_ : *of.reader;
+    const auto bytes = writer.to_bytes(from, memory_);
     if (!bytes) return std::unexpected(bytes.error());
     return bytes_value(*bytes);
 }
 
 record_decoder::value_result record_decoder::value_of(const std::optional<base::bytes_view>& from,
-                                                      converters::converter& with,
-                                                      std::uint32_t form) {
-    if (needs_bytes(form)) return bytes_value(from);
-    auto value = with.to_value(from, memory_, schemas_);
-    if (!value || form == WEIR_FORM_TYPED) return value;
-    return formed(*value, with, form);
+                                                      part& of) {
+    if (needs_bytes(of.form) && !of.may_be_avro) return bytes_value(from);
+    auto value = of.reader->to_value(from, memory_, schemas_);
+    if (!value) return value;
+    if (!of.is_key && of.form != WEIR_FORM_ROWS) inspect_value(*value);
+    return of.form == WEIR_FORM_TYPED ? value : formed(*value, of);
+}
+
+void record_decoder::inspect_value(weir_value& value) {
+    if (value.kind != WEIR_STRUCT) return warn_if_avro(value);
+    if (value_.may_be_avro && !types_headers_.empty())
+        fill_values_.clear(value, types_headers_.back().value.value_or(""), memory_);
+}
+
+// Only `auto` makes strings and bytes without a schema from binary data.
+void record_decoder::warn_if_avro(const weir_value& value) {
+    if ((value.kind != WEIR_STRING && value.kind != WEIR_BYTES) || value.schema != nullptr) return;
+    if (!converters::looks_like_avro(data::text(value)) || std::exchange(has_warned_of_avro_, true))
+        return;
+    base::log_warn("{}: a value looks like Avro, but is passed on undecoded: {}", task_name(setup_),
+                   value_.has_registry
+                       ? "no schema of its topic fits it; converter = \"avro\" accepts any "
+                         "registered schema and rejects all other values"
+                       : "there is no schema registry; add [registry] to the pipeline");
 }
 
 void record_decoder::set_headers(const kafka::message& from, weir_record& into) {
     auto headers = from.headers();
     types_headers_.clear();
+    key_.schema_header = value_.schema_header = {};
     std::erase_if(headers, [&](const auto& each) {
+        for (auto* side : {&key_, &value_}) {
+            if (!side->has_registry || each.key != converters::schema_header_name(side->is_key))
+                continue;
+            side->schema_header = base::as_text(each.value.value_or(base::bytes_view()));
+            return true;
+        }
         if (each.key != data::types_header) return each.key == data::order_header;
         types_headers_.push_back({each.key, text_or_none(bytes_value(each.value))});
         return true;
@@ -96,7 +171,7 @@ void record_decoder::set_headers(const kafka::message& from, weir_record& into) 
     for (std::size_t index = 0; index < headers.size(); ++index) {
         const auto& each = headers[index];
         auto value = bytes_value(each.value);
-        const bool as_text = value_form_ != WEIR_FORM_BYTES && each.value;
+        const bool as_text = value_.form != WEIR_FORM_BYTES && each.value;
         if (as_text && base::is_utf8(data::text(value))) value.kind = WEIR_STRING;
         made[index] = {.key = data::text_of(each.key), .value = value};
     }
@@ -104,56 +179,84 @@ void record_decoder::set_headers(const kafka::message& from, weir_record& into) 
     into.header_count = static_cast<std::uint32_t>(made.size());
 }
 
-std::expected<std::optional<weir_record>, errors::failure> record_decoder::transformed(
-    const kafka::message& from, weir_record record) {
+[[gnu::cold]] record_decoder::decoded record_decoder::failure(const part& of,
+                                                              const std::string& reason) {
     using errors::stage;
-    auto key = tools_.key->to_value(from.key, memory_, schemas_);
-    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
-    auto value = tools_.value->to_value(from.value, memory_, schemas_);
-    if (!value)
-        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
+    auto out = failed_at(of.is_key ? stage::key_converter : stage::value_converter, of.config.name,
+                         reason);
+    out.error().is_of_registry = of.may_be_avro && of.reader->failed_at_registry();
+    return out;
+}
+
+record_decoder::decoded record_decoder::transformed(const kafka::message& from,
+                                                    weir_record record) {
+    auto key = key_.reader->to_value(from.key, memory_, schemas_);
+    if (!key) return failure(key_, key.error());
+    auto original = value_.reader->to_value(from.value, memory_, schemas_);
+    if (!original) return failure(value_, original.error());
+    inspect_value(*original);
     record.key = *key;
-    record.value = *value;
+    record.value = *original;
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
                                           : tools_.transform->apply(record, memory_);
-    if (!kept) return failed_at(stage::transformation, kept.error().transform, kept.error().reason);
+    if (!kept)
+        return failed_at(errors::stage::transformation, kept.error().transform,
+                         kept.error().reason);
     if (!*kept) return std::nullopt;
-    key = formed(record.key, *tools_.key, key_form_);
-    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
-    value = formed(record.value, *tools_.value, value_form_);
-    if (!value)
-        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
+    // A step may have made the key from the value.
+    key_.may_be_avro = key_.has_registry && (key_.may_be_avro || value_.may_be_avro);
+    key = formed(record.key, key_);
+    if (!key) return failure(key_, key.error());
+    const auto value = formed(record.value, value_);
+    if (!value) return failure(value_, value.error());
     record.key = *key;
     record.value = *value;
-    set_rows(from, true, record);
+    set_rows(from, &*original, record);
     return record;
 }
 
-std::expected<std::optional<weir_record>, errors::failure> record_decoder::decode(
-    const kafka::message& from) {
-    using errors::stage;
+record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
     weir_record record = {};
     record.topic = data::text_of(from.topic);
     record.partition = from.partition;
     record.offset = from.offset;
     record.timestamp_ms = from.timestamp_ms;
     set_headers(from, record);
-    if (value_form_ != WEIR_FORM_ROWS && is_definition_event(from)) return std::nullopt;
+    if (value_.form != WEIR_FORM_ROWS && is_definition_event(from)) return std::nullopt;
+    if (key_.has_registry) prepare(key_, from);
+    if (value_.has_registry) prepare(value_, from);
     if (tools_.transform) return transformed(from, record);
-    const auto key = value_of(from.key, *tools_.key, key_form_);
-    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
-    const auto value = value_of(from.value, *tools_.value, value_form_);
-    if (!value)
-        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
+    const auto key = value_of(from.key, key_);
+    if (!key) return failure(key_, key.error());
+    const auto value = value_of(from.value, value_);
+    if (!value) return failure(value_, value.error());
     record.key = *key;
     record.value = *value;
-    set_rows(from, false, record);
+    set_rows(from, nullptr, record);
     // `auto` would read invalid JSON as text; a named converter must reject it.
-    if (value_form_ == WEIR_FORM_ROWS && data::row_form(record.value).is_text()) {
-        if (auto read = tools_.value->to_value(from.value, memory_, schemas_); !read)
-            return failed_at(stage::value_converter, component_.value_converter.name, read.error());
+    if (value_.form == WEIR_FORM_ROWS && data::row_form(record.value).is_text()) {
+        const auto read = value_.reader->to_value(from.value, memory_, schemas_);
+        if (!read) return failure(value_, read.error());
+        warn_if_avro(*read);
+        // This is how JsonConverter writes a delete after ExtractNewRecordState.
+        if (data::is_null(*read) && data::text(bytes_value(from.value)) == "null")
+            record.value = value_.rows.convert({}, memory_);
     }
     return record;
+}
+
+[[gnu::cold]] record_decoder::decoded record_decoder::retry(const kafka::message& from,
+                                                            decoded failed) {
+    registry_wait wait(setup_);
+    while (!failed && failed.error().is_of_registry && wait.may_retry(failed.error().reason))
+        failed = attempt(from);
+    return failed;
+}
+
+record_decoder::decoded record_decoder::decode(const kafka::message& from) {
+    auto out = attempt(from);
+    if (!out && out.error().is_of_registry) out = retry(from, std::move(out));
+    return out;
 }
 
 void record_decoder::hand_over(data::arena& holder) {

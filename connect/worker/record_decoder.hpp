@@ -1,6 +1,7 @@
 // record_decoder: from the records of a topic to those for a sink, in the form it wants. Bytes that
-// a sink takes as they are, without transforms, are not looked at. Belongs to the thread of its
-// run; what it makes lives until clear(), as do the messages.
+// a sink takes as they are, without transforms, are not looked at, unless they are Avro: a sink
+// receives that as JSON. Belongs to the thread of its run; what it makes lives until clear(), as do
+// the messages.
 #pragma once
 
 #include <deque>
@@ -8,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "connect/converters/fill_values.hpp"
 #include "connect/converters/row_converter.hpp"
 #include "connect/data/schema.hpp"
 #include "connect/kafka/consumer.hpp"
@@ -21,7 +23,10 @@ class record_decoder {
 
     void set_forms(const weir_sink_wish& wish);
 
+    // Call it after each fetch.
+    void start_batch();
     // Nothing when the transforms drop the record, or it is a definition that the sink cannot use.
+    // Waits some seconds for the schema registry; after a failure `is_of_registry`, end the run.
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
     void clear();
     void release_memory() { memory_.clear(0); }
@@ -30,24 +35,49 @@ class record_decoder {
 
   private:
     using value_result = std::expected<weir_value, std::string>;
-    value_result value_of(const std::optional<base::bytes_view>& from, converters::converter& with,
-                          std::uint32_t form);
-    value_result formed(const weir_value& from, converters::converter& with, std::uint32_t form);
-    void set_rows(const kafka::message& from, bool is_transformed, weir_record& into);
-    void set_headers(const kafka::message& from, weir_record& into);
-    std::expected<std::optional<weir_record>, errors::failure> transformed(
-        const kafka::message& from, weir_record record);
+    using decoded = std::expected<std::optional<weir_record>, errors::failure>;
 
-    const pipeline::component& component_;
-    record_tools tools_;
-    std::uint32_t key_form_ = WEIR_FORM_TYPED;
-    std::uint32_t value_form_ = WEIR_FORM_TYPED;
-    std::unique_ptr<converters::converter> plain_;  // writes WEIR_FORM_PLAIN
-    converters::row_converter key_rows_;
-    converters::row_converter value_rows_;
-    std::vector<data::record_header> types_headers_;  // of the current record
-    data::arena memory_;
+    // What is needed for either keys or values.
+    struct part {
+        part(const task_setup& setup, bool is_key, converters::converter& configured);
+
+        bool is_key;
+        const pipeline::converter_config& config;
+        converters::converter& configured;
+        converters::row_converter rows;
+        bool has_registry = false;  // and a converter that uses it
+        std::uint32_t form = WEIR_FORM_TYPED;
+        // Of the current record.
+        converters::converter* reader = nullptr;
+        std::string_view schema_header = {};
+        bool may_be_avro = false;
+    };
+
+    void prepare(part& of, const kafka::message& from);
+    value_result value_of(const std::optional<base::bytes_view>& from, part& of);
+    value_result formed(const weir_value& from, part& of);
+    void set_key_row(weir_value& key);
+    void set_rows(const kafka::message& from, const weir_value* original, weir_record& into);
+    void set_headers(const kafka::message& from, weir_record& into);
+    decoded transformed(const kafka::message& from, weir_record record);
+    decoded attempt(const kafka::message& from);
+    decoded retry(const kafka::message& from, decoded failed);
+    static decoded failure(const part& of, const std::string& reason);
+    void inspect_value(weir_value& value);
+    void warn_if_avro(const weir_value& value);
+
+    const task_setup& setup_;
     data::schema_store schemas_;
+    converters::fill_values fill_values_{schemas_};
+    record_tools tools_;
+    part key_;
+    part value_;
+    // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own
+    // JSON.
+    std::unique_ptr<converters::converter> plain_;
+    std::vector<data::record_header> types_headers_;  // of the current record
+    bool has_warned_of_avro_ = false;
+    data::arena memory_;
 };
 
 }  // namespace weir::connect::worker

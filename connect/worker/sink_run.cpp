@@ -12,6 +12,7 @@
 #include "connect/worker/cut_sink_run.hpp"
 #include "connect/worker/record_decoder.hpp"
 #include "connect/worker/record_failure.hpp"
+#include "connect/worker/registry_wait.hpp"
 #include "connect/worker/sink_reader.hpp"
 
 namespace weir::connect::worker {
@@ -151,9 +152,11 @@ class sink_run {
         batch.clear();
         add(metrics_.records_in, from.size());
         burst_.count_batch(from.size());
+        decoder_.start_batch();
         auto decoded = decode(from);
         // Without its dead letters the batch may not be committed, so each run would repeat it.
-        if (!decoded && decoded.error().how != core::end_kind::cannot_heal) return decoded;
+        if (!decoded && !is_batch_cut_ && decoded.error().how != core::end_kind::cannot_heal)
+            return decoded;
         // The records before a bad one are still delivered, so that skipping it loses no other.
         is_batch_cut_ = !decoded;
         errors::retry_schedule retries(component_.errors);
@@ -200,6 +203,10 @@ class sink_run {
 
     read_result decode_one(const kafka::message& message, std::size_t index) {
         auto record = decoder_.decode(message);
+        if (!record && record.error().is_of_registry) {
+            is_batch_cut_ = true;
+            return std::unexpected(registry_restart(setup_, record.error().reason));
+        }
         if (!record) return letters_.settle(message, std::move(record.error()));
         if (!*record) return {};
         batch_.records.push_back(**record);

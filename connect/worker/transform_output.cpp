@@ -8,6 +8,7 @@
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/record_failure.hpp"
+#include "connect/worker/registry_wait.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -19,13 +20,19 @@ constexpr std::size_t gathered_bytes_max = std::size_t{128} << 10;
 
 }  // namespace
 
+[[gnu::cold]] run_end statement_failure(const task_setup& setup, const data::stream_error& error) {
+    if (error.is_of_registry) return registry_restart(setup, error.problem.reason);
+    return cannot_heal(setup.component->describe(error.problem));
+}
+
 write_result transform_output::take(const kafka::message& message, std::int64_t now_ms) {
     results_.clear();
     const auto input = kafka::topic_record_of(message, memory_);
     auto applied = transform_.apply(input, now_ms * 1000, memory_, results_);
     if (!applied) {
+        if (applied.error().is_of_statement)
+            return std::unexpected(statement_failure(setup_, applied.error()));
         auto reason = setup_.component->describe(applied.error().problem);
-        if (applied.error().is_of_statement) return std::unexpected(cannot_heal(std::move(reason)));
         return reject(input, errors::stage::transformation, std::move(reason));
     }
     const auto first = records_.size();
@@ -60,7 +67,7 @@ data::topic_record transform_output::copy(const data::topic_record& record,
 }
 
 std::string transform_output::add_result(const data::topic_record& result, std::int64_t now_ms) {
-    auto reason = check_topic(result.topic);
+    auto reason = topics_.check(result.topic);
     if (!reason.empty()) return reason;
     auto& record = records_.emplace_back(kafka::record_to_send(result, memory_));
     writer_.adapt(record, now_ms, memory_);
@@ -86,8 +93,7 @@ void transform_output::add_state(const data::topic_record& change) {
     records_.emplace_back(kafka::record_to_send(change, memory_)).partition = change.partition;
 }
 
-// Why the transform may not write there; empty if it may.
-std::string transform_output::check_topic(std::string_view topic) {
+std::string output_topics::check(std::string_view topic) {
     if (topics_.contains(topic)) return {};
     auto reason = pipeline::check_output_topic(topic);
     if (!reason.empty()) return reason;

@@ -13,6 +13,18 @@
 
 namespace weir::connect::worker {
 
+// Ends the run after an error with `is_of_statement`.
+run_end statement_failure(const task_setup& setup, const data::stream_error& error);
+
+class output_topics {
+  public:
+    // Why the transform may not write there; empty if it may.
+    std::string check(std::string_view topic);
+
+  private:
+    std::set<std::string, std::less<>> topics_;  // checked already
+};
+
 class transform_output {
   public:
     // `transform` and `writer` outlive it.
@@ -20,6 +32,7 @@ class transform_output {
                      topic_writer& writer)
         : setup_(setup), transform_(transform), writer_(writer) {}
 
+    void start_batch() { transform_.start_batch(); }
     // Transforms a record, which must stay valid until send(). An error ends the task.
     write_result take(const kafka::message& input, std::int64_t now_ms);
 
@@ -38,8 +51,6 @@ class transform_output {
     write_result send();
 
   private:
-    std::string check_topic(std::string_view topic);
-
     const task_setup& setup_;
     data::stream_transform& transform_;
     topic_writer& writer_;
@@ -48,7 +59,7 @@ class transform_output {
     std::vector<kafka::record> records_;
     std::size_t result_count_ = 0;  // of records_
     std::deque<errors::dead_letter> letters_;
-    std::set<std::string, std::less<>> topics_;  // checked already
+    output_topics topics_;
 };
 
 }  // namespace weir::connect::worker

@@ -10,7 +10,7 @@
 #include "base/time/clock.hpp"
 #include "connect/worker/burst_memory.hpp"
 #include "connect/worker/group_reader.hpp"
-#include "connect/worker/transform_output.hpp"
+#include "connect/worker/transform_avro.hpp"
 #include "connect/worker/transform_warnings.hpp"
 
 namespace weir::connect::worker {
@@ -112,6 +112,7 @@ class transform_run {
         if (uncommitted_ == 0) opened_at_ms_ = base::steady_ms();
         uncommitted_ += messages_.size();
         burst_.count_batch(messages_.size());
+        output_.start_batch();
         write_result done;
         for_runs(messages_, [&](const auto& partition, std::size_t begin, std::size_t end, auto) {
             if (done) done = process_run(partition, begin, end);
@@ -226,7 +227,8 @@ class transform_run {
 
 run_end run_transform(const task_setup& setup) {
     if (!setup.options->streams) return cannot_heal("this worker has no SQL engine");
-    auto transform = setup.options->streams(setup.component->stream);
+    transform_avro avro(setup);
+    auto transform = setup.options->streams(avro.definition());
     if (!transform) return cannot_heal(setup.component->describe(transform.error().front()));
     auto ended = (*transform)->stateful() != nullptr ? run_view(setup, std::move(*transform))
                                                      : transform_run(setup, **transform).run();

@@ -26,10 +26,6 @@ write_result topic_deleted(const std::string& topic) {
 
 }  // namespace
 
-run_end statement_failure(const task_setup& setup, const data::stream_error& error) {
-    return cannot_heal(setup.component->describe(error.problem));
-}
-
 view_output::view_output(const task_setup& setup, data::stateful_transform& transform,
                          std::function<write_result()> on_safe_point)
     : setup_(setup),

@@ -11,8 +11,6 @@
 
 namespace weir::connect::worker {
 
-run_end statement_failure(const task_setup& setup, const data::stream_error& error);
-
 class view_output final : public data::result_listener {
   public:
     view_output(const task_setup& setup, data::stateful_transform& transform,

@@ -88,6 +88,7 @@ class view_run {
     }
 
     write_result turn() {
+        transform_.start_batch();
         if (input_.needs_start()) return start();
         const auto now_ms = base::steady_ms();
         if (now_ms >= watch_at_ms_) {

@@ -50,17 +50,19 @@ struct query::state {
     std::unique_ptr<row_source> source;
     std::unique_ptr<result_rows> rows;
     std::optional<std::int64_t> from_us;
+    bool failed_at_registry = false;
 };
 
 query::query(std::unique_ptr<state> made) : state_(std::move(made)) {}
 query::~query() = default;
 
 result<std::unique_ptr<query>> query::prepare(select_statement of, std::int64_t now_us,
-                                              topic_shape shape) {
+                                              topic_shape shape,
+                                              const connect::data::record_registries& registries) {
     if (!of.into.empty()) return refuse(of.at, "INSERT is supported only in a [transform]");
     auto made = std::make_unique<state>();
     made->now_us = now_us;
-    made->decoder.set_input(shape.input);
+    made->decoder.set_input(shape.input, registries);
     auto bound = row_source::bind(of, std::move(shape));
     if (!bound) return std::unexpected(bound.error());
     made->source = std::move(*bound);
@@ -88,12 +90,20 @@ const record_row& query::row() const {
 std::optional<std::int64_t> query::from_us() const {
     return state_->from_us;
 }
+void query::start_batch() {
+    state_->decoder.start_batch();
+}
+bool query::failed_at_registry() const {
+    return state_->failed_at_registry;
+}
 
 std::expected<bool, std::string> query::take(const topic_record& of, connect::data::arena& memory,
                                              const row_function& give) {
     auto& in = *state_;
     if (in.rows->is_full()) return false;
     const auto& record = in.decoder.decode(of, memory);
+    in.failed_at_registry = record.is_of_registry;
+    if (!record.error.empty()) return std::unexpected(std::string(record.error));
     if (record.change == "s") return true;  // a table's definition
     // A tombstone or a truncate is no row, unless the query asks about such records.
     if (record.row == nullptr && !in.source->row().uses(record.is_tombstone() ? "_value" : "_op"))

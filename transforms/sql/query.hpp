@@ -25,8 +25,9 @@ class query {
     using row_function = std::function<bool(std::span<const datum>)>;
 
     // `now_us` is what now() gives.
-    static result<std::unique_ptr<query>> prepare(select_statement of, std::int64_t now_us,
-                                                  topic_shape shape = {});
+    static result<std::unique_ptr<query>> prepare(
+        select_statement of, std::int64_t now_us, topic_shape shape = {},
+        const connect::data::record_registries& registries = {});
     ~query();
     query(const query&) = delete;
     query& operator=(const query&) = delete;
@@ -38,7 +39,10 @@ class query {
     // No record before that time can be in the result.
     std::optional<std::int64_t> from_us() const;
 
-    // False: it needs no more records. The error is the record's.
+    // See stream_transform::start_batch().
+    void start_batch();
+    bool failed_at_registry() const;
+    // False: it needs no more records. The error is the record's, unless failed_at_registry().
     std::expected<bool, std::string> take(const topic_record& of, connect::data::arena& memory,
                                           const row_function& give);
     std::expected<void, std::string> finish(connect::data::arena& memory, const row_function& give);

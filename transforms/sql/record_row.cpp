@@ -61,7 +61,10 @@ const json* record_row::find_member(column& wanted, const json& object) {
 
 datum record_row::record_part(origin of, const decoded_record& from, data::arena& memory) {
     const auto& record = *from.record;
-    const auto& bytes = of == origin::key || of == origin::key_bytes ? record.key : record.value;
+    const auto bytes = of == origin::key         ? record.key
+                       : of == origin::key_bytes ? from.stored->key
+                       : of == origin::value     ? from.value_text(memory)
+                                                 : from.stored->value;
     switch (of) {
         case origin::key:
         case origin::value:
@@ -150,6 +153,8 @@ void record_row::prepare(const schema_pointer& schema) {
 void record_row::sample(const decoded_record& from) {
     ++rows_seen_;
     seen_.take(*from.row);
+    if (from.may_be_avro && (uses(all_columns) || uses("message")))
+        warn(-1, std::string(from.not_json));
     for (std::size_t index = 0; index < columns_.size(); ++index) {
         auto& members = columns_[index].members;
         if (!members.is_empty() && !cells_[index].is_null) members.take(*cells_[index].json);
@@ -169,7 +174,8 @@ void record_row::sample(const decoded_record& from) {
         // A line of a text log may happen to be JSON.
         const bool is_line = of.found == nullptr && reads_only_message_ && from.change.empty() &&
                              from.row != nullptr;
-        cell = is_line ? stored_json(data::make_string(*from.record->value), memory) : null_datum();
+        cell = is_line ? stored_json(data::make_string(*from.value_text(memory)), memory)
+                       : null_datum();
         return {};
     }
     cell = json_datum(*of.found);

@@ -103,9 +103,11 @@ std::string event_schema(std::span<const output_column> columns, const sql::reco
 }  // namespace
 
 result<event_format> event_format::bind(std::vector<output_column>& columns,
-                                        const sql::record_row& row) {
+                                        const sql::record_row& row,
+                                        const data::typed_columns& avro_types) {
     event_format out;
-    if (!row.schema()) return out;
+    if (!avro_types.empty()) out.types_ = data::write_types_headers(output_types(avro_types, row));
+    if (!row.schema() || !avro_types.empty()) return out;
     const auto& known = row.schema()->columns;
     const auto& schema = row.schema()->text;
     data::typed_columns types;

@@ -15,9 +15,10 @@ struct row_change {
 
 class event_format {
   public:
-    // Marks in `columns` how each is encoded.
+    // Marks in `columns` how each is encoded. `avro_types` is empty unless Avro is written.
     static result<event_format> bind(std::vector<output_column>& columns,
-                                     const sql::record_row& row);
+                                     const sql::record_row& row,
+                                     const data::typed_columns& avro_types);
 
     // `input` is the event that was read; `source`, `ts_ms` and the like are taken from it.
     void write(const json& input, const row_change& change, data::arena& memory,

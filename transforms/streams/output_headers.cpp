@@ -32,11 +32,16 @@ header_list without_types(header_list headers, data::arena& memory) {
     return {out.begin(), copied.out};
 }
 
-header_list with_types(header_list headers, std::string_view types, data::arena& memory) {
+header_list with_header(header_list headers, const data::record_header& added,
+                        data::arena& memory) {
     const auto out = memory.take_array<data::record_header>(headers.size() + 1);
     std::ranges::copy(headers, out.begin());
-    out.back() = {data::types_header, memory.copy(types)};
+    out.back() = added;
     return out;
+}
+
+header_list with_types(header_list headers, std::string_view types, data::arena& memory) {
+    return with_header(headers, {data::types_header, memory.copy(types)}, memory);
 }
 
 data::column_type declared_type(sql::type of, const sql::record_row& row) {

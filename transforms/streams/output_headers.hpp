@@ -12,6 +12,8 @@ using header_list = std::span<const connect::data::record_header>;
 header_list with_repeated_headers(header_list selected, header_list input,
                                   connect::data::arena& memory);
 header_list without_types(header_list headers, connect::data::arena& memory);
+header_list with_header(header_list headers, const connect::data::record_header& added,
+                        connect::data::arena& memory);
 header_list with_types(header_list headers, std::string_view types, connect::data::arena& memory);
 
 // How a computed column of this type is declared in the types header.

@@ -8,6 +8,7 @@
 
 #include "base/text/numbers.hpp"
 #include "transforms/sql/moment.hpp"
+#include "transforms/streams/avro_columns.hpp"
 #include "transforms/streams/output_headers.hpp"
 
 namespace weir::transforms::streams {
@@ -117,7 +118,8 @@ result<void> projection::add_column(const sql::select_output& written,
     output_column made{.name = sql::output_name(written),
                        .value = sql::row_expression(bound),
                        .is_all = written.is_all,
-                       .is_from_star = written.is_from_star};
+                       .is_from_star = written.is_from_star,
+                       .scale = cast_scale(bound)};
     if (auto fits = sql::check_star(written, made.value.is); !fits) return fits;
     if (made.name == "?column?")
         return refuse(written.value.at, "this column needs a name: add AS name");
@@ -138,6 +140,12 @@ bool projection::copies_value() const {
     if (!part || !part->is_column) return false;
     const auto name = row_->column_name(part->columns.front());
     return name == "_value" || name == "_value_bytes";
+}
+
+bool projection::copies_bytes(bool of_key) const {
+    const auto& part = parts_[of_key ? part::key : part::value];
+    return part && part->is_column &&
+           row_->column_name(part->columns.front()) == (of_key ? "_key_bytes" : "_value_bytes");
 }
 
 data::typed_columns projection::declared_columns() const {

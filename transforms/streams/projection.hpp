@@ -23,6 +23,7 @@ struct output_column {
     // For Debezium events: keep the encoding of the input; write a string whatever the type is.
     bool is_copied = false;
     bool is_string = false;
+    int scale = -1;  // of a numeric, if all its values have the same
 };
 
 struct value_member {
@@ -41,6 +42,8 @@ class projection {
     bool replaces_headers() const { return parts_[part::headers].has_value(); }
     // Whether the value is the input's, byte for byte.
     bool copies_value() const;
+    // Whether the key or the value is _key_bytes or _value_bytes, which may be Avro.
+    bool copies_bytes(bool of_key) const;
     const sql::row_expression* key_part() const {
         return parts_[part::key] ? &*parts_[part::key] : nullptr;
     }

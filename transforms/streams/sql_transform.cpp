@@ -8,6 +8,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "transforms/sql/parser.hpp"
+#include "transforms/streams/avro_output.hpp"
 #include "transforms/streams/statement_plan.hpp"
 
 namespace weir::transforms::streams {
@@ -63,10 +64,13 @@ class sql_transform final : public data::stream_transform {
   public:
     explicit sql_transform(data::stream_definition definition)
         : definition_(std::move(definition)) {
-        decoder_.set_input(definition_.input);
+        decoder_.set_input(definition_.input, definition_.registries);
+        const bool writes_avro = definition_.writes_avro_keys || definition_.writes_avro_values;
+        if (writes_avro && definition_.writer != nullptr)
+            avro_ = std::make_unique<avro_output>(*definition_.writer);
     }
 
-    result<void> add(sql::select_statement syntax) {
+    [[gnu::cold]] result<void> add(sql::select_statement syntax) {
         if (auto stateless = refuse_state(syntax); !stateless) return stateless;
         if (syntax.into.empty()) syntax.into = definition_.to;
         auto plan = bind(syntax, nullptr);
@@ -80,7 +84,8 @@ class sql_transform final : public data::stream_transform {
         data::stream_route route{.from = sql::topic_of(syntax)->name,
                                  .to = is_routed ? "" : syntax.into,
                                  .at = sql::topic_of(syntax)->at};
-        if (!plan) route.needs_types = {plan.error().at, plan.error().text};
+        if (const auto misfit = plan ? (*plan)->avro_misfit() : plan.error())
+            route.needs_types = {misfit->at, misfit->text};
         statements_.push_back({std::move(syntax), std::move(route), std::move(plan)});
         return {};
     }
@@ -91,27 +96,33 @@ class sql_transform final : public data::stream_transform {
         return out;
     }
 
+    void start_batch() override { decoder_.start_batch(); }
+
     applied apply(const topic_record& record, std::int64_t now_us, data::arena& memory,
                   std::vector<topic_record>& out) override {
         const auto& decoded = decoder_.decode(record, memory);
+        if (!decoded.error.empty()) return std::unexpected(decoded.failure());
         if (decoded.change == "s") return {};  // a table's definition
-        if (decoded.is_tombstone() && follows_delete(record)) return {};
+        if (decoded.is_tombstone() && follows_delete(*decoded.record)) return {};
         const auto first = out.size();
         const plan_input input{decoded, decoder_, {.memory = memory, .now_us = now_us}, out};
         for (auto* each : readers_of(record.topic)) {
             const auto own_first = out.size();
             auto done = run(*each, input);
-            if (done) continue;
             // Logs have blank lines. A statement that cannot read one skips it.
-            out.resize(own_first);
-            if (decoded.is_blank || fails_for_blank_message(*each, input)) continue;
+            if (!done && (decoded.is_blank || fails_for_blank_message(*each, input))) {
+                out.resize(own_first);
+                continue;
+            }
+            if (done && avro_) done = write_avro(*each, input, own_first);
+            if (done) continue;
             out.resize(first);
             return done;
         }
-        if (decoded.change == "d" && record.key) {
+        if (decoded.change == "d" && decoded.record->key) {
             auto& last = deletes_[topic_][record.partition];
             last.offset = record.offset;
-            last.key = *record.key;
+            last.key = *decoded.record->key;
         }
         return {};
     }
@@ -223,6 +234,8 @@ class sql_transform final : public data::stream_transform {
     applied run(statement& of, const plan_input& input) const {
         auto& plan = plan_for(of, input.record);
         if (!plan) return run_unbound(of, plan.error(), input);
+        if (const auto& misfit = (*plan)->avro_misfit(); misfit && input.record.row != nullptr)
+            return run_unbound(of, *misfit, input);
         const auto first = input.out.size();
         if (auto done = (*plan)->apply(input); !done)
             return std::unexpected(data::stream_error{{done.error().at, done.error().text}});
@@ -235,6 +248,19 @@ class sql_transform final : public data::stream_transform {
                              each.topic)}});
         }
         return {};
+    }
+
+    applied write_avro(statement& of, const plan_input& input, std::size_t first) {
+        const auto& plan = plan_for(of, input.record);
+        const auto key_types = plan ? (*plan)->key_types() : "";
+        applied done;
+        for (auto& each : std::span(input.out).subspan(first)) {
+            if (done && definition_.writes_avro_keys)
+                done = avro_->write_key(each, key_types, &input.record, input.in.memory);
+            if (done && definition_.writes_avro_values)
+                done = avro_->write_value(each, &input.record, input.in.memory);
+        }
+        return done;
     }
 
     // A source that adds fields to each line writes a blank line as {"message": "", ...}. The
@@ -253,6 +279,9 @@ class sql_transform final : public data::stream_transform {
     applied run_unbound(const statement& of, const sql::problem& why,
                         const plan_input& input) const {
         const auto& record = input.record;
+        // A damaged value among typed records is only a bad record.
+        if (record.may_be_avro || (avro_ && !of.typed.empty() && !record.not_json.empty()))
+            return std::unexpected(data::stream_error{{.reason = std::string(record.not_json)}});
         if (record.row != nullptr) {
             const bool is_missing = why.text.starts_with("column ");
             return std::unexpected(
@@ -262,14 +291,17 @@ class sql_transform final : public data::stream_transform {
         const bool passes = record.is_tombstone()
                                 ? !selects(of.syntax, "_key")
                                 : definition_.format == data::stream_format::debezium;
-        if (passes && !of.route.to.empty())
-            input.out.emplace_back(*record.record).topic = of.route.to;
+        if (!passes || of.route.to.empty()) return {};
+        auto& copy = input.out.emplace_back(*record.record);
+        copy.topic = of.route.to;
+        copy.value = record.value_text(input.in.memory);
         return {};
     }
 
     data::stream_definition definition_;
     std::vector<statement> statements_;
     sql::value_decoder decoder_;
+    std::unique_ptr<avro_output> avro_;
     std::set<std::string> warned_;
     std::string topic_;  // of the last record
     std::vector<statement*> readers_;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "connect/converters/converter.hpp"
 #include "transforms/streams/output_headers.hpp"
 
 namespace weir::transforms::streams {
@@ -15,14 +16,6 @@ constexpr std::size_t result_bytes_max = std::size_t{1} << 30;
 
 auto target_of(const topic_record& of) {
     return std::pair(of.topic, of.key);
-}
-
-// Key, time and headers pass through; the types header describes the input only.
-topic_record inherited_from(const topic_record& input, data::arena& memory) {
-    auto out = input;
-    out.value.reset();
-    out.headers = without_types(input.headers, memory);
-    return out;
 }
 
 // A back-fill reads rows again that the view may have in an older state. A flat record does not
@@ -39,6 +32,7 @@ bool may_replace_row(const sql::decoded_record& of) {
 // versions are "3.0.1.Final" and the like; Weir's are numbers.
 bool may_hold_defaults(const sql::decoded_record& of) {
     if (of.change != "d") return false;
+    if (of.typed_value != nullptr && !of.has_types_header) return true;
     if (of.event == nullptr) return !of.schema || !of.schema->text.empty();
     const auto* source = sql::json_member(*of.event, "source");
     const auto* version = source == nullptr ? nullptr : sql::json_member(*source, "version");
@@ -58,7 +52,7 @@ bool has_more_than_key(const json* row, const json* key) {
 
 }  // namespace
 
-result<std::unique_ptr<statement_plan>> statement_plan::bind(
+[[gnu::cold]] result<std::unique_ptr<statement_plan>> statement_plan::bind(
     sql::select_statement syntax, sql::topic_shape shape, const data::stream_definition& options) {
     auto source = sql::row_source::bind(syntax, std::move(shape));
     if (!source) return std::unexpected(source.error());
@@ -67,23 +61,47 @@ result<std::unique_ptr<statement_plan>> statement_plan::bind(
     std::unique_ptr<statement_plan> out(
         new statement_plan(std::move(*source), std::move(*columns)));
     out->is_log_ = out->source_->row().uses("_op") || out->row().reads_old_row();
+    const auto avro_types = options.writes_avro_values ? out->bind_avro() : data::typed_columns();
+    if (!avro_types) return std::unexpected(avro_types.error());
     if (options.format == data::stream_format::rows) {
-        out->declare_types();
+        out->declare_types(avro_types->empty() ? out->projection_.declared_columns() : *avro_types);
         return out;
     }
     if (const auto at = out->source_->multiplies_at())
         return refuse(*at, "format = \"debezium\" does not support unnest() or functions in FROM");
     if (out->projection_.has_raw_value())
         return refuse(syntax.at, "format = \"debezium\" does not support AS _value");
-    auto events = event_format::bind(out->projection_.columns(), out->source_->row());
+    auto events = event_format::bind(out->projection_.columns(), out->row(), *avro_types);
     if (!events) return std::unexpected(events.error());
     out->events_ = std::move(*events);
     return out;
 }
 
-void statement_plan::declare_types() {
+// A column that is passed on keeps its scale or unit, which the inherited key also has.
+[[gnu::cold]] result<data::typed_columns> statement_plan::bind_avro() {
+    constexpr std::string_view decimals_and_times = "npqrPQR";
+    auto types = avro_columns(projection_, row());
+    if (!types && types.error().depends_on_columns) {
+        avro_misfit_ = types.error();
+        return {};
+    }
+    if (!types || !row().schema()) return types;
+    const bool has_time_texts = row().schema()->is_of_transform() || row().schema()->is_exact;
+    for (std::size_t index = 0; index < types->size(); ++index) {
+        const auto& value = projection_.columns()[index].value;
+        if (!value.is_column) continue;
+        for (const auto& [name, type] : row().schema()->columns) {
+            if (name != row().member_name(value.columns.front())) continue;
+            if (!decimals_and_times.contains(static_cast<char>(type.is))) continue;
+            (*types)[index].type = has_time_texts ? in_microseconds(type) : type;
+        }
+    }
+    return types;
+}
+
+[[gnu::cold]] void statement_plan::declare_types(data::typed_columns columns) {
     copies_value_ = projection_.copies_value();
-    auto types = output_types(projection_.declared_columns(), row());
+    auto types = output_types(std::move(columns), row());
     const auto header = [&](data::record_role role) {
         types.role = role;
         return data::write_types_headers(types).back();
@@ -120,9 +138,26 @@ void statement_plan::add_types(const plan_input& input, topic_record& into) cons
     if (!types.empty()) into.headers = with_types(into.headers, types, memory);
 }
 
+// Key, time and headers pass through; the types header describes the input only.
+void statement_plan::inherit(const plan_input& input) {
+    const auto& stored = *input.record.stored;
+    inherited_ = *input.record.record;
+    inherited_.value.reset();
+    const bool had_schema_header = stored.headers.size() != inherited_.headers.size();
+    inherited_.headers = without_types(inherited_.headers, input.in.memory);
+    if (!had_schema_header) return;
+    // Avro bytes that are copied still need the header that names their schema.
+    for (const auto& each : stored.headers) {
+        const bool of_key = each.key == connect::converters::schema_header_name(true);
+        if (each.key == connect::converters::schema_header_name(of_key) &&
+            projection_.copies_bytes(of_key))
+            inherited_.headers = with_header(inherited_.headers, each, input.in.memory);
+    }
+}
+
 result<void> statement_plan::apply(const plan_input& input) {
     const auto& record = input.record;
-    inherited_ = inherited_from(*record.record, input.in.memory);
+    inherit(input);
     former_.clear();
     target_is_unknown_ = false;
     if (record.is_tombstone() && is_log_) return {};

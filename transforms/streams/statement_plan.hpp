@@ -3,6 +3,7 @@
 #pragma once
 
 #include "connect/data/stream_transform.hpp"
+#include "transforms/streams/avro_columns.hpp"
 #include "transforms/streams/event_format.hpp"
 #include "transforms/streams/target_check.hpp"
 
@@ -24,6 +25,10 @@ class statement_plan {
     // Results for the statement's own topic have an empty one.
     result<void> apply(const plan_input& input);
     sql::record_row& row() const { return source_->row(); }
+    // Why its rows cannot be written as Avro. Tombstones and truncates still can.
+    const std::optional<sql::problem>& avro_misfit() const { return avro_misfit_; }
+    // See marked_key.hpp.
+    std::string_view key_types() const { return key_types_of(projection_); }
 
   private:
     // Where an old row was written.
@@ -37,7 +42,9 @@ class statement_plan {
         : source_(std::move(source)),
           projection_(std::move(columns)),
           targets_check_(projection_, source_->row()) {}
-    void declare_types();
+    result<data::typed_columns> bind_avro();
+    void declare_types(data::typed_columns columns);
+    void inherit(const plan_input& input);
     void add_types(const plan_input& input, topic_record& into) const;
     result<void> write_change(const plan_input& input);
     result<void> write_rows(const plan_input& input);
@@ -52,6 +59,7 @@ class statement_plan {
     projection projection_;
     target_check targets_check_;
     std::optional<event_format> events_;
+    std::optional<sql::problem> avro_misfit_;
     bool is_log_ = false;  // it reads _op or _before: each change is a row
     bool copies_value_ = false;
     // The types header of a row, by its role; empty: none.

@@ -11,5 +11,5 @@ weir_library(weir_views
   plan/join_relation.cpp plan/needs.cpp plan/plan.cpp plan/planner.cpp plan/relations.cpp
   plan/result_planning.cpp plan/scan_columns.cpp plan/select_planning.cpp plan/select_tree.cpp
   plan/statement_traits.cpp plan/subquery_planning.cpp plan/time_bounds.cpp plan/result_key.cpp
-  input/column_history.cpp
+  input/column_history.cpp results/avro_listener.cpp
   LINK weir_streams)

@@ -111,6 +111,8 @@ result<void> view_builder::truncate(const partition_state& from) {
 
 std::string view_builder::layout_of(const plan& of) const {
     auto out = layout_text(of);
+    for (const auto& each : of.results)
+        out += each.key_prefix;
     for (std::size_t index = 0; index < of.inputs.size(); ++index) {
         for (const auto& each : of.inputs[index].columns) {
             const auto& history = state_.inputs[index].tracker.history;

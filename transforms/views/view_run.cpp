@@ -31,7 +31,8 @@ view_run::view_run(const view_definition& definition, data::state_store& store,
       definition_(definition),
       options_(definition.options.definition),
       listener_(listener) {
-    decoder_.set_input(options_.input);
+    decoder_.set_input(options_.input, options_.registries);
+    if (options_.writer != nullptr) avro_.emplace(options_, listener);
     state.context.query_time_us = definition.query.now_us;
 }
 
@@ -42,15 +43,17 @@ input_record view_run::decode(const partition_state& from, const data::topic_rec
     const auto& input = state.inputs[from.input];
     const auto& value = decoder_.decode(record, memory);
     // A query takes its types from the record that it has inspected.
-    return {value,
-            from.is_stream && !input.is_empty() ? nullptr : decoder_.key_columns(record, memory),
-            record.offset < from.seen_offset || definition_.options.is_query};
+    return {
+        value,
+        from.is_stream && !input.is_empty() ? nullptr : decoder_.key_columns(*value.record, memory),
+        record.offset < from.seen_offset || definition_.options.is_query};
 }
 
 // False: the record is to be skipped.
 std::expected<bool, data::stream_error> view_run::learn(view_input& input,
                                                         const input_record& record) {
     const auto& value = record.value;
+    if (!value.error.empty()) return std::unexpected(value.failure());
     auto& tracker = input.tracker;
     if (is_change(value, 's') && value.event != nullptr) {
         const bool has_changed = tracker.history.take_definition(*value.event);
@@ -170,7 +173,7 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
     }
     if (event.late_time_us != data::no_time && !record.is_read_again) {
         const auto closed_us = std::max(context.watermark_us, context.closed_us);
-        listener_.on_late(*value.record, std::min(closed_us, time_us_max) + options_.grace_us -
+        listener_.on_late(*value.stored, std::min(closed_us, time_us_max) + options_.grace_us -
                                              event.late_time_us);
     }
     if (event.time_us <= from.time_us) return {};
@@ -240,8 +243,9 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     if (blocked_ && is_query) return fatal({blocked_->at, blocked_->reason});
     if (blocked_) return false;
     errors.report(listener_);
-    if (const auto written = state.results.publish(listener_); !written)
+    if (const auto written = state.results.publish(avro_ ? *avro_ : listener_); !written)
         return fatal(written.error());
+    if (avro_ && !avro_->outcome()) return std::unexpected(avro_->outcome().error());
     context.closed_us = context.watermark_us;
     state.progress.mark_published();
     if (!std::exchange(state.has_published, true)) state.is_described = false;

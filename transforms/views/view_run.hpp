@@ -2,6 +2,7 @@
 // connect/data/stateful_transform.hpp describes the calls. Pure.
 #pragma once
 
+#include "transforms/views/results/avro_listener.hpp"
 #include "transforms/views/view_builder.hpp"
 
 namespace weir::transforms::views {
@@ -16,6 +17,7 @@ class view_run {
     view_run(const view_definition& definition, data::state_store& store,
              data::result_listener& listener);
 
+    void start_batch() { decoder_.start_batch(); }
     outcome inspect(partition_state& from, const data::topic_record& record);
     bool may_take(const partition_state& from, std::int64_t offset) const;
     outcome take(partition_state& from, const data::topic_record& record, std::int64_t now_us);
@@ -42,6 +44,7 @@ class view_run {
     const data::stream_definition& options_;
     data::result_listener& listener_;
     sql::value_decoder decoder_;
+    std::optional<avro_listener> avro_;
     const partition_state* slowest_ = nullptr;  // also if it is idle; null: not known
     const partition_state* holder_ = nullptr;
     std::optional<data::stream_problem> blocked_;

@@ -44,6 +44,7 @@ class view_transform final : public data::stateful_transform {
         return run_->check_state();
     }
 
+    void start_batch() override { run_->start_batch(); }
     outcome inspect(data::input_partition& from, const data::topic_record& record) override {
         return run_->inspect(static_cast<partition_state&>(from), record);
     }

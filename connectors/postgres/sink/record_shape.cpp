@@ -20,6 +20,14 @@ const connect::data::column_type* type_in(const row_types& types, std::string_vi
     return is_typed ? &found->type : nullptr;
 }
 
+// A key has no types header, so only the row may say what its string or integer encodes.
+bool is_refined(const connect::data::column_type* of_key,
+                const connect::data::column_type* of_row) {
+    using connect::data::encoding;
+    return of_key != nullptr && of_row != nullptr &&
+           (of_key->is == encoding::text || of_key->is == encoding::int64);
+}
+
 }  // namespace
 
 std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys,
@@ -91,8 +99,11 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
         if (shape_.schema == nullptr) members_.push_back(member_for(each.name, types));
     }
     const auto key_types = shape_.key_schema != nullptr ? types_in(shape_.key_schema) : types;
-    for (const auto& each : shape_.key)
-        key_.push_back(key_members_.emplace_back(member_for(each, key_types)).column);
+    for (const auto& each : shape_.key) {
+        const auto& in =
+            is_refined(type_in(key_types, each), type_in(types, each)) ? types : key_types;
+        key_.push_back(key_members_.emplace_back(member_for(each, in)).column);
+    }
     const auto positions = options.position_columns();
     for (std::size_t index = 0; index < std::size(record_columns); ++index) {
         const auto name = index < positions.size() ? positions[index] : record_columns[index].first;

@@ -192,7 +192,8 @@ void row_mapping::set_whole(std::span<sink_cell> row, std::size_t column, data::
         to.from.is = data::encoding::json_text;
     } else if (form.is_text()) {
         value = form.row().of.items[1];
-    } else if (is_json) {
+    } else if (is_json || bytes.starts_with('\0') || !base::trim(bytes).ends_with('}')) {
+        // The bytes of an Avro record are not text.
         value = form.is_event() ? form.event() : form.row();
     }
     // Replacing invalid bytes could make two keys equal.

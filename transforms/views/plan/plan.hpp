@@ -175,6 +175,7 @@ struct result_plan {
     bool removes_by_key = false;  // a removal needs no value
     std::string insert_types = {};
     std::string update_types = {};
+    std::string key_prefix = {};  // see streams/marked_key.hpp; empty unless keys are Avro
 };
 
 struct record_slots {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "transforms/streams/avro_columns.hpp"
+#include "transforms/streams/marked_key.hpp"
 #include "transforms/views/plan/result_key.hpp"
 #include "transforms/views/plan/select_tree.hpp"
 
@@ -47,6 +49,7 @@ class result_planner {
         if (auto distinct = check_members(); !distinct) return distinct;
         if (auto bound = bind_projection(); !bound) return bound;
         if (auto found = choose_result_key(all_, rows_, out_, at_); !found) return found;
+        if (all_.options.definition.writes_avro_keys) mark_keys();
         if (emits_once && !relation_.is_in_order) hold_until_close();
         auto& encode = all_.add_above(rows_.root, plan_kind::encode, at_);
         encode.output = &out_;
@@ -109,11 +112,39 @@ class result_planner {
         if (!bound) return std::unexpected(bound.error());
         const bool is_stream = out_.kind == data::result_kind::stream;
         data::row_types types{out_.projection.emplace(std::move(*bound)).declared_columns()};
+        if (all_.options.definition.writes_avro_values) {
+            auto columns = avro_columns();
+            if (!columns) return std::unexpected(columns.error());
+            types.columns = std::move(*columns);
+        }
         types.role = is_stream ? data::record_role::result : data::record_role::insert;
         out_.insert_types = data::write_types_headers(types).back();
         types.role = data::record_role::upsert;
         out_.update_types = data::write_types_headers(types).back();
         return {};
+    }
+
+    result<data::typed_columns> avro_columns() {
+        for (auto& column : out_.projection->columns()) {
+            if (!column.value.is_column) continue;
+            const auto place = column.value.columns.front();
+            for (const auto& each : all_.places[place].origin->assignments) {
+                if (each.into == place) column.scale = streams::cast_scale(each.value);
+            }
+        }
+        return streams::avro_columns(*out_.projection, all_.state.row);
+    }
+
+    void mark_keys() {
+        data::row_types types{.columns = {}, .role = data::record_role::result};
+        for (const auto& [name, place, at] : out_.key_columns) {
+            if (name != "*")
+                types.columns.push_back({name, streams::in_microseconds(sql::encoding_in_json(
+                                                   all_.places[place].type.is))});
+        }
+        out_.key_prefix = types.columns.empty()
+                              ? streams::key_prefix(streams::key_types_of(*out_.projection))
+                              : streams::key_prefix(data::write_types_headers(types).back());
     }
 
     // Rows that may still be removed, or arrive out of order, wait in a rank without a limit.

@@ -5,6 +5,11 @@
 namespace weir::transforms::views {
 namespace {
 
+std::string_view stored_key(const result_plan& output, const datum& key, std::string& buffer) {
+    if (output.key_prefix.empty()) return key.text();
+    return buffer.assign(output.key_prefix).append(key.text());
+}
+
 class encode_operator final : public row_operator {
   public:
     using row_operator::row_operator;
@@ -57,7 +62,7 @@ class table_output final : public row_operator {
         const auto& row = in_.row;
         const auto& window = node_.input().window;
         const auto& [key, value, timestamp] = node_.encoded;
-        to_.add(row[key].text(),
+        to_.add(stored_key(*node_.output, row[key], key_),
                 window ? std::optional(row[node_.output->window_order].integer) : std::nullopt,
                 {.value = weight > 0 ? row[value].text() : "",
                  .timestamp_ms = row[timestamp].integer,
@@ -68,6 +73,7 @@ class table_output final : public row_operator {
 
   private:
     result_table& to_;
+    std::string key_;
 };
 
 class stream_output final : public row_operator {
@@ -79,13 +85,14 @@ class stream_output final : public row_operator {
         const auto& [key, value, timestamp] = node_.encoded;
         data::topic_record record{.timestamp_ms = in_.row[timestamp].integer,
                                   .value = in_.row[value].text()};
-        if (!in_.row[key].is_null) record.key = in_.row[key].text();
+        if (!in_.row[key].is_null) record.key = stored_key(*node_.output, in_.row[key], key_);
         for (; weight > 0 && !in_.store.has_failed(); --weight)
             to_.add_event(*node_.output, record);
     }
 
   private:
     result_topics& to_;
+    std::string key_;
 };
 
 class row_output final : public row_operator {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "transforms/streams/marked_key.hpp"
 #include "transforms/views/state/key_range.hpp"
 
 namespace weir::transforms::views {
@@ -93,7 +94,7 @@ result<void> result_table::publish_key(std::string_view key, result_change chang
         std::cmp_greater_equal(change.statement, statements.size()))
         return refuse(-1, fmt::format("two rows of \"{}\" have the key {:.300}; select a unique "
                                       "value AS _key",
-                                      topic, *record.key));
+                                      topic, streams::marked_key(*record.key).text));
     if (has_row && before.value != change.value) {
         const auto& statement = statements[static_cast<std::size_t>(change.statement)];
         header.value = before.value.empty() ? statement.insert_types : statement.update_types;

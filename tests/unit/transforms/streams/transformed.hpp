@@ -33,7 +33,7 @@ inline lines transformed(data::stream_definition definition,
         record.offset = offset++;
         std::vector<data::topic_record> results;
         if (const auto done = (*made)->apply(record, 0, memory, results); !done) {
-            const auto& [problem, is_of_statement] = done.error();
+            const auto& [problem, is_of_statement, is_of_registry] = done.error();
             out.push_back((is_of_statement ? std::to_string(problem.at) : "") + "! " +
                           problem.reason);
         }

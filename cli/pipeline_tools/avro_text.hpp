@@ -1,0 +1,31 @@
+// avro_text: shows the Avro keys and values of records as JSON, for `tap` and `dlq`.
+#pragma once
+
+#include "cli/pipeline_tools/registry_search.hpp"
+#include "connect/converters/avro_input.hpp"
+
+namespace weir::cli::pipeline_tools {
+
+class avro_text {
+  public:
+    avro_text(const broker_choice& choice, const cluster_access& cluster);
+    ~avro_text();
+
+    // Call it before each poll that may return records written since the last call.
+    void start_batch();
+    // Valid until the next call. Undecodable bytes stay as they are; the first reason of each kind
+    // is printed to standard error.
+    connect::kafka::message decode(const connect::kafka::message& record);
+    // The registry has failed, and is not asked again in this batch.
+    bool has_trouble() const { return has_trouble_; }
+
+  private:
+    connect::converters::avro_input input_;
+    connect::converters::json_writer writer_{{.numeric_decimals = true}};
+    connect::data::arena memory_;
+    bool has_trouble_ = false;
+    bool has_reported_trouble_ = false;
+    bool has_reported_record_ = false;
+};
+
+}  // namespace weir::cli::pipeline_tools

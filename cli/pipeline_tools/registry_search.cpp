@@ -1,0 +1,126 @@
+#include "cli/pipeline_tools/registry_search.hpp"
+
+#include "base/time/clock.hpp"
+#include "cli/pipeline/loading.hpp"
+#include "cli/pipeline/registry_setup.hpp"
+#include "cli/pipeline_tools/http_port.hpp"
+#include "connect/kafka/record_views.hpp"
+#include "connect/registry/client.hpp"
+#include "connect/registry/core/state.hpp"
+#include "connect/registry/embedded.hpp"
+
+namespace weir::cli::pipeline_tools {
+namespace {
+
+using connect::data::schema_registry;
+
+// Uses the registry that the options lead to, or else reads the cluster's topic _schemas.
+class searched_registry final : public schema_registry {
+  public:
+    searched_registry(broker_choice choice, const cluster_access& cluster)
+        : choice_(std::move(choice)),
+          plan_{.cluster = cluster,
+                .start = start_at::offset,
+                .to_end = true,
+                .optional_topics = {"_schemas"}} {}
+
+    result<schema_pointer> find(std::int32_t id) override {
+        if (id <= 0) return nullptr;
+        return has_server() ? server_->find(id) : stored(id, {});
+    }
+    result<schema_pointer> find_guid(std::string_view guid) override {
+        return has_server() ? server_->find_guid(guid) : stored(0, guid);
+    }
+    result<std::vector<std::string>> subjects_of(std::int32_t id) override {
+        return has_server() ? server_->subjects_of(id) : state_.subjects_of(id);
+    }
+    result<std::vector<std::int32_t>> ids() override {
+        if (has_server()) return server_->ids();
+        if (auto read = read_topic(); !read) return std::unexpected(read.error());
+        return connect::registry::ids_in(state_);
+    }
+    result<std::int32_t> id_of(const connect::data::schema_registration&) override {
+        return std::unexpected("this command does not register schemas");
+    }
+
+  private:
+    bool has_server() {
+        if (!std::exchange(has_searched_, true)) server_ = search();
+        return server_ != nullptr;
+    }
+
+    std::shared_ptr<schema_registry> search() const {
+        auto url = choice_.registry;
+        if (url.empty() && !choice_.file.empty())
+            return registries_of(pipeline_loader(choice_.file).load(false).result)->find({});
+        // The default HTTP port belongs only to the default broker.
+        if (url.empty() && choice_.bootstrap.empty()) {
+            const std::string address(default_http_address);
+            const auto page = connect::http::client::get({.address = address, .path = "/registry"});
+            if (page && page->status == 200) url = "http://" + address + "/registry";
+        }
+        return url.empty() ? nullptr : connect::registry::make_client({.urls = {url}});
+    }
+
+    // Binary data may begin with any id. Only one near the latest justifies a read each time.
+    result<schema_pointer> stored(std::int32_t id, std::string_view guid) {
+        constexpr std::int32_t near_ids = 1000;
+        constexpr std::int64_t read_interval_ms = 1000;
+        const bool is_due = id - near_ids < state_.highest_id() ||
+                            base::steady_ms() - read_at_ms_ > read_interval_ms;
+        if (is_due && state_.find(id) == nullptr) {
+            if (auto read = read_topic(); !read) return std::unexpected(read.error());
+        }
+        return connect::registry::schema_in(state_, id, guid).schema;
+    }
+
+    result<void> read_topic() {
+        if (lacks_topic_) return {};
+        const auto failed = [](const std::string& reason) {
+            return std::unexpected("cannot read the topic _schemas: " + reason +
+                                   "; name the registry with --registry or --file");
+        };
+        const auto reader = topic_reader::open(plan_);
+        if (!reader) return failed(reader.error());
+        lacks_topic_ = (*reader)->parts().empty();
+        const auto apply = [this](const connect::kafka::message& record) {
+            // The registry itself reports invalid records.
+            (void)state_.apply(connect::kafka::optional_text(record.key).value_or(""),
+                               connect::kafka::optional_text(record.value));
+            plan_.number = record.offset + 1;
+        };
+        text_result<std::size_t> came;
+        while (came && !lacks_topic_ && !(*reader)->at_end())
+            came = (*reader)->poll(std::chrono::milliseconds(10), 10'000, apply);
+        (*reader)->close();
+        read_at_ms_ = base::steady_ms();
+        if (!came) return failed(came.error());
+        return {};
+    }
+
+    broker_choice choice_;
+    bool has_searched_ = false;
+    std::shared_ptr<schema_registry> server_;
+    read_plan plan_;
+    connect::registry::core::state state_;
+    std::int64_t read_at_ms_ = 0;
+    bool lacks_topic_ = false;
+};
+
+}  // namespace
+
+verb_option registry_option(broker_choice& into) {
+    return {"--registry", &into.registry,
+            "Schema registry for Avro records; none leaves them undecoded", "URL",
+            "the pipeline's, or the topic _schemas"};
+}
+
+connect::data::record_registries find_registries(const broker_choice& choice,
+                                                 const cluster_access& cluster) {
+    if (choice.registry == "none") return {};
+    const std::shared_ptr<schema_registry> found =
+        std::make_shared<searched_registry>(choice, cluster);
+    return {.key = found, .value = found, .accepts_any_id = true};
+}
+
+}  // namespace weir::cli::pipeline_tools

@@ -1,0 +1,193 @@
+"""Goal: sinks, transforms, views and verbs give the same results from Avro as from JSON, and what a
+transform writes as Avro means the same as its JSON. Method: two sources capture the same tables,
+with columns of every type, and every reader runs on both."""
+import datetime
+import decimal
+import json
+
+from avro_capture import AVRO, AvroReader
+from http_stub import BulkIndex, Stub
+from node import read_text, wait_for
+from pipeline_process import weir
+from postgres_capture import component
+from postgres_server import Postgres, needs_postgres
+from schema_registry import RegistryWorker
+from sync_values import COMMON, OWN_TYPES, TYPED, Samples
+from workers import run_scenarios
+
+SAMPLES = Samples("t", COMMON, TYPED)
+SAMPLES.names = {kind: f"c{at}" for at, kind in enumerate(SAMPLES.values)}
+TABLES = SAMPLES.create() + """create table o(id int primary key, day date not null, n int not null,
+    price numeric(6, 2) not null); create table k(id bytea primary key, n int not null);"""
+ROWS = SAMPLES.insert(0) + """insert into k values ('\\x00ff', 1), ('\\x01', 2);
+    insert into o values (1, '2026-01-01', 1, 1.5), (2, '2026-01-02', 2, 2)"""
+CHANGES = SAMPLES.insert(8) + SAMPLES.update(3, "id = 1") + """delete from t where id = 2;
+    update o set n = 5 where id = 1; delete from o where id = 2; delete from k where n = 2;
+    insert into o values (3, '2026-01-01', 3, 3)"""
+# The SQL, further options, and the number of records after the changes.
+TRANSFORMS = {
+    "rows": ("SELECT * FROM {0}.t", {}, 18),
+    "events": ("SELECT * FROM {0}.t", {"format": "debezium"}, 19),
+    "log": ("SELECT _op AS op, _key AS k, _before.n AS was, * FROM {0}.o", {}, 5),
+    "days": ("SELECT day, sum(n) AS n, sum(price)::numeric(9, 3) AS total FROM {0}.o GROUP BY day",
+             {}, 4),
+}
+UNWRAP = [{"type": "ExtractNewRecordState", "delete.tombstone.handling.mode": "tombstone"}]
+
+
+def readers(side, options, database, index):
+    out = component("source", side, {"dsn": server.dsn(database), "topic": side + ".{table}",
+                                     "slot.name": database + side, **options})
+    for name, (sql, more, _) in TRANSFORMS.items():
+        for form, converters in (("json", {}), ("avro", AVRO)):
+            topic = f"{side}_{name}_{form}"
+            out += component("transform", topic,
+                             {"sql": sql.format(side), "to": topic, **more, **converters}, None)
+    target = {"dsn": server.dsn(database + "_copy"), "schema.evolution": "basic"}
+    for name, more in (("copy", {"from": [side + ".*"], "table": side + ".{table}"}),
+                       ("flat", {"from": [side + ".t"], "table": side + ".flat", "smt": UNWRAP,
+                                 "primary.key.mode": "record_key"}),
+                       ("days", {"from": [side + "_days_avro"], "table": side + ".days"})):
+        server.sql(f"create schema if not exists {side}", database + "_copy")
+        out += component("sink", f"{side}_{name}", {**target, **more})
+    for form in ("json", "raw"):
+        out += component("sink", f"{side}_{form}", {
+            "from": [side + ".k"], "format": form, "path": f"{{directory}}/{side}.{form}"}, "file")
+    return out + component("sink", side + "_search", {
+        "from": [side + ".k"], "url": index.url, "id": "key", "smt": UNWRAP, "batch.every": "10ms",
+        "tombstone": "delete"}, "elasticsearch")
+
+
+def query(worker, sql):
+    done = weir("sql", sql, "--json", "--file", worker.file)
+    assert done.returncode == 0, done.stderr
+    return [json.loads(each, parse_float=str) for each in done.stdout.splitlines()]
+
+
+def change(text):
+    value = json.loads(text or "null")
+    is_event = "source" in (value or {})
+    return [value[each] for each in ("op", "before", "after")] if is_event else value
+
+
+def compare_transforms(worker, reader):
+    for name, (_, _, count) in TRANSFORMS.items():
+        topics = [f"{side}_{name}_{form}" for form in ("json", "avro") for side in "ja"]
+        reader.until(lambda t=topics, n=count: all(len(reader.of(each)) >= n for each in t),
+                     60, name)
+        plain = [[(each.key(), change(each.value())) for each in reader.of(topic)]
+                 for topic in topics[:2]]
+        assert plain[0] == plain[1], plain
+        wanted = query(worker, f"SELECT _op, * FROM {topics[0]}")
+        for topic in topics[2:]:
+            found = query(worker, f"SELECT _op, * FROM {topic}")
+            assert found == wanted, (topic, found, wanted)
+            assert len(reader.values(topic)) == len(reader.keys(topic)) == count
+            assert worker.registry.versions(topic + "-value") == [1], topic
+            assert worker.registry.versions(topic + "-key") == [1], topic
+    day = datetime.date(2026, 1, 1)
+    assert reader.keys("a_days_avro")[-1] == {"day": day}
+    assert reader.values("a_days_avro")[-2:] == [
+        None, {"day": day, "n": 8, "total": decimal.Decimal("4.5")}]
+    keys = [{each.key() for each in reader.of(topic)} for topic in ("a_log_avro", "a.o")]
+    assert keys[0] <= keys[1], "an inherited key keeps its bytes"
+
+
+def compare_sinks(worker, database, indexes):
+    def rows(table):
+        if not server.value(f"select to_regclass('{table}')", database + "_copy"):
+            return []
+        return server.sql(f"select r::text from {table} r order by 1", database + "_copy")
+
+    def lines(name):
+        try:
+            return [change(each) for each in read_text(f"{worker.files}/{name}").splitlines()]
+        except (OSError, ValueError):
+            return []
+
+    for table, count in (("t", 15), ("flat", 15), ("k", 1), ("days", 1)):
+        wait_for(lambda t=table, n=count: len(rows("j." + t)) == n and
+                 rows("a." + t) == rows("j." + t), 60, f"equal copies of {table}")
+    assert rows("a.k") == [('("\\\\x00ff",1)',)] and rows("a.days") == [("(2026-01-01,8,4.500)",)]
+    for form in ("json", "raw"):
+        wait_for(lambda f=form: len(lines("j." + f)) >= 3 and lines("a." + f) == lines("j." + f),
+                 60, f"equal {form} files")
+    wait_for(lambda: len(indexes[0].documents) == 1 and
+             indexes[0].documents == indexes[1].documents, 60, "equal search indexes")
+
+
+def compare_verbs(worker):
+    for sql in ("SELECT _op, _key, _before, _value::jsonb -> 'after' AS v, * FROM {0}.t",
+                "SELECT o.id, o.price, t.c7 FROM {0}.o o JOIN {0}.t t USING (id) ORDER BY 1"):
+        assert query(worker, sql.format("a")) == query(worker, sql.format("j")) != []
+    done = weir("verify", "a_copy", "--file", worker.file)
+    assert "public.o: 2 rows, 0 differences" in done.stdout, done
+    typo = component("transform", "typo", {"sql": "SELECT prize FROM a.o", "to": "x"}, None)
+    worker.write(typo)
+    assert "price" in weir("check", worker.file).stdout
+
+
+def compare(database, modes):
+    for each in (database, database + "_copy"):
+        server.sql(f"create database {each}")
+        server.sql(OWN_TYPES, each)
+    server.sql(TABLES + ROWS, database)
+    indexes = [BulkIndex(lambda _id, _document: None) for _ in "ja"]
+    stubs = [Stub(each.answer).start() for each in indexes]
+    body = readers("j", modes, database, stubs[0]) + readers("a", modes | AVRO, database, stubs[1])
+    with RegistryWorker(body) as worker, AvroReader(worker.address, worker.registry) as reader:
+        views = [f"{side}_days_{form}" for side in "ja" for form in ("json", "avro")]
+        reader.until(lambda: all(len(reader.of(each)) == 2 for each in views), 60, "the snapshots")
+        server.sql(CHANGES, database)
+        compare_transforms(worker, reader)
+        compare_sinks(worker, database, indexes)
+        compare_verbs(worker)
+
+
+def unusual_rows():
+    server.sql("""create table u(at timestamp(3) primary key, "a b" text, doc jsonb, raw bytea);
+        alter table u alter doc set storage external, alter raw set storage external;
+        insert into u values ('2026-01-02 03:04:05.6', '1', to_jsonb(repeat('x', 9000)),
+                              repeat('y', 9000)::bytea); create schema copy""")
+    body = component("source", "pg", {
+        "dsn": server.dsn(), "topic": "{table}", "tables": ["public.u"],
+        "toast": "placeholder", "skipped.operations": "none", **AVRO})
+    for name, sql, more in (
+            ("events", "SELECT * FROM u", {"format": "debezium"}),
+            ("mixed", "SELECT * FROM u", {"format": "debezium", "key_converter": "auto"}),
+            ("1-n", 'SELECT a_b::numeric AS "a n", at AS _key FROM u', {}),
+            ("total", "SELECT sum(a_b::numeric) AS n FROM u", {})):
+        body += component("transform", name,
+                          {"sql": sql, "to": name, "dlq": "bad", **AVRO, **more}, None)
+    body += component("sink", "copy", {"dsn": server.dsn(), "from": ["events", "mixed"],
+                                       "table": "copy.{topic}", "schema.evolution": "basic"})
+    with RegistryWorker(body) as worker, AvroReader(worker.address, worker.registry) as reader:
+        one = {"scale": 0, "value": b"\1"}
+        assert reader.await_values("total", 1) == [{"n": one}] and reader.keys("total") == ["{}"]
+        assert reader.await_values("1-n", 1) == [{"a_n": one}]
+        server.sql("""update u set "a b" = 'NaN'""")
+        reader.until(lambda: len(reader.of("bad")) == 2, 60, "NaN is a bad record")
+        assert reader.await_values("total", 2)[1] is None
+        for table in ("copy.events", "copy.mixed"):
+            wait_for(lambda t=table: server.value(f"select to_regclass('{t}')") and
+                     server.sql(f"select r::text from {t} r") ==
+                     server.sql("select u::text from u"), 60, f"{table} keeps large values")
+        server.sql("truncate u")
+        assert [each["op"] for each in reader.await_values("events", 3)] == list("rut")
+        assert worker.registry.versions("events-value") == [1]
+
+
+def default_modes():
+    compare("usual", {})
+
+
+def other_modes():
+    compare("texts", {"decimal.handling.mode": "string", "time.precision.mode": "isostring",
+                      "binary.handling.mode": "hex", "interval.handling.mode": "string"})
+    compare("doubles", {"decimal.handling.mode": "double", "time.precision.mode": "connect",
+                        "hstore.handling.mode": "map"})
+
+
+needs_postgres()
+with Postgres() as server:
+    run_scenarios([default_modes, unusual_rows], full=[other_modes])
