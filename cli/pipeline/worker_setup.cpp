@@ -46,8 +46,11 @@ std::int32_t replication_for(const weir::config::broker_config& config) {
 // The order of the keys does not matter.
 std::string converters_checksum(const connect::pipeline::pipeline& pipeline) {
     std::uint32_t sum = 0;
-    for (const auto& [key, value] : pipeline.connector_defaults)
+    for (const auto& [key, value] : pipeline.connector_defaults) {
+        // These may hold passwords, and each worker may reach the registry differently.
+        if (key.ends_with(".user.info") || key.ends_with(".url")) continue;
         sum += base::crc32c(base::as_bytes(value), base::crc32c(base::as_bytes(key)));
+    }
     return sum == 0 ? "" : fmt::format("{:08x}", sum);
 }
 

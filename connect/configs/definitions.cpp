@@ -3,7 +3,7 @@
 #include "connect/configs/class_keys.hpp"
 #include "connect/configs/step_keys.hpp"
 #include "connect/pipeline/connect_keys.hpp"
-#include "connect/pipeline/shared_options.hpp"
+#include "connect/pipeline/converter_keys.hpp"
 
 namespace weir::connect::configs {
 namespace {
@@ -155,6 +155,7 @@ class definition_list {
 std::vector<key_definition> plugin_keys(const plugin_info& plugin,
                                         const pipeline::reading_options& options) {
     definition_list out;
+    const bool is_avro = plugin.class_name.ends_with("AvroConverter");
     if (plugin.is_connector()) {
         const class_target target(plugin, options);
         out.add_rules(target);
@@ -162,11 +163,12 @@ std::vector<key_definition> plugin_keys(const plugin_info& plugin,
         out.add_options(target);
     } else if (const auto* step = find_step(plugin.class_name, options)) {
         out.add_step(*step, "", "");
-    } else if (plugin.class_name.ends_with("JsonConverter")) {
+    } else if (plugin.class_name.ends_with("JsonConverter") || is_avro) {
         constexpr std::string_view prefix = "value.converter.";
         for (const auto& each : pipeline::shared_options()) {
-            if (each.row.name.starts_with(prefix))
-                out.add_option(each.row.name.substr(prefix.size()), each.row);
+            if (!each.row.name.starts_with(prefix)) continue;
+            const auto option = each.row.name.substr(prefix.size());
+            if (pipeline::is_avro_option(option) == is_avro) out.add_option(option, each.row);
         }
     }
     return out.release();

@@ -6,7 +6,7 @@
 #include "connect/configs/class_keys.hpp"
 #include "connect/configs/step_keys.hpp"
 #include "connect/pipeline/connect_keys.hpp"
-#include "connect/pipeline/shared_options.hpp"
+#include "connect/pipeline/converter_keys.hpp"
 #include "connect/pipeline/topic_creation.hpp"
 
 namespace weir::connect::configs {
@@ -53,8 +53,45 @@ void use_worker_converter(const std::string& key, table_draft& draft) {
     const auto* own = key.starts_with("key") ? "key_converter" : "weir.converter";
     if (!draft.effective(own).empty()) return;
     draft.set({key, key}, pipeline::converter_classes[0].first);
+    // The worker's login must not go to a registry that the connector chooses.
+    const bool has_url = draft.find("weir." + key + ".schema.registry.url") != nullptr;
     for (const auto& [name, value] : draft.context().worker_defaults) {
+        if (has_url && name.contains(".basic.auth.")) continue;
         if (name.starts_with(key)) draft.set({name, name}, value);
+    }
+}
+
+// Connect ignores unknown keys, but most options of AvroConverter change what it writes.
+void translate_avro_keys(const std::string& key, table_draft& draft) {
+    const auto prefix = key + ".";
+    const auto login = prefix + "basic.auth.user.info";
+    for (auto& each : draft.keys()) {
+        if (each.is_used || !each.name.starts_with(prefix)) continue;
+        if (draft.target().find_option(each.name) != nullptr) continue;
+        each.is_used = true;
+        const auto option = each.name.substr(prefix.size());
+        const bool is_default = each.value == "false" && matches_any("use.*|*.support", option);
+        if (is_default || each.value.empty()) continue;
+        if (option == "schema.registry.basic.auth.user.info") {
+            draft.set({each.name, login}, each.value);
+        } else if (matches_any("*cache*|max.schemas.*|*.subject.name.strategy", option)) {
+            draft.warn(each.name, no_effect, "the converter does not need it");
+        } else {
+            draft.error(each.name, not_supported, pipeline::unknown_converter_option(each.name));
+        }
+    }
+}
+
+// BinaryDataConverter passes on only the keys below delegate.converter.type.
+void translate_delegate_keys(const std::string& key, table_draft& draft) {
+    for (auto& each : draft.keys()) {
+        if (each.is_used || !each.name.starts_with(key + ".")) continue;
+        each.is_used = true;
+        if (each.name.contains(pipeline::delegate_option)) {
+            draft.set({each.name, pipeline::without_delegate(std::string(each.name))}, each.value);
+        } else {
+            draft.warn(each.name, no_effect, "BinaryDataConverter has no such option");
+        }
     }
 }
 
@@ -65,7 +102,10 @@ void translate_converter(const std::string& key, table_draft& draft) {
     }
     const auto name = draft.resolve(key, draft.take(key)).value_or("");
     for (const auto& each : pipeline::converter_classes) {
-        if (names_class(name, each.first)) return draft.set({key, key}, each.first);
+        if (!names_class(name, each.first)) continue;
+        if (each.second == "avro") translate_avro_keys(key, draft);
+        if (each.first.ends_with(".BinaryDataConverter")) translate_delegate_keys(key, draft);
+        return draft.set({key, key}, each.first);
     }
     draft.error(key, not_supported, pipeline::find_connect_key(key)->instead);
 }

@@ -37,6 +37,7 @@ struct failure {
     stage at = stage::task_put;
     std::string class_name;  // of what failed: a connector's type, a transform, a converter
     std::string reason;
+    bool is_of_registry = false;  // the record is not bad: retry it (worker/registry_wait.hpp)
 };
 
 // Where the record came from. Of a source: the topic it was meant for, partition and offset -1.

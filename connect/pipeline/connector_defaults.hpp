@@ -7,6 +7,6 @@
 namespace weir::connect::pipeline {
 
 // Checks these keys and moves them from `node` to pipeline::connector_defaults.
-void take_connector_defaults(config::document_value& node, reading& into);
+void take_connector_defaults(config::document_value& node, bool has_registry, reading& into);
 
 }  // namespace weir::connect::pipeline

@@ -35,7 +35,12 @@ inline constexpr std::pair<std::string_view, std::string_view> converter_classes
     {"org.apache.kafka.connect.json.JsonConverter", "json_schema"},
     {"org.apache.kafka.connect.storage.StringConverter", "string"},
     {"org.apache.kafka.connect.converters.ByteArrayConverter", "bytes"},
+    {"io.confluent.connect.avro.AvroConverter", "avro"},
+    {"io.debezium.converters.BinaryDataConverter", "bytes"},
 };
+// BinaryDataConverter's option for the converter of values other than bytes, and the prefix of
+// that converter's options.
+inline constexpr std::string_view delegate_option = "delegate.converter.type";
 
 std::span<const shared_option> shared_options();
 // Null when there is none for this kind.

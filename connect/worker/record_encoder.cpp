@@ -1,10 +1,7 @@
 #include "connect/worker/record_encoder.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -15,6 +12,10 @@ namespace {
 
 bool is_text(const weir_value& of) {
     return of.kind == WEIR_STRING || of.kind == WEIR_BYTES || of.kind == WEIR_JSON;
+}
+
+bool is_binary(const weir_value& of) {
+    return (of.schema == nullptr ? of.kind : of.schema->type) == WEIR_BYTES;
 }
 
 base::bytes_view text_bytes(const weir_value& of) {
@@ -28,45 +29,12 @@ bool is_definition(const weir_value& key) {
            data::view(key.schema->fields[0].name) == "__weir.definition";
 }
 
-std::string problems_of(const std::vector<data::transform_problem>& all) {
-    return base::join(all, "; ", [](const auto& each) {
-        return fmt::format("smt step {}{}{}: {}", each.step + 1, each.option.empty() ? "" : ": ",
-                           each.option, each.reason);
-    });
-}
-
 }  // namespace
-
-std::expected<record_tools, std::string> make_tools(const task_setup& setup) {
-    const auto& of = *setup.component;
-    record_tools out;
-    const auto make = [&of](const pipeline::converter_config& config) {
-        return converters::make_converter(
-            {.name = config.name,
-             .decimal_format = config.decimal_format,
-             .replace_null_with_default = config.replace_null_with_default,
-             .expand_json = !of.smt.empty(),
-             .keeps_large_integers = true});
-    };
-    auto key = make(of.key_converter);
-    if (!key) return std::unexpected("key converter: " + key.error());
-    auto value = make(of.value_converter);
-    if (!value) return std::unexpected("value converter: " + value.error());
-    out.key = std::move(*key);
-    out.value = std::move(*value);
-    if (of.smt.empty()) return out;
-    if (!setup.options->transforms)
-        return std::unexpected("this worker does not support smt steps");
-    auto made = setup.options->transforms(of.smt);
-    if (!made) return std::unexpected(problems_of(made.error()));
-    out.transform = std::move(*made);
-    return out;
-}
 
 record_encoder::bytes_result record_encoder::bytes_of(const weir_value& from,
                                                       converters::converter& with,
-                                                      const std::string& name) {
-    if (name == "auto") {
+                                                      const pipeline::converter_config& config) {
+    if (config.name == "auto" || (config.passes_bytes && is_binary(from))) {
         // What most records are; the converter would give the same.
         if (is_text(from)) return text_bytes(from);
         if (from.kind == WEIR_NULL) return std::nullopt;
@@ -144,6 +112,15 @@ errors::origin record_encoder::origin_of(const weir_record& from) const {
             .timestamp_ms = from.timestamp_ms};
 }
 
+[[gnu::cold]] record_encoder::encoded record_encoder::conversion_failure(
+    errors::stage at, const std::string& reason) const {
+    const bool is_key = at == errors::stage::key_converter;
+    const auto& config = is_key ? component_.key_converter : component_.value_converter;
+    auto failed = failed_at(at, config.name, reason);
+    failed.error().is_of_registry = (is_key ? tools_.key : tools_.value)->failed_at_registry();
+    return failed;
+}
+
 record_encoder::encoded record_encoder::make(const weir_record& from) {
     using errors::stage;
     const weir_record* record = &from;
@@ -169,14 +146,19 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
         return failed_at(stage::kafka_produce, connector_type_,
                          "the record has no topic; set topic = \"...\" in the source");
     }
-    if (component_.is_from_rest && pipeline::is_reserved_topic(out.topic)) [[unlikely]]
+    const bool is_guarded = component_.is_from_rest || tools_.routes_by_content;
+    if ((is_guarded && pipeline::is_reserved_topic(out.topic)) ||
+        (tools_.routes_by_content && !pipeline::is_topic_name(out.topic))) [[unlikely]]
         return failed_at(stage::kafka_produce, connector_type_,
                          pipeline::check_output_topic(out.topic));
-    auto key = bytes_of(record->key, *tools_.key, component_.key_converter.name);
-    if (!key) return failed_at(stage::key_converter, component_.key_converter.name, key.error());
-    auto value = bytes_of(record->value, *tools_.value, component_.value_converter.name);
-    if (!value)
-        return failed_at(stage::value_converter, component_.value_converter.name, value.error());
+    if (writes_avro_) {
+        tools_.key->set_context({out.topic});
+        tools_.value->set_context({out.topic});
+    }
+    auto key = bytes_of(record->key, *tools_.key, component_.key_converter);
+    if (!key) return conversion_failure(stage::key_converter, key.error());
+    auto value = bytes_of(record->value, *tools_.value, component_.value_converter);
+    if (!value) return conversion_failure(stage::value_converter, value.error());
     const auto headers = headers_of(*record);
     if (!headers) return failed_at(stage::header_converter, "headers", headers.error());
     out.key = *key;

@@ -15,7 +15,7 @@
 #include "connect/errors/dead_letter.hpp"
 #include "connect/kafka/producer.hpp"
 #include "connect/worker/cut_writer.hpp"
-#include "connect/worker/task_setup.hpp"
+#include "connect/worker/record_tools.hpp"
 #include "connect/worker/topic_writer.hpp"
 
 namespace weir::connect::worker {
@@ -25,14 +25,6 @@ inline std::unexpected<errors::failure> failed_at(errors::stage at, std::string 
     return std::unexpected(errors::failure{
         .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
 }
-
-// The converters and transforms of a component; the error is one that cannot heal.
-struct record_tools {
-    std::unique_ptr<converters::converter> key;
-    std::unique_ptr<converters::converter> value;
-    std::unique_ptr<data::record_transform> transform;  // null: none
-};
-std::expected<record_tools, std::string> make_tools(const task_setup& setup);
 
 class record_encoder {
   public:
@@ -44,7 +36,9 @@ class record_encoder {
           tools_(std::move(tools)),
           topics_(topics),
           cuts_(cuts),
-          writes_types_(component_.writes_types()) {}
+          writes_types_(component_.writes_types()),
+          writes_avro_(component_.key_converter.is_avro() || component_.value_converter.is_avro()) {
+    }
 
     // Adds the record to out(), or nothing when the transforms drop it. One that is too large is
     // cut or left out, if its value says so.
@@ -66,7 +60,7 @@ class record_encoder {
   private:
     using bytes_result = std::expected<std::optional<base::bytes_view>, std::string>;
     bytes_result bytes_of(const weir_value& from, converters::converter& with,
-                          const std::string& name);
+                          const pipeline::converter_config& config);
     bytes_result plain_bytes_of(const weir_value& from);
     std::expected<std::span<const kafka::header>, std::string> headers_of(const weir_record& from);
     // Adds the column types of a captured table.
@@ -77,6 +71,7 @@ class record_encoder {
     using encoded = std::expected<std::optional<kafka::record>, errors::failure>;
     encoded make(const weir_record& from);
     encoded make_cut(const weir_record& from, std::size_t size, std::size_t bytes_max);
+    encoded conversion_failure(errors::stage at, const std::string& reason) const;
     void push(const kafka::record& what);
 
     const pipeline::component& component_;
@@ -86,6 +81,7 @@ class record_encoder {
     topic_writer& topics_;
     cut_writer& cuts_;
     bool writes_types_;
+    bool writes_avro_;
     // The values of the types headers; empty: not a table.
     std::unordered_map<const weir_schema*, std::vector<std::string>> types_;
     std::int64_t now_ms_ = 0;  // at the beginning of a batch

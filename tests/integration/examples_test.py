@@ -14,6 +14,7 @@ import tempfile
 
 from node import WEIR, Node, free_port, read_text, wait_for
 from reading import read_to_end
+from tier import FULL
 
 LINES = [f"line {number}" for number in range(100)]
 
@@ -29,7 +30,8 @@ def is_the_same_but_for_the_cluster():
 
 def checks():
     for path in ("examples/logs/pipeline.toml", "examples/kafka/pipeline.toml",
-                 "examples/postgres", "examples/sync", "examples/views", "examples/clicks"):
+                 "examples/postgres", "examples/sync", "examples/views", "examples/clicks",
+                 "examples/avro"):
         done = subprocess.run([WEIR, "check", path], capture_output=True, text=True, timeout=60,
                               check=False)
         assert done.returncode == 0 and "warning" not in done.stdout, done.stdout + done.stderr
@@ -102,12 +104,17 @@ def has_click_results(place):
     return set(found) == {"per_minute", "active", "visits", "unique", "titled", "converted"}
 
 
+def has_decoded_orders(place):
+    return '"state":"open"' in read_text(f"{place}/shop.out")
+
+
 def runs_on_a_shop(place, script, has_result):
     """Runs the script as at a terminal, until Ctrl-C."""
     os.chmod(place, 0o711)  # Postgres runs as another user than root
     changes, out = f"{place}/changes", f"{place}/shop.out"
     environment = {**os.environ, "TMPDIR": place, "WEIR_CHANGES": changes, "WEIR_BIN": WEIR,
                    "WEIR_HTTP": f"127.0.0.1:{free_port()}",
+                   "WEIR_REGISTRY": f"127.0.0.1:{free_port()}",
                    "WEIR_LISTEN": f"127.0.0.1:{free_port()}"}
     environment.pop("WEIR_DSN", None)
     with open(out, "wb") as said:
@@ -141,6 +148,8 @@ def main():
         runs_on_a_shop(place, "examples/sync/run.sh", has_copied)
         runs_on_a_shop(place, "examples/views/run.sh", has_views)
         runs_on_a_shop(place, "examples/clicks/run.sh", has_click_results)
+        if FULL:
+            runs_on_a_shop(place, "examples/avro/run.sh", has_decoded_orders)
     finally:
         shutil.rmtree(place, ignore_errors=True)
     print("examples/kafka: each line once in the topic and in the files; "

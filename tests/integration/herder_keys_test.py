@@ -21,13 +21,14 @@ def validate(worker, config):
 
 
 def check_usual(worker, usual):
-    refused = {"bakery-rows": {"transforms.flat.type"}, "parcel-outbox": {"transforms.outbox.type"},
-               "ledger": {"signal.data.collection", "key.converter", "value.converter"},
-               "plants-search": {"transforms.row.type"}, "fleet-copy": {"transforms.row.type"}}
+    refused = {"bakery-rows": set(), "parcel-outbox": set(),
+               "ledger": {"key.converter", "value.converter.schema.registry.url"},
+               "plants-search": set(), "fleet-copy": set()}
     for name, keys in refused.items():
-        errors, _ = validate(worker, usual[name])
-        assert set(errors) == keys, (name, errors)
-        assert all("not supported" in each for each in errors.values()), errors
+        # The invalid key ends the validation before the connector waits for its server.
+        errors, _ = validate(worker, {**usual[name], "errors.log.enable": "x"})
+        assert set(errors) == keys | {"errors.log.enable"}, (name, errors)
+        assert not keys or "Add [registry]" in errors["key.converter"], errors
 
 
 def common_errors(sink, source):

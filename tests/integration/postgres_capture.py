@@ -180,4 +180,4 @@ class TopicReader:
 def is_internal(topic):
     """What the broker and the worker keep for themselves."""
     return topic.startswith(("__consumer", "__transaction", "connect-", "__connect", "__weir",
-                             "weir-cuts", "weir-state."))
+                             "weir-cuts", "weir-state.", "_schemas"))

@@ -62,6 +62,11 @@ INTENDED = [
              r"\.value(_schema\.fields\[0\]\.fields\[\d+\]\.(optional|default)|\.before\.\w+)$",
              "of a deleted row only the key is known: the other columns are null, and not 0 or "
              "their default", modes=("plain", "schemas")),
+    Intended("smt_unwrap",
+             r"\[5\]\.value(\.(name|balance)|_schema\.fields\[[13]\]\.(optional|default))$",
+             "the same holds for a rewritten delete"),
+    Intended("smt_unwrap", r"\[[345]\]\.value\.__source_snapshot$",
+             "source.snapshot of a streamed change is \"false\", as in the event, and not null"),
     Intended("types_arrays", r"\.value(_schema.*\.items\.(type|items)|\.after\.ia\[\d\])$",
              "arrays of several dimensions are nested arrays, and not nulls",
              modes=("plain", "schemas")),
@@ -109,6 +114,8 @@ class Case:
             "snapshot.repair": False,  # Debezium does not read a table again after DDL
             "value.converter.replace.null.with.default": True,
             "key_converter": converter, **self.spec["connector"]}
+        if mode == "avro":
+            options["types_header"] = False  # Debezium has no such header
         kind = AvroCapture if mode == "avro" else Capture
         return kind(options, broker='"message.max.bytes" = 33554432\n')
 
@@ -119,6 +126,8 @@ class Case:
             for mode in self.modes:
                 capture = self.captures[mode] = self.make_capture(mode)
                 capture.start()
+                if mode == "avro":  # one case recreates a table with another key
+                    capture.registry.ok("PUT", "/config", {"compatibility": "NONE"})
                 self.readers[mode] = (ConnectFormReader(capture.address, capture.registry)
                                       if mode == "avro" else capture.reader())
             if self.spec.get("expect") == "snapshot_only":

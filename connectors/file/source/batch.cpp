@@ -53,6 +53,7 @@ batch::batch(const settings_of_source& settings, const std::string& host)
       with_path_(settings.with_path),
       with_host_(settings.with_host),
       with_offset_(settings.with_offset),
+      needs_schema_(settings.needs_schema),
       host_(host) {
     const auto names = own_names(settings);
     if (place_ == field_place::none) return;
@@ -146,7 +147,8 @@ bool batch::add_with_fields(std::string_view line, std::uint64_t offset, const l
         into.value = text_of(line);
         add_headers(into, at, from);
     } else {
-        into.value = is_object ? json_of(offset, from) : struct_of(line, at, from);
+        into.value =
+            is_object && !needs_schema_ ? json_of(offset, from) : struct_of(line, at, from);
     }
     ++count_;
     return true;

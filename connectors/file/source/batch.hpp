@@ -97,6 +97,7 @@ class batch {
     bool with_path_;
     bool with_host_;
     bool with_offset_;
+    bool needs_schema_;
     std::string host_;
     weir_schema text_schema_ = sdk::plain_schema(WEIR_STRING);
     weir_schema number_schema_ = {};

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "connect/sdk/avro_output.hpp"
 #include "connectors/file/source/family.hpp"
 #include "connectors/file/source/line_start.hpp"
 #include "connectors/file/source/text_encoding.hpp"
@@ -173,6 +174,7 @@ settings_of_source read_settings(const sdk::settings& from) {
         out.with_offset = out.with_offset || field == "offset";
     }
     out.has_line_schema = from.boolean("line_schema");
+    out.needs_schema = from.boolean(sdk::avro_values_setting);
     out.open_files_max = static_cast<std::size_t>(from.integer("open_files_max"));
     out.rescan = from.duration("rescan");
     out.rotate_wait = from.duration("rotate_wait");
@@ -205,6 +207,11 @@ void check_settings(const sdk::settings& from, sdk::problems& into) {
         const auto problem = rotation_rules::problem_of(each);
         if (!problem.empty()) into.add("rotated", ("\"" + each).append("\" ").append(problem));
     }
+    const bool merges_members = from.text("format") == "json" && !from.list("fields").empty() &&
+                                from.text("into") != "headers";
+    if (merges_members && from.boolean(sdk::avro_values_setting))
+        into.add("format",
+                 "JSON lines have no schema for Avro; write JSON, and convert it with a transform");
     const auto encoding = text_encoding(from.text("encoding")).problem();
     if (!encoding.empty()) into.add("encoding", encoding);
     const auto start = from.text("multiline.start");

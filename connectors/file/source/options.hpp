@@ -48,6 +48,7 @@ struct settings_of_source {
     bool with_host = false;
     bool with_offset = false;
     bool has_line_schema = false;
+    bool needs_schema = false;  // a JSON line stays a message, because its members have no schema
     std::string encoding;
     known_formats formats;
     std::vector<std::string> time_keys;  // of JSON objects

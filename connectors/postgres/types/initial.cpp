@@ -73,6 +73,19 @@ std::string_view fallback_text(form is) {
     }
 }
 
+weir_value empty_value(const weir_schema& schema, arena& memory) {
+    const auto kind = static_cast<weir_kind>(schema.type);
+    if (kind == WEIR_STRING || kind == WEIR_BYTES) return sdk::text_value(kind, "", &schema);
+    // Zero bits are also 0.0 and an empty array or map.
+    if (kind != WEIR_STRUCT) return sdk::integer_value(kind, 0, &schema);
+    const auto fields = memory.take_array<weir_value>(schema.field_count);
+    for (std::size_t index = 0; index < fields.size(); ++index) {
+        const auto& field = *schema.fields[index].schema;
+        fields[index] = field.optional != 0 ? sdk::null_value(&field) : empty_value(field, memory);
+    }
+    return sdk::struct_value(fields, &schema);
+}
+
 }  // namespace
 
 std::optional<std::string> literal_of(std::string_view expression) {
@@ -105,6 +118,16 @@ const weir_value* initial_of(const codec& with, const column& of, schema_book& b
     decode_state state{.any_label = true};
     const auto text = literal ? std::string_view(*literal) : fallback_text(with.is);
     if (decode(with, text, book.memory(), out, state) != nullptr) return nullptr;
+    return book.keep(out);
+}
+
+const weir_value* fill_value(const codec& with, const column& of, schema_book& book) {
+    if (const auto* initial = initial_of(with, of, book)) return initial;
+    weir_value out = {};
+    decode_state state;
+    const auto text = with.is == form::decimal_text ? "0" : fallback_text(with.is);
+    if (text.empty() || decode(with, text, book.memory(), out, state) != nullptr)
+        out = empty_value(*with.schema, book.memory());
     return book.keep(out);
 }
 

@@ -280,6 +280,7 @@ class event_writer::state {
     bool reshape() {
         const auto why = problem_.why;
         if (why == other_label) return refresh_types();
+        if (options_.avro_values) return false;
         auto shape = table_->shape();
         auto& column = shape[problem_.column];
         if (why == left_out || why == no_placeholder) {
@@ -300,8 +301,12 @@ class event_writer::state {
 
     void tell_lost() {
         if (options_.lost == lost_value::skip) return;
-        for (const auto& each : reader_.lost())
-            notices_.lost(*table_, each, "it is null in the event" + place_text());
+        for (const auto& each : reader_.lost()) {
+            const auto* outcome = each.is_filled
+                                      ? "its default, zero or an empty value is in the event"
+                                      : "it is null in the event";
+            notices_.lost(*table_, each, outcome + place_text());
+        }
     }
     std::string place_text() const { return " at " + to_text(place_->at); }
 

@@ -84,8 +84,10 @@ failure row_reader::read_cell(const place& at, const cell& from, decode_state& h
 
 // What another shape of the row has is not lost.
 bool row_reader::may_lose(failure why) const {
-    return options_.lost != lost_value::refuse && why != nullptr && why != left_out &&
-           why != no_placeholder && why != other_dimensions && why != other_label;
+    if (why == nullptr || why == other_label || options_.lost == lost_value::refuse) return false;
+    if (options_.avro_values) return true;
+    return why != left_out && why != no_placeholder && why != other_dimensions &&
+           why != null_in_required;
 }
 
 read_problem row_reader::read(const row_schemas& rows, const row_source& from, leniency lenient,
@@ -95,14 +97,14 @@ read_problem row_reader::read(const row_schemas& rows, const row_source& from, l
         decode_state how{.any_dimensions = lenient.dimensions, .any_label = lenient.labels};
         auto why = read_cell({plan.with, plan.change, plan.length}, known_cell(from, plan.index),
                              how, out[field]);
-        if (may_lose(why)) {
-            lost_.push_back({plan.index, std::exchange(why, nullptr)});
-            out[field] = sdk::null_value(plan.with.schema);
-        }
+        if (why == nullptr && (out[field].kind != WEIR_NULL || !plan.required)) continue;
+        const bool needs_value = plan.required && (!from.is_key_only || plan.in_identity);
+        if (why == nullptr && needs_value) why = null_in_required;
+        if (may_lose(why))
+            lost_.push_back({plan.index, std::exchange(why, nullptr), plan.fill != nullptr});
         if (why != nullptr) return {why, plan.index, how.dimensions};
-        const bool is_known = !from.is_key_only || plan.in_identity;
-        if (out[field].kind == WEIR_NULL && plan.required && is_known)
-            return {null_in_required, plan.index, 0};
+        if (needs_value && plan.fill == nullptr) return {null_in_required, plan.index, 0};
+        out[field] = plan.fill != nullptr ? *plan.fill : sdk::null_value(plan.with.schema);
     }
     return {};
 }
@@ -119,6 +121,7 @@ read_problem row_reader::read_key(const table_schema& of, const row_source& from
         } else if (why != nullptr) {
             return {why, plan.index, 0};
         }
+        if (out[index].kind == WEIR_NULL && plan.fill != nullptr) out[index] = *plan.fill;
     }
     return {};
 }

@@ -28,10 +28,11 @@ extern const failure left_out;
 // The row needs a shape in which null is a value of this column.
 extern const failure null_in_required;
 
-// A value that has no form in an event, and became null.
+// A value that has no form in an event, and became null or a fill value.
 struct lost_cell {
     std::size_t column = 0;  // of the relation
     failure why = nullptr;
+    bool is_filled = false;
 };
 
 class row_reader {

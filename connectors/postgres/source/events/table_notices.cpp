@@ -39,6 +39,20 @@ void table_notices::begins(const table_schema& table) {
     if (auto shared = topics_.add(table.of(), options_)) texts_.push_back(std::move(*shared));
     look_at_key(table);
     look_at_rules(table);
+    if (options_.avro_values) look_at_names(table);
+}
+
+void table_notices::look_at_names(const table_schema& table) {
+    std::map<std::string, std::string, std::less<>> columns;  // by field
+    for (const auto& each : table.rows().columns) {
+        const auto& name = table.of().columns[each.index].name;
+        const auto [found, is_first] = columns.try_emplace(table.field_name(name), name);
+        if (is_first) continue;
+        texts_.push_back(name_of(table.of()) + ": the columns " + found->second + " and " + name +
+                         " have the same name in Avro, so its rows are bad records; set "
+                         "field.name.adjustment.mode = \"avro_unicode\"");
+        return;
+    }
 }
 
 void table_notices::look_at_rules(const table_schema& table) {
@@ -79,7 +93,9 @@ void table_notices::look_at_key(const table_schema& table) {
     if (!has_deletes || unknown.empty()) return;
     const auto name = name_of(of);
     texts_.push_back("table " + name + ": its REPLICA IDENTITY does not include " + unknown +
-                     " of the record key, so that part of the key is null in delete events, and "
+                     " of the record key, so that part of the key is " +
+                     (options_.avro_keys ? "null, zero or empty" : "null") +
+                     " in delete events, and "
                      "an update that changes it leaves the row under its old key as well. To "
                      "include it, run ALTER TABLE " +
                      name + " REPLICA IDENTITY " + (is_primary ? "DEFAULT" : "FULL"));

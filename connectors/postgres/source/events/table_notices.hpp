@@ -40,6 +40,7 @@ class table_notices {
 
   private:
     void look_at_key(const table_schema& table);
+    void look_at_names(const table_schema& table);
     void look_at_rules(const table_schema& table);
     // Reports the 1st, 10th, 100th ... occurrence of `subject`.
     void count(const std::string& subject, std::string text);

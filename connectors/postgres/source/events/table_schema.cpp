@@ -1,5 +1,6 @@
 #include "connectors/postgres/source/events/table_schema.hpp"
 
+#include "base/text/ascii.hpp"
 #include "connect/data/column_types.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
@@ -24,6 +25,10 @@ std::uint32_t declared_length(const column& of) {
     constexpr oid varchar = 1043;
     const bool has = (of.type == bpchar || of.type == varchar) && of.modifier > 4;
     return has ? static_cast<std::uint32_t>(of.modifier - 4) : 0;
+}
+
+bool needs_avro_name(const event_options& options, name_adjustment mode) {
+    return (options.avro_keys || options.avro_values) && mode != name_adjustment::none;
 }
 
 }  // namespace
@@ -64,7 +69,31 @@ void table_schema::use(row_shape shape) {
 }
 
 std::string table_schema::field_name(std::string_view column) const {
-    return adjusted_name(column, with_.options.field_names);
+    const auto& options = with_.options;
+    auto out = adjusted_name(column, options.field_names);
+    if (!needs_avro_name(options, options.field_names)) return out;
+    // Avro allows dots only in the names of records.
+    for (auto at = out.find('.'); at != out.npos; at = out.find('.', at))
+        out.replace(at, 1, options.field_names == name_adjustment::avro ? "_" : "_u002e");
+    return out;
+}
+
+std::string table_schema::record_name(std::string_view suffix) const {
+    const auto& options = with_.options;
+    auto out = adjusted_name(std::string(name_).append(suffix), options.schema_names);
+    if (!needs_avro_name(options, options.schema_names)) return out;
+    // No part of a namespace may be empty or begin with a digit.
+    for (auto at = out.find('.'); at != out.npos; at = out.find('.', at + 1)) {
+        if (out[at + 1] == '.' || base::is_digit(out[at + 1])) out.insert(at + 1, "_");
+    }
+    return out;
+}
+
+void table_schema::set_fill(column_plan& plan) const {
+    // The default of a hidden column must stay hidden too.
+    const column without_default;
+    const auto& of = plan.change == nullptr ? of_.columns[plan.index] : without_default;
+    if (plan.required) plan.fill = fill_value(plan.with, of, with_.book);
 }
 
 // The columns of a primary key, or of an index that is an identity, are NOT NULL; with the whole
@@ -134,13 +163,14 @@ void table_schema::make_key() {
     for (const auto index : record_key(of_, with_.options)) {
         auto made = key_plan_of(index);
         if (!made) continue;
+        if (with_.options.avro_keys) set_fill(*made);
         const auto& plan = key_.emplace_back(std::move(*made));
         const auto name = with_.book.keep(field_name(of_.columns[index].name));
         fields.emplace_back(name, field_schema(plan, true));
         open_fields.emplace_back(name, field_schema(plan, false));
     }
     if (key_.empty()) return;
-    const auto name = adjusted_name(name_ + ".Key", with_.options.schema_names);
+    const auto name = record_name(".Key");
     schema_parts parts = {.type = WEIR_STRUCT, .name = name, .fields = std::move(fields)};
     key_schema_ = with_.book.add(parts);
     parts.fields = std::move(open_fields);
@@ -157,6 +187,9 @@ std::unique_ptr<row_schemas> table_schema::make_rows() const {
         auto made = plan_of(index, shape & ~has_null, rules.change_of(of_, column));
         if (!made) continue;
         made->required = made->required && (shape & has_null) == 0;
+        if (with_.options.format == event_format::flat)
+            made->required = made->required && column.in_key && column.in_identity;
+        if (with_.options.avro_values) set_fill(*made);
         out->columns.push_back(std::move(*made));
     }
     if (with_.options.format == event_format::flat) {
@@ -165,8 +198,13 @@ std::unique_ptr<row_schemas> table_schema::make_rows() const {
     }
     out->after = make_row(*out, true);
     out->before = out->after;
-    out->key_only = of_.identity == replica_identity::full ? out->after : make_row(*out, false);
     out->envelope = make_envelope(out->before, out->after);
+    if (with_.options.avro_values) {
+        out->key_only = out->after;
+        out->key_only_envelope = make_filled_envelope(*out);
+        return out;
+    }
+    out->key_only = of_.identity == replica_identity::full ? out->after : make_row(*out, false);
     out->key_only_envelope =
         out->key_only == out->before ? out->envelope : make_envelope(out->key_only, out->after);
     return out;
@@ -193,7 +231,7 @@ const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) c
         hints.emplace_back(connect::data::exact_hint, "");
     return with_.book.add({.type = WEIR_STRUCT,
                            .optional = true,
-                           .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
+                           .name = record_name(".Value"),
                            .parameters = std::move(hints),
                            .fields = std::move(fields)});
 }
@@ -202,7 +240,7 @@ const weir_schema* table_schema::make_envelope(const weir_schema* before,
                                                const weir_schema* after) const {
     const auto& fixed = with_.fixed;
     return with_.book.add({.type = WEIR_STRUCT,
-                           .name = adjusted_name(name_ + ".Envelope", with_.options.schema_names),
+                           .name = record_name(".Envelope"),
                            .version = 2,
                            .fields = {{"before", before},
                                       {"after", after},
@@ -214,14 +252,27 @@ const weir_schema* table_schema::make_envelope(const weir_schema* before,
                                       {"ts_ns", fixed.int64_optional}}});
 }
 
+// The same schema in Avro, but the types header names the fill values of `before`.
+const weir_schema* table_schema::make_filled_envelope(const row_schemas& rows) const {
+    std::string digits;
+    for (const auto& each : rows.columns) {
+        const bool is_masked =
+            each.change != nullptr && each.change->is == column_change::kind::mask;
+        digits += each.required && !each.in_identity && !is_masked ? '1' : '0';
+    }
+    if (!digits.contains('1')) return rows.envelope;
+    schema_change change{.optional = false};
+    change.parameters.emplace_back(connect::data::filled_hint, digits);
+    return with_.book.variant(*rows.envelope, change);
+}
+
 // Of a deleted row the key alone may be known: the other columns may be null. No default stands
 // for a null that was written.
 const weir_schema* table_schema::make_flat(const row_schemas& rows) const {
     std::vector<std::pair<std::string_view, const weir_schema*>> fields;
     for (const auto& each : rows.columns) {
         const auto& column = of_.columns[each.index];
-        const bool always = column.in_key && column.in_identity && each.required;
-        const schema_change change{.optional = !always};
+        const schema_change change{.optional = !each.required};
         fields.emplace_back(with_.book.keep(field_name(column.name)),
                             with_.book.variant(*each.with.schema, change));
     }
@@ -232,7 +283,7 @@ const weir_schema* table_schema::make_flat(const row_schemas& rows) const {
     fields.emplace_back("__lsn", fixed.int64_optional);
     fields.emplace_back("__source_ts_ms", fixed.int64_optional);
     return with_.book.add({.type = WEIR_STRUCT,
-                           .name = adjusted_name(name_ + ".Value", with_.options.schema_names),
+                           .name = record_name(".Value"),
                            .parameters = row_hints(omitted_fields(), with_.options.values),
                            .fields = std::move(fields)});
 }

@@ -6,6 +6,8 @@
 //   are null though the catalogue says NOT NULL by now. Most tables have one shape for ever.
 // - The image before of a row of which only the key is known has a schema of its own, whose other
 //   columns may be null: nothing is invented for them.
+// - With Avro, each further schema would be a version in the registry that the usual one cannot
+//   read. So there is only the usual shape, and unknown NOT NULL columns get fill values.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +31,7 @@ struct column_plan {
     std::uint32_t length = 0;  // of varchar(n): a hash is cut to it
     bool required = false;     // null is no value of it
     bool in_identity = false;
+    const weir_value* fill = nullptr;  // with Avro: replaces null in a required column
 };
 
 inline bool can_truncate(const codec& with) {
@@ -66,6 +69,7 @@ class table_schema {
     std::string_view collection() const { return collection_; }  // "public.orders"
     std::string_view schema_name() const { return schema_name_; }
     std::string_view table_name() const { return table_name_; }
+    std::string field_name(std::string_view column) const;
     bool has_key() const { return key_schema_ != nullptr; }
     const weir_schema* key_schema() const { return key_schema_; }
     // For keys of which something is not known: all fields may be null.
@@ -88,6 +92,8 @@ class table_schema {
     std::vector<std::string> omitted_fields() const;
     const weir_schema* make_row(const row_schemas& rows, bool known) const;
     const weir_schema* make_envelope(const weir_schema* before, const weir_schema* after) const;
+    const weir_schema* make_filled_envelope(const row_schemas& rows) const;
+    void set_fill(column_plan& plan) const;
     const weir_schema* make_flat(const row_schemas& rows) const;
     // Nothing: the column is left out.
     std::optional<column_plan> plan_of(std::size_t index, int dimensions,
@@ -95,7 +101,7 @@ class table_schema {
     std::optional<column_plan> key_plan_of(std::size_t index) const;
     const weir_schema* field_schema(const column_plan& of, bool known) const;
     bool is_required(const column& of) const;
-    std::string field_name(std::string_view column) const;
+    std::string record_name(std::string_view suffix) const;
 
     relation of_;
     tools with_;

@@ -130,7 +130,8 @@ void choose_key(relation& into, const relation_message& said, const known_column
     if (into.key.empty()) into.key = earlier;
 }
 
-relation relation_from(const relation_message& said, const known_columns& columns) {
+relation relation_from(const relation_message& said, const known_columns& columns,
+                       bool keeps_constraints) {
     relation out;
     out.id = said.id;
     out.schema = said.schema;
@@ -148,10 +149,10 @@ relation relation_from(const relation_message& said, const known_columns& column
         if (known == nullptr) continue;
         made.number = known->number;
         made.aliases = known->aliases;
-        if (known->type != each.type) continue;
+        if (known->type == each.type) made.collation = known->collation;
+        if (known->type != each.type && !keeps_constraints) continue;
         made.not_null = known->not_null;
         made.initial = known->initial;
-        made.collation = known->collation;
     }
     return out;
 }
@@ -177,7 +178,7 @@ const relation& relation_cache::update(const relation_message& said, const catal
     const auto found = latest_.find(said.id);
     const auto* before = found == latest_.end() ? nullptr : found->second;
     const known_columns columns(said, live.table);
-    auto made = relation_from(said, columns);
+    auto made = relation_from(said, columns, live.keeps_constraints);
     choose_key(made, said, columns, live, before);
     if (live.add_aliases) live.add_aliases(made);
     if (before != nullptr && is_same(*before, made)) {

@@ -27,6 +27,9 @@ struct catalogue_view {
     std::function<void(relation&)> add_aliases = {};
     // A key that the catalogue no longer has stays the key.
     bool keeps_dropped_key = true;
+    // NOT NULL and the default also apply to a column whose type has changed since. Otherwise its
+    // older rows would be optional, and a schema registry would refuse the newer ones.
+    bool keeps_constraints = false;
 };
 
 class relation_cache {
