@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 
 #include "cli/config_files.hpp"
@@ -47,13 +47,18 @@ std::string write_secrets(const std::string& path, const migration::flat_config&
             text += each == '\'' ? "'\\''" : std::string_view(&each, 1);
         text += "'\n";
     }
-    // Only the file of an earlier import is replaced.
-    if (read_bounded(path, import_bytes_max).value_or("").starts_with(secrets_heading))
-        ::unlink(path.c_str());
-    const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    const bool is_replaceable =
+        ::access(path.c_str(), F_OK) != 0 ||
+        read_bounded(path, import_bytes_max).value_or("").starts_with(secrets_heading);
+    if (!is_replaceable) return path + " exists and is not from an import; choose another name";
+    auto draft = path + ".XXXXXX";
+    const int file = ::mkstemp(draft.data());  // with the mode 600
     bool is_written = file >= 0 && ::write(file, text.data(), text.size()) == std::ssize(text);
     if (file >= 0 && ::close(file) != 0) is_written = false;
-    return is_written ? "" : fmt::format("cannot write {}: {}", path, std::strerror(errno));
+    if (is_written && std::rename(draft.c_str(), path.c_str()) == 0) return {};
+    auto error = fmt::format("cannot write {}: {}", path, std::strerror(errno));
+    if (file >= 0) ::unlink(draft.c_str());
+    return error;
 }
 
 // The status 1 is reserved for a file that was printed with errors.

@@ -86,8 +86,8 @@ void section::set(std::string_view option, std::string_view text) {
 
 void section::comment(std::string_view label, std::string_view key, std::string_view text) {
     for (const auto& each : comments) {
-        const bool is_final = each.place == error_label && !key.empty();
-        if (each.key == key && (is_final || each.reason == text)) return;
+        const bool has_failed = each.place == error_label && !key.empty();
+        if (each.key == key && (has_failed || each.reason == text)) return;
     }
     auto& added = comments.emplace_back();
     added.place = label;

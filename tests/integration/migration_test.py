@@ -1,6 +1,6 @@
 """Goal: an imported connector continues where Connect stopped: no table is read again, and no
-change is lost. Method: start_offsets with a prepared slot, file and group. With --full, the commands
-of docs/MIGRATE.md replace the real Debezium while the database is written."""
+change is lost. Method: start_offsets with a prepared slot, file and group. With --full, the
+commands of docs/MIGRATE.md replace the real Debezium while the database is written."""
 import concurrent.futures
 import json
 import os
