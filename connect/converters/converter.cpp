@@ -8,6 +8,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
+#include "connect/converters/avro_converter.hpp"
 #include "connect/converters/java_text.hpp"
 #include "connect/converters/json_converter.hpp"
 
@@ -142,17 +143,18 @@ class auto_converter final : public converter {
     json_writer writer_;
 };
 
-enum class form : std::uint8_t { automatic, json, json_schema, string, bytes };
+enum class form : std::uint8_t { automatic, json, json_schema, avro, string, bytes };
 
 struct named_form {
     std::string_view name;
-    std::string_view class_name;  // of Kafka
+    std::string_view class_name;  // in Kafka Connect
     form made;
 };
 constexpr std::array forms = {
     named_form{"auto", "", form::automatic}, named_form{"json", "", form::json},
     // The class itself has schemas.enable=true; who reads its options turns it into `json`.
     named_form{"json_schema", "org.apache.kafka.connect.json.JsonConverter", form::json_schema},
+    named_form{"avro", "io.confluent.connect.avro.AvroConverter", form::avro},
     named_form{"string", "org.apache.kafka.connect.storage.StringConverter", form::string},
     named_form{"bytes", "org.apache.kafka.connect.converters.ByteArrayConverter", form::bytes}};
 
@@ -177,8 +179,15 @@ std::expected<std::unique_ptr<converter>, std::string> make_converter(
         const bool is_class = !each.class_name.empty() && options.name == each.class_name;
         if (options.name != each.name && !is_class) continue;
         switch (each.made) {
-            case form::automatic:
-                return std::make_unique<auto_converter>(*rules, options.expand_json, numbers);
+            case form::automatic: {
+                auto plain = std::make_unique<auto_converter>(*rules, options.expand_json, numbers);
+                if (!options.registry) return plain;
+                return make_detecting_converter(options, std::move(plain));
+            }
+            case form::avro:
+                if (options.registry) return make_avro_converter(options);
+                return std::unexpected(
+                    "the converter avro needs a schema registry; add [registry]");
             case form::json:
                 return std::make_unique<json_converter>(*rules, numbers);
             case form::json_schema:
@@ -190,8 +199,9 @@ std::expected<std::unique_ptr<converter>, std::string> make_converter(
         }
     }
     return std::unexpected(
-        fmt::format("unknown converter \"{}\"; use auto, json, json_schema, string, bytes, or the "
-                    "class name of Kafka's JsonConverter, StringConverter or ByteArrayConverter",
+        fmt::format("unknown converter \"{}\"; use auto, json, json_schema, avro, string, bytes, "
+                    "or the class name of JsonConverter, AvroConverter, StringConverter or "
+                    "ByteArrayConverter",
                     options.name));
 }
 

@@ -5,6 +5,8 @@
 //                the rest bytes. Values to bytes: text and bytes as they are, all else as JSON.
 //   json         JSON without schema (JsonConverter, schemas.enable=false)
 //   json_schema  the envelope {"schema": ..., "payload": ...} (JsonConverter, schemas.enable=true)
+//   avro         Avro with a schema registry (Confluent's AvroConverter). With a registry, `auto`
+//                reads it too.
 //   string, bytes
 //
 // The names of Kafka's classes stand for them, too; JsonConverter is json_schema, as it is without
@@ -21,9 +23,37 @@
 
 #include "base/bytes.hpp"
 #include "connect/data/schema.hpp"
+#include "connect/data/schema_registry.hpp"
 #include "connect/data/value.hpp"
 
 namespace weir::connect::converters {
+
+// The subject is TOPIC-key or TOPIC-value, the record's full name, or TOPIC-FULLNAME.
+enum class subject_strategy : std::uint8_t { topic, record, topic_record };
+// Accepts Confluent's class names, with or without the package.
+std::optional<subject_strategy> subject_strategy_named(std::string_view name);
+
+// How `avro` writes. The comments name Confluent's keys.
+struct avro_options {
+    subject_strategy strategy = subject_strategy::topic;  // {key,value}.subject.name.strategy
+    bool registers_schemas = true;                        // auto.register.schemas
+    bool normalizes_schemas = false;                      // normalize.schemas
+    bool writes_metadata = true;                          // connect.meta.data
+    bool scrubs_names = false;                            // scrub.invalid.names
+
+    bool operator==(const avro_options&) const = default;
+};
+
+// Newer serializers send the schema's GUID in this header instead of an id before the value.
+constexpr std::string_view schema_header_name(bool is_key) {
+    return is_key ? "__key_schema_id" : "__value_schema_id";
+}
+
+// What a converter with a registry must know about a record.
+struct record_context {
+    std::string_view topic;
+    std::string_view schema_header = {};  // the last header of that name; empty if there is none
+};
 
 // How JSON is to write decimals: Connect's decimal.format, BASE64 (its default) or NUMERIC; and
 // whether null becomes the field's default (replace.null.with.default). Connect's default is true;
@@ -37,6 +67,10 @@ struct converter_options {
     bool expand_json = false;
     // auto and json: an integer beyond 64 bits keeps its digits, as WEIR_JSON.
     bool keeps_large_integers = false;
+    // Required by `avro`, optional for `auto`.
+    std::shared_ptr<data::schema_registry> registry = {};
+    bool is_key = false;
+    avro_options avro = {};
 };
 
 // Why bytes are no value, or a value has no bytes: a sentence.
@@ -48,7 +82,13 @@ class converter {
     virtual ~converter() = default;
     // The values that to_bytes() is given from now to the next call stay as they are meanwhile, and
     // what comes again need not be looked at again.
+    // A reader calls it after each fetch; see registry_reader::start_batch().
     virtual void start_batch() {}
+    // Applies to the following conversions. The views must stay valid during them.
+    virtual void set_context(const record_context&) {}
+    // Whether the last conversion failed because of the registry. Its record is not bad then: the
+    // caller must wait and retry.
+    virtual bool failed_at_registry() const { return false; }
     // The value views `data` and what is taken from `memory`; its schema lives as long as
     // `schemas`.
     virtual converted<data::value> to_value(std::optional<base::bytes_view> data,

@@ -1,4 +1,4 @@
-// The event writer of the Postgres source by itself, and with the JSON converter behind it: updates
+// The event writer of the Postgres source by itself, and with a converter behind it: updates
 // of pgbench_accounts (four columns, one of 84 bytes) in batches of 1000, and snapshot rows.
 // CPU time of one thread; pipelines.py measures the source as a whole.
 #include <benchmark/benchmark.h>
@@ -7,6 +7,7 @@
 
 #include "connect/converters/converter.hpp"
 #include "connectors/postgres/source/events/event_writer.hpp"
+#include "tests/support/memory_registry.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -28,6 +29,7 @@ struct setup {
     std::string_view converter;  // empty: none
     event_format format = event_format::debezium;
     operation op = operation::update;
+    bool reads = false;  // measures only the conversion from bytes to values
 };
 
 void write_batch(event_writer& writer, const relation& of, operation op) {
@@ -52,6 +54,18 @@ void write_batch(event_writer& writer, const relation& of, operation op) {
     }
 }
 
+void read_values(benchmark::State& state, connect::converters::converter& converter,
+                 const connect::data::value& value) {
+    connect::data::arena memory;
+    connect::data::schema_store schemas;
+    const auto bytes = *converter.to_bytes(value, memory);
+    for (auto each : state) {
+        const connect::data::arena::scope scope(memory);
+        if (!converter.to_value(bytes, memory, schemas)) state.SkipWithError("bad record");
+    }
+    state.SetItemsProcessed(state.iterations());
+}
+
 void run(benchmark::State& state, const setup& with) {
     const type_map types;
     event_options options;
@@ -61,8 +75,15 @@ void run(benchmark::State& state, const setup& with) {
     event_writer writer(options, types);
     const auto of = accounts();
     std::unique_ptr<connect::converters::converter> converter;
+    const auto registry =
+        with.converter == "avro" ? std::make_shared<test::memory_registry>() : nullptr;
     if (!with.converter.empty())
-        converter = std::move(*connect::converters::make_converter({.name = with.converter}));
+        converter = std::move(
+            *connect::converters::make_converter({.name = with.converter, .registry = registry}));
+    if (with.reads) {
+        write_batch(writer, of, with.op);
+        return read_values(state, *converter, writer.records().back().value);
+    }
     connect::data::arena memory;
     std::size_t bytes = 0;
     for (auto each : state) {
@@ -95,12 +116,28 @@ void postgres_events_to_json_with_schema(benchmark::State& state) {
 void postgres_flat_rows_to_json(benchmark::State& state) {
     run(state, {.converter = "json", .format = event_format::flat});
 }
+void postgres_events_to_avro(benchmark::State& state) {
+    run(state, {.converter = "avro"});
+}
+void postgres_snapshot_to_avro(benchmark::State& state) {
+    run(state, {.converter = "avro", .op = operation::read});
+}
+void postgres_events_from_json(benchmark::State& state) {
+    run(state, {.converter = "json", .reads = true});
+}
+void postgres_events_from_avro(benchmark::State& state) {
+    run(state, {.converter = "avro", .reads = true});
+}
 
 BENCHMARK(postgres_events_alone);
 BENCHMARK(postgres_events_to_json);
 BENCHMARK(postgres_snapshot_to_json);
 BENCHMARK(postgres_events_to_json_with_schema);
 BENCHMARK(postgres_flat_rows_to_json);
+BENCHMARK(postgres_events_to_avro);
+BENCHMARK(postgres_snapshot_to_avro);
+BENCHMARK(postgres_events_from_json);
+BENCHMARK(postgres_events_from_avro);
 
 }  // namespace
 }  // namespace weir::connectors::postgres

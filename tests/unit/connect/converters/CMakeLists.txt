@@ -1,1 +1,1 @@
-weir_test(converters_test converter_test.cpp json_test.cpp LINK weir_converters)
+weir_test(converters_test avro_test.cpp converter_test.cpp json_test.cpp LINK weir_converters)

@@ -107,7 +107,7 @@ TEST_F(converters, null_is_the_default_only_for_those_who_ask) {
 }
 
 TEST_F(converters, an_unknown_name_lists_those_there_are) {
-    const auto none = make_converter({.name = "avro"});
+    const auto none = make_converter({.name = "protobuf"});
     ASSERT_FALSE(none.has_value());
     EXPECT_NE(none.error().find("json_schema"), std::string::npos);
     EXPECT_FALSE(make_converter({.name = "json", .decimal_format = "TEXT"}).has_value());

@@ -1,0 +1,129 @@
+#include "connect/converters/reader_schemas.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/endian.hpp"
+#include "base/text/ascii.hpp"
+#include "connect/avro/schema.hpp"
+#include "connect/converters/json_converter.hpp"
+
+namespace weir::connect::converters {
+namespace {
+
+constexpr std::size_t reader_schemas_max = 10'000;
+// Listing all ids is expensive in a large registry, so a few misses are looked up singly.
+constexpr std::size_t misses_before_listing = 16;
+
+std::int32_t id_in(std::string_view reference) {
+    return base::load_be<std::int32_t>(base::as_bytes(reference).data() + 1);
+}
+
+converted<avro::program> program_of(const data::registered_schema& schema,
+                                    data::schema_store& store) {
+    if (schema.type != "AVRO") {
+        return std::unexpected(fmt::format(
+            "its type is {:.20}, and only AVRO and JSON are supported; a sink can pass such "
+            "records on with converter = \"bytes\"",
+            schema.type));
+    }
+    if (store.count() >= json_schemas_max)
+        return std::unexpected("the input has too many distinct schemas");
+    const auto parsed =
+        avro::parse(schema.text, {.references = schema.references, .is_strict = false});
+    if (!parsed) return std::unexpected(parsed.error());
+    return avro::compile(*parsed, store);
+}
+
+}  // namespace
+
+std::string reference_text(std::string_view reference) {
+    if (reference.size() == id_reference_bytes) return fmt::format("{}", id_in(reference));
+    auto text = base::to_hex(reference.substr(1));
+    for (const std::size_t position : {8U, 13U, 18U, 23U})
+        text.insert(position, "-");
+    return text;
+}
+
+reader_schemas::reader_schemas(std::shared_ptr<data::schema_registry> registry, bool is_key)
+    : registry_(std::move(registry)), is_key_(is_key) {}
+reader_schemas::~reader_schemas() = default;
+
+void reader_schemas::start_batch() {
+    ++batch_;
+    misses_ = 0;
+    ids_.reset();
+}
+
+bool reader_schemas::is_current(const reader_schema& schema) const {
+    return batch_ != 0 && schema.asked_in_batch == batch_;
+}
+
+bool reader_schemas::may_exist(std::int32_t id) {
+    if (id <= 0) return false;
+    if (batch_ != 0 && misses_ == misses_before_listing) {
+        ++misses_;  // one attempt per batch
+        if (auto listed = registry_->ids()) {
+            std::sort(listed->begin(), listed->end());
+            ids_ = std::move(*listed);
+        }
+    }
+    return !ids_ || std::binary_search(ids_->begin(), ids_->end(), id);
+}
+
+auto reader_schemas::find(std::string_view reference, data::schema_store& store)
+    -> result<reader_schema*> {
+    if (store_ != &store || schemas_.size() > reader_schemas_max) schemas_.clear();
+    store_ = &store;
+    if (const auto kept = schemas_.find(reference); kept != schemas_.end()) {
+        if (kept->second.is_known || is_current(kept->second)) return &kept->second;
+    }
+    const bool is_id = reference.size() == id_reference_bytes;
+    if (is_id && !may_exist(id_in(reference))) return &unknown_;
+    const auto found =
+        is_id ? registry_->find(id_in(reference)) : registry_->find_guid(reference_text(reference));
+    if (!found) return std::unexpected(found.error());
+    auto& out = schemas_[std::string(reference)];
+    if (*found == nullptr) {
+        out.asked_in_batch = batch_;
+        if (is_id) ++misses_;
+        return &out;
+    }
+    out.reference = reference;
+    out.is_known = true;
+    out.is_json = (*found)->type == "JSON";
+    if (out.is_json) return &out;
+    if (auto code = program_of(**found, store)) {
+        out.code = std::move(*code);
+    } else {
+        out.error = std::move(code.error());
+    }
+    return &out;
+}
+
+bool reader_schemas::has_subject(const reader_schema& schema, std::string_view topic,
+                                 bool any_strategy) {
+    const auto has = [&](const std::string& subject) {
+        return std::binary_search(schema.subjects.begin(), schema.subjects.end(), subject);
+    };
+    if (has(subject_.assign(topic).append(is_key_ ? "-key" : "-value"))) return true;
+    const auto& name = schema.code.record_name;
+    if (!any_strategy || name.empty()) return false;
+    return has(name) || has(subject_.assign(topic).append("-").append(name));
+}
+
+auto reader_schemas::belongs_to(reader_schema& schema, std::string_view topic, bool any_strategy)
+    -> result<bool> {
+    if (has_subject(schema, topic, any_strategy)) return true;
+    if (is_current(schema)) return false;
+    // A known schema may have been registered in another subject since the last request.
+    auto subjects = registry_->subjects_of(id_in(schema.reference));
+    if (!subjects) return std::unexpected(subjects.error());
+    schema.subjects = std::move(*subjects);
+    std::sort(schema.subjects.begin(), schema.subjects.end());
+    schema.asked_in_batch = batch_;
+    return has_subject(schema, topic, any_strategy);
+}
+
+}  // namespace weir::connect::converters

@@ -1,0 +1,47 @@
+// writer_schemas: the Avro schemas that one converter writes, with their ids. Each is compiled once
+// and registered once per topic. Pure except for the registry; one thread at a time.
+#pragma once
+
+#include <map>
+
+#include "connect/avro/program.hpp"
+#include "connect/converters/converter.hpp"
+
+namespace weir::connect::converters {
+
+struct writer_schema {
+    avro::program code;
+    std::string text;
+    std::string error;  // why no value of this schema can be written
+    std::map<std::string, std::int32_t, std::less<>> ids;  // by topic
+};
+
+class writer_schemas {
+  public:
+    explicit writer_schemas(const converter_options& options);
+    ~writer_schemas();
+
+    // Valid until the next call. `type` must live as long as this object.
+    writer_schema& find(const data::schema& type) {
+        const auto kept = schemas_.find(&type);
+        return kept != schemas_.end() ? kept->second : add(type);
+    }
+    // The error is the registry's.
+    converted<std::int32_t> id_of(writer_schema& schema, std::string_view topic) {
+        const auto kept = schema.ids.find(topic);
+        return kept != schema.ids.end() ? kept->second : request_id(schema, topic);
+    }
+
+  private:
+    writer_schema& add(const data::schema& type);
+    converted<std::int32_t> request_id(writer_schema& schema, std::string_view topic);
+
+    std::shared_ptr<data::schema_registry> registry_;
+    avro_options options_;
+    bool is_key_;
+    bool replaces_null_;
+    std::optional<data::schema_store> store_;  // of the programs
+    std::map<const data::schema*, writer_schema> schemas_;
+};
+
+}  // namespace weir::connect::converters
