@@ -81,7 +81,9 @@ std::string failure_of(const connect::pipeline::pipeline& of,
 
 // No connector runs, so a test needs neither its options nor its secrets.
 bool is_of_connection(const weir::config::problem& what) {
-    if (what.key.contains(".smt") || what.key.contains("converter")) return false;
+    for (const auto* part : {".smt", ".transforms", ".predicates", "converter"}) {
+        if (what.key.contains(part)) return false;
+    }
     return std::ranges::any_of(std::array{"source.", "sink.", "kafka.", "broker.", "node."},
                                [&](const char* table) { return what.key.starts_with(table); });
 }

@@ -56,13 +56,8 @@ class step_translator {
     bool check_type(const std::string& key, std::string_view type) {
         if (type.empty()) {
             draft_.report_missing(key);
-        } else if (type.ends_with("ExtractNewRecordState")) {
-            draft_.error(key, not_supported,
-                         "Weir has no ExtractNewRecordState; set weir.format to flat in the source "
-                         "to write only the rows. A JDBC sink reads change events without it");
-        } else if (type.starts_with("io.debezium.")) {
-            draft_.error(key, not_supported,
-                         "Weir has none of Debezium's transforms; use Kafka's, or a SQL transform");
+        } else if (const auto instead = pipeline::instead_of_transform(type); !instead.empty()) {
+            draft_.error(key, not_supported, instead);
         } else {
             return true;
         }
@@ -82,7 +77,7 @@ class step_translator {
 
     void accept_key(given_key& key, const std::string& prefix, const data::step_description* step) {
         const bool was_used = std::exchange(key.is_used, true);  // steps may share a predicate
-        auto option = key.name.substr(prefix.size());
+        const auto option = key.name.substr(prefix.size());
         if (key.value.empty() && matches_any("predicate|negate", option)) return;
         // Ignoring a misspelt option of these would expose fields or drop all records. The
         // pipeline's reader rejects it instead.
@@ -91,9 +86,6 @@ class step_translator {
         if (option == "plugin.version" || (!is_strict && !has_step_option(*step, option)))
             return was_used ? void()
                             : draft_.warn(key.name, no_effect, "the class has no such option");
-        // ReplaceField's names before Kafka 4.
-        if (option == "blacklist" && !draft_.find(prefix + "exclude")) option = "exclude";
-        if (option == "whitelist" && !draft_.find(prefix + "include")) option = "include";
         auto& entry = accepted_.entries.emplace_back();
         entry.key.append(prefix).append(option);
         entry.place = key.name;

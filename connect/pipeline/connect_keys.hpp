@@ -36,9 +36,9 @@ config::document_value step_of(const std::vector<config::flat_entry>& keys,
 
 // transforms, transforms.route.type, predicates, predicates.is_a.pattern.
 bool is_transform_key(std::string_view name);
-// What to write for the transforms among a component's keys: smt = [...]. Keys of the problems are
-// those of the file, without the component's.
-std::vector<config::problem> refuse_transforms(const std::vector<config::flat_entry>& keys,
-                                               const component_context& context);
+// The steps that these keys of the component `key` describe, checked as read_steps() does.
+std::vector<data::transform_step> read_transform_keys(const std::vector<config::flat_entry>& keys,
+                                                      const std::string& key,
+                                                      const component_context& context);
 
 }  // namespace weir::connect::pipeline

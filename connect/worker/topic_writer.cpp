@@ -70,6 +70,11 @@ run_end topic_writer::end_of(const kafka::client_error& error) const {
                         table_of(kind), error.text));
     }
     if (error.kind == kafka::client_errc::bad_setting) return cannot_heal(error.text);
+    if (error.kind == kafka::client_errc::unknown_partition && !setup_.component->smt.empty()) {
+        return may_heal(error.text +
+                        "; add partitions with kafka-topics.sh --alter, or change the step that "
+                        "chooses the partition");
+    }
     constexpr std::int16_t policy_violation = 44;
     const bool is_denied = error.code == kafka::topic_denied ||
                            error.code == kafka::cluster_denied || error.code == policy_violation;

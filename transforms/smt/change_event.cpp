@@ -37,7 +37,7 @@ data::value or_default(const data::value& value) {
     return value.schema == nullptr ? value : field_value(value, *value.schema, true);
 }
 
-const data::value& without_json_schema(const data::value& value) {
+data::value without_json_schema(const data::value& value) {
     if (value.kind != WEIR_MAP || value.count != 2) return value;
     const auto* schema = data::find_field(value, "schema");
     const auto* payload = data::find_field(value, "payload");
@@ -45,7 +45,7 @@ const data::value& without_json_schema(const data::value& value) {
 }
 
 std::optional<change_event> event_in(const data::value& value) {
-    const auto& envelope = without_json_schema(value);
+    const auto envelope = without_json_schema(value);
     const auto op = member_of(envelope, "op");
     if (!op || op->kind != WEIR_STRING || op->count != 1) return std::nullopt;
     const auto before = member_of(envelope, "before");
@@ -64,7 +64,7 @@ std::optional<change_event> event_in(const data::value& value) {
 }
 
 [[gnu::cold]] void report_no_event(const data::record& record, step_warning& warning) {
-    const auto& value = without_json_schema(record.value);
+    const auto value = without_json_schema(record.value);
     const bool is_heartbeat = value.count == 1 && member_of(value, "ts_ms");
     const bool is_message = member_of(value, "op") && member_of(value, "message");
     const bool is_transaction = member_of(value, "data_collections").has_value();

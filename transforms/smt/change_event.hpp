@@ -16,7 +16,7 @@ std::optional<data::value> member_of(const data::value& object, std::string_view
 // Replaces null with the schema's default, as Struct.get() does.
 data::value or_default(const data::value& value);
 // The payload of {"schema": ..., "payload": ...}, which the converter `auto` leaves as a map.
-const data::value& without_json_schema(const data::value& value);
+data::value without_json_schema(const data::value& value);
 
 struct change_event {
     data::value envelope;

@@ -38,8 +38,8 @@ class extract_topic final : public sided_step {
     }
 
     outcome apply(data::record& change, data::arena&) override {
-        const auto* found =
-            reads_header_ ? find_header(change, field_) : &without_json_schema(operand(change));
+        const auto whole = without_json_schema(operand(change));
+        const auto* found = reads_header_ ? find_header(change, field_) : &whole;
         for (const auto name : path_) {
             if (found != nullptr) found = data::find_field(*found, name);
         }

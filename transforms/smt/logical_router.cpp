@@ -40,9 +40,9 @@ class logical_router final : public step {
             from.refuse("key.field.replacement", "is required if key.field.regex is set");
     }
 
+    // A table's definition is dropped if it would name another key than the records have.
     outcome route(data::record& change, data::arena& memory) override {
-        rename_topic(change, memory);
-        return true;
+        return !rename_topic(change, memory) || key_field_.empty() || change.value.count == 0;
     }
 
     outcome apply(data::record& change, data::arena& memory) override {

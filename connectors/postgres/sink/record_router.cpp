@@ -162,7 +162,9 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     auto& mapping = **found;
     const auto& key = mapping.key();
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
-    const auto row = mapping.row_of(input.record, is_update, tools_);
+    // After ExtractNewRecordState, a row does not say whether it is an update.
+    const bool may_update = value.op() == 0 && options_.inserts > insert_mode::insert;
+    const auto row = mapping.row_of(input.record, is_update || may_update, tools_);
     if (!row) return bad_record(row.error());
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(

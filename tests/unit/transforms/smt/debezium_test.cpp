@@ -39,7 +39,8 @@ struct json_step {
 constexpr auto deletion = R"({"before":{"id":1},"after":null,"source":{"lsn":5},"op":"d"})";
 
 std::string outbox_insert(std::string_view payload) {
-    return R"({"op":"c","source":{},"after":{"id":1,"aggregatetype":"a","aggregateid":2,"payload":)" +
+    return R"({"op":"c","source":{},"after":)"
+           R"({"id":1,"aggregatetype":"a","aggregateid":2,"payload":)" +
            base::json::quoted(payload) + "}}";
 }
 
