@@ -41,7 +41,8 @@ public final class Transforms {
             return of.has("converter") ? converted(of) : transformed(of);
         } catch (Throwable problem) {
             ObjectNode out = JSON.createObjectNode();
-            out.put("error", String.valueOf(problem.getMessage()));
+            // The address of an object depends on the class path.
+            out.put("error", String.valueOf(problem.getMessage()).replaceAll("@[0-9a-f]+$", ""));
             out.put("class", problem.getClass().getSimpleName());
             return out;
         }
