@@ -278,7 +278,8 @@ def a_replaced_table_cannot_be_stopped():
 def the_table_and_the_topic_can_be_recreated():
     with running(**{"signal.enabled.channels": "source,kafka"}) as shop:
         shop.settle(shop.produce)
-        admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": shop.node.address})
+        admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": shop.node.address,
+                                                   "log_level": 0})
         admin.delete_topics(["shop-signal"])["shop-signal"].result(WAIT)
         wait_for(lambda: "no signals arrive" in shop.node.page("/health"), WAIT, "a problem")
         shop.produce(*execute("b", "id = 1"))

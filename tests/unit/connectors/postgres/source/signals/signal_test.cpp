@@ -49,8 +49,8 @@ TEST(postgres_signal, takes_only_the_condition_of_a_select) {
         {"select * from s.t limit 1", "rejected"},
         {"select * from s.other where a", "rejected"},
         {"select a from s.t", "rejected"}};
-    const std::string before =
-        R"("data-collections":["s.t"],"additional-conditions":[{"data-collection":"s.t","filter":")";
+    const std::string before = R"("data-collections":["s.t"],)"
+                               R"("additional-conditions":[{"data-collection":"s.t","filter":")";
     for (const auto& [filter, wanted] : cases)
         EXPECT_EQ(signalled(before + filter + "\"}]"), wanted) << filter;
 }
