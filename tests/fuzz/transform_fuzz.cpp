@@ -1,10 +1,14 @@
 // Any SQL as a transform over any record: the binder, JSON access, schemas and the types header.
 // The outcome is a reason, or results whose values are valid JSON. Input: SQL, value, types.
 // Stateful SQL also gets a delete and a restart, and its state must stay consistent.
-#include "connect/converters/json_reader.hpp"
+// Results that are written as Avro must be readable again.
+#include "connect/converters/converter.hpp"
+#include "connect/converters/decoded_record.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/memory_store.hpp"
+#include "connect/data/result_writer.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/support/memory_registry.hpp"
 #include "transforms/views/view_transform.hpp"
 
 namespace weir::fuzz {
@@ -113,12 +117,44 @@ void run_view(const data::stream_definition& definition, const data::topic_recor
     }
 }
 
+struct avro_writer final : data::result_writer {
+    std::expected<std::string_view, data::stream_error> write(std::string_view topic, bool,
+                                                              const data::value& typed,
+                                                              data::arena& memory) override {
+        converter->set_context({topic});
+        const auto bytes = converter->to_bytes(typed, memory);
+        if (!bytes) return std::unexpected(data::stream_error{{.reason = bytes.error()}});
+        return base::as_text(**bytes);
+    }
+
+    std::shared_ptr<data::schema_registry> registry = std::make_shared<test::memory_registry>();
+    std::unique_ptr<connect::converters::converter> converter =
+        *connect::converters::make_converter({.name = "avro", .registry = registry});
+};
+
+void write_avro(data::stream_definition definition, const data::topic_record& record) {
+    avro_writer writer;
+    definition.writer = &writer;
+    definition.writes_avro_keys = definition.writes_avro_values = true;
+    const auto made = transforms::views::make_transform(definition);
+    data::arena memory;
+    std::vector<data::topic_record> results;
+    if (!made || !(*made)->apply(record, 0, memory, results)) return;
+    connect::converters::value_decoder decoder;
+    decoder.set_input(data::stream_input::avro, {writer.registry, writer.registry});
+    for (const auto& each : results) {
+        const auto& read = decoder.decode(each, memory);
+        require(read.error.empty() && (read.row == nullptr || read.has_types_header));
+    }
+}
+
 void transform(const data::stream_definition& definition, const data::topic_record& record) {
     const auto made = transforms::views::make_transform(definition);
     if (!made)
         return require(!made.error().at(0).reason.empty() &&
                        made.error()[0].at <= std::ssize(definition.sql));
     if ((*made)->stateful() != nullptr) return run_view(definition, record);
+    write_avro(definition, record);
     data::arena memory;
     std::vector<data::topic_record> results;
     const auto done = (*made)->apply(record, 0, memory, results);

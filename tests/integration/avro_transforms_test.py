@@ -5,11 +5,13 @@ import json
 import os
 import uuid
 
+from avro_capture import AVRO, AvroReader  # first, because it provides fastavro
+
+# isort: split
 import confluent_kafka
 import fastavro
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from avro_capture import AVRO, AvroReader
 from cut_proxy import CutProxy
 from node import read_text, wait_for
 from pipeline_process import weir

@@ -67,7 +67,11 @@ data::encoding encoding_of_member(const json& member) {
 
 }  // namespace
 
-avro_output::avro_output(data::result_writer& writer) : writer_(writer) {}
+avro_output::avro_output(const data::stream_definition& definition) : writer_(*definition.writer) {
+    const bool writes_rows = definition.format == data::stream_format::rows;
+    decoder_.set_input(writes_rows ? data::stream_input::json : data::stream_input::debezium);
+}
+
 avro_output::~avro_output() = default;
 
 avro_output::shape& avro_output::add_shape(const data::row_types& types, const std::string& name,

@@ -11,7 +11,8 @@ class avro_output {
   public:
     using outcome = std::expected<void, data::stream_error>;
 
-    explicit avro_output(data::result_writer& writer);
+    // The definition has a writer.
+    explicit avro_output(const data::stream_definition& definition);
     ~avro_output();
 
     // `input` is the record that the result was made from; null for a view.

@@ -67,7 +67,7 @@ class sql_transform final : public data::stream_transform {
         decoder_.set_input(definition_.input, definition_.registries);
         const bool writes_avro = definition_.writes_avro_keys || definition_.writes_avro_values;
         if (writes_avro && definition_.writer != nullptr)
-            avro_ = std::make_unique<avro_output>(*definition_.writer);
+            avro_ = std::make_unique<avro_output>(definition_);
     }
 
     [[gnu::cold]] result<void> add(sql::select_statement syntax) {

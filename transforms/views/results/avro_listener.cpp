@@ -6,7 +6,7 @@ namespace weir::transforms::views {
 
 avro_listener::avro_listener(const connect::data::stream_definition& definition,
                              result_listener& next)
-    : definition_(definition), next_(next), output_(*definition.writer) {}
+    : definition_(definition), next_(next), output_(definition) {}
 
 avro_listener::~avro_listener() = default;
 
