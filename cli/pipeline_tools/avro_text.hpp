@@ -21,7 +21,7 @@ class avro_text {
 
   private:
     connect::converters::avro_input input_;
-    connect::converters::json_writer writer_{{.numeric_decimals = true}};
+    connect::converters::json_writer writer_{connect::converters::readable_json};
     connect::data::arena memory_;
     bool has_trouble_ = false;
     bool has_reported_trouble_ = false;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
+
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
@@ -21,7 +23,10 @@ constexpr std::string_view avro_words[] = {"null", "boolean", "int",    "int",  
                                            "long", "float",   "double", "string", "bytes"};
 
 bool has_default(const data::schema& type) {
-    return type.initial != nullptr && !data::is_null(*type.initial);
+    if (type.initial == nullptr || data::is_null(*type.initial)) return false;
+    // JSON has no NaN or infinity, and readers such as fastavro reject them as strings.
+    const bool is_real = type.initial->kind == WEIR_FLOAT32 || type.initial->kind == WEIR_FLOAT64;
+    return !is_real || std::isfinite(type.initial->of.real);
 }
 
 bool is_entry_list(const data::schema& type) {

@@ -38,6 +38,10 @@ class avro_input {
     bool requires_avro_;
 };
 
+// For readers that have no schema to decode a decimal with.
+inline constexpr json_rules readable_json = {.numeric_decimals = true,
+                                             .numeric_variable_decimals = true};
+
 // A string or bytes unchanged, anything else as JSON. Views `typed` or `memory`.
 std::string_view plain_text_of(const data::value& typed, json_writer& writer, data::arena& memory);
 

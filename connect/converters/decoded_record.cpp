@@ -147,14 +147,22 @@ const schema_pointer& value_decoder::types_of(const data::schema& schema) {
     return known;
 }
 
-// Avro cannot leave a NOT NULL column of the old row empty, so the source has filled it.
-void value_decoder::clear_fill_values() {
+// Avro cannot leave a NOT NULL column empty, so the source has filled it.
+void value_decoder::clear_fill_values(data::arena& memory) {
     const auto& filled = out_.schema->filled;
-    if (out_.before == nullptr || filled.size() != out_.before->count) return;
-    // This decoder has built the tree, in the batch's memory.
-    auto* pairs = const_cast<data::value*>(out_.before->of.items);
-    for (std::size_t index = 0; index < filled.size(); ++index) {
-        if (filled[index] == '1') pairs[index * 2 + 1] = data::make_null();
+    if (filled.empty()) return;
+    std::string_view placeholder = out_.schema->placeholder;
+    if (placeholder.empty()) placeholder = data::debezium_placeholder;
+    for (const auto* row : {out_.before, out_.row}) {
+        if (row == nullptr || filled.size() != row->count) continue;
+        const int bit = row == out_.before ? 1 : 2;
+        // This decoder has built the tree, in the batch's memory.
+        auto* pairs = const_cast<data::value*>(row->of.items);
+        for (std::size_t index = 0; index < filled.size(); ++index) {
+            if ((filled[index] & bit) != 0) pairs[index * 2 + 1] = data::make_null();
+            if (bit == 2 && (filled[index] & 4) != 0)
+                pairs[index * 2 + 1] = data::make_string(memory.copy(placeholder));
+        }
     }
 }
 
@@ -168,7 +176,7 @@ const decoded_record& value_decoder::take_value(data::arena& memory) {
     if (value.kind == WEIR_MAP) {
         take_object(value, header, memory);
         if (out_.has_types_header) {
-            clear_fill_values();
+            clear_fill_values(memory);
         } else if (typed != nullptr && out_.row != nullptr) {
             out_.schema = types_of(*typed->schema);
             // The types are those of an event's row, but the envelope itself may be the row.

@@ -4,12 +4,16 @@
 #include <cmath>
 
 #include "base/text/base64.hpp"
+#include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 
 namespace weir::connect::converters {
 namespace {
 
-void set_node(data::value& node, const data::value& typed, data::arena& memory);
+// No column type describes a value within a column, so a decimal must be a number there.
+enum class tree_level : std::uint8_t { record, row, column, nested };
+
+void set_node(data::value& node, const data::value& typed, tree_level level, data::arena& memory);
 
 // NaN and the infinities are strings.
 data::value real_node(const data::value& typed, data::arena& memory) {
@@ -27,12 +31,21 @@ data::value base64_node(std::string_view bytes, data::arena& memory) {
     return data::make_string({text, size});
 }
 
+data::value decimal_node(const data::value& typed, data::arena& memory) {
+    const auto digits = data::decimal_text(typed);
+    return digits ? data::make_text(WEIR_JSON, memory.copy(*digits))
+                  : base64_node(data::text(typed), memory);
+}
+
 // A map whose keys are not strings is an array of pairs.
-[[gnu::noinline]] data::value container_node(const data::value& typed, data::arena& memory) {
+[[gnu::noinline]] data::value container_node(const data::value& typed, tree_level level,
+                                             data::arena& memory) {
     const auto items = data::items(typed);
     const auto nodes = memory.take_array<data::value>(items.size());
-    for (std::size_t index = 0; index < items.size(); ++index)
-        set_node(nodes[index], items[index], memory);
+    for (std::size_t index = 0; index < items.size(); ++index) {
+        const bool is_flat = typed.kind == WEIR_ARRAY && items[index].kind != WEIR_ARRAY;
+        set_node(nodes[index], items[index], is_flat ? level : tree_level::nested, memory);
+    }
     if (typed.kind == WEIR_ARRAY) return data::make_array(nodes);
     if (typed.schema == nullptr || typed.schema->key->type == WEIR_STRING) {
         for (std::size_t index = 0; index < nodes.size(); index += 2) {
@@ -46,7 +59,8 @@ data::value base64_node(std::string_view bytes, data::arena& memory) {
     return data::make_array(pairs);
 }
 
-[[gnu::noinline]] data::value struct_node(const data::value& typed, data::arena& memory) {
+[[gnu::noinline]] data::value struct_node(const data::value& typed, tree_level level,
+                                          data::arena& memory) {
     const auto pairs = memory.take_array<data::value>(std::size_t{2} * typed.count);
     for (std::size_t index = 0; index < typed.count; ++index) {
         const auto& field = typed.of.items[index];
@@ -54,12 +68,18 @@ data::value base64_node(std::string_view bytes, data::arena& memory) {
         pairs[index * 2] = data::make_string(data::view(typed.schema->fields[index].name));
         node = field;
         node.schema = nullptr;
-        if (field.kind != WEIR_STRING && field.kind != WEIR_NULL) set_node(node, field, memory);
+        if (field.kind == WEIR_STRING || field.kind == WEIR_NULL) continue;
+        auto inner = level < tree_level::column ? tree_level::column : tree_level::nested;
+        if (level == tree_level::record && field.kind == WEIR_STRUCT) {
+            const auto name = data::text(pairs[index * 2]);
+            if (name == "before" || name == "after") inner = tree_level::row;
+        }
+        set_node(node, field, inner, memory);
     }
     return data::make_map(pairs);
 }
 
-void set_node(data::value& node, const data::value& typed, data::arena& memory) {
+void set_node(data::value& node, const data::value& typed, tree_level level, data::arena& memory) {
     constexpr std::size_t digits_max = 20;
     switch (typed.kind) {
         case WEIR_NULL:
@@ -75,14 +95,16 @@ void set_node(data::value& node, const data::value& typed, data::arena& memory) 
             break;
         case WEIR_BYTES:
         case WEIR_DECIMAL:
-            node = base64_node(data::text(typed), memory);
+            node = typed.kind == WEIR_DECIMAL && level == tree_level::nested
+                       ? decimal_node(typed, memory)
+                       : base64_node(data::text(typed), memory);
             break;
         case WEIR_ARRAY:
         case WEIR_MAP:
-            node = container_node(typed, memory);
+            node = container_node(typed, level, memory);
             break;
         case WEIR_STRUCT:
-            node = struct_node(typed, memory);
+            node = struct_node(typed, level, memory);
             break;
         default:
             auto* const text = memory.take_text(digits_max);
@@ -95,7 +117,7 @@ void set_node(data::value& node, const data::value& typed, data::arena& memory) 
 
 data::value json_tree_of(const data::value& typed, data::arena& memory) {
     data::value out;
-    set_node(out, typed, memory);
+    set_node(out, typed, tree_level::record, memory);
     return out;
 }
 

@@ -40,6 +40,15 @@ bool has_string_keys(const data::schema* with, const value& of) {
     return true;
 }
 
+// Another producer may use the name for other fields.
+bool is_variable_decimal(const value& of) {
+    const auto fields = data::items(of);
+    return data::view(of.schema->name) == "io.debezium.data.VariableScaleDecimal" &&
+           fields.size() == 2 && fields[0].kind == WEIR_INT32 &&
+           std::abs(fields[0].of.integer) <= INT16_MAX && fields[1].kind == WEIR_BYTES &&
+           fields[1].count > 0;
+}
+
 // The same numbers, and views of the same memory. Both have the same size.
 bool are_identical(std::span<const value> left, std::span<const value> right) {
     const auto bytes = std::as_bytes(left);
@@ -221,6 +230,10 @@ bool json_writer::write_fields(const value& of, known_struct& as) {
 bool json_writer::write_struct(const value& of) {
     if (of.schema == nullptr || of.schema->field_count != of.count)
         return fail("Mismatching schema.");
+    if (rules_.numeric_variable_decimals && is_variable_decimal(of)) {
+        const auto scale = static_cast<std::int16_t>(of.of.items[0].of.integer);
+        return write_decimal(nullptr, data::make_decimal(data::text(of.of.items[1]), scale));
+    }
     if (rules_.keeps_names) return write_known(of, known(*of.schema));
     char before = '{';
     for (std::size_t index = 0; index < of.count; ++index) {

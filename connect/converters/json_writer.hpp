@@ -24,6 +24,8 @@ struct json_rules {
     std::optional<bool> replace_null_with_default;
     // Structs' schemas live as long as the writer: the names of their fields are escaped once.
     bool keeps_names = false;
+    // With numeric_decimals: Debezium's VariableScaleDecimal is a number too.
+    bool numeric_variable_decimals = false;
 };
 
 class json_writer {

@@ -95,7 +95,9 @@ column_type column_type_of(const schema& of) {
 
 row_types types_of(const schema& of) {
     const auto after = field_index(of, "after");
-    const bool is_event = after && field_index(of, "op") && field_index(of, "source") &&
+    const auto source = field_index(of, "source");
+    const bool is_event = after && field_index(of, "op") && source &&
+                          of.fields[*source].schema->type != WEIR_STRING &&
                           of.fields[*after].schema->type == WEIR_STRUCT;
     const auto& row = is_event ? *of.fields[*after].schema : of;
     row_types out;

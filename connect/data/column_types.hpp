@@ -118,7 +118,7 @@ struct row_types {
     std::string placeholder = {};           // for such a value; empty: Debezium's
     record_role role = record_role::captured;
     bool is_exact = false;  // values other than booleans and integers are Postgres's text
-    // A digit per column: 1 if the old row has a fill value because the real one is unknown.
+    // A digit per column: where the record has a fill value; see `;f` in FORMAT.md.
     std::string filled = {};
 
     bool operator==(const row_types&) const = default;

@@ -1,8 +1,8 @@
 #include "connect/worker/record_decoder.hpp"
 
+#include "base/endian.hpp"
 #include "base/log.hpp"
 #include "base/text/utf8.hpp"
-#include "connect/converters/avro_input.hpp"
 #include "connect/converters/java_text.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/generated_key.hpp"
@@ -114,6 +114,8 @@ void record_decoder::set_rows(const kafka::message& from, const weir_value* orig
 }
 
 record_decoder::value_result record_decoder::formed(const weir_value& from, part& of) {
+    if (of.form == WEIR_FORM_JSON && of.may_be_avro && from.kind == WEIR_STRUCT)
+        return data::make_text(WEIR_JSON, converters::plain_text_of(from, json_, memory_));
     if (of.form == WEIR_FORM_JSON) return converters::to_json(from, memory_);
     if (of.form == WEIR_FORM_TEXT) return converters::to_java_text(from, memory_);
     if (of.form != WEIR_FORM_PLAIN && !needs_bytes(of.form)) return from;
@@ -142,9 +144,11 @@ void record_decoder::inspect_value(weir_value& value) {
 // Only `auto` makes strings and bytes without a schema from binary data.
 void record_decoder::warn_if_avro(const weir_value& value) {
     if ((value.kind != WEIR_STRING && value.kind != WEIR_BYTES) || value.schema != nullptr) return;
-    if (!converters::looks_like_avro(data::text(value)) || std::exchange(has_warned_of_avro_, true))
-        return;
-    base::log_warn("{}: a value looks like Avro, but is passed on undecoded: {}", task_name(setup_),
+    if (!converters::looks_like_avro(data::text(value))) return;
+    if (!undecoded_topics_.emplace(message_->topic).second) return;
+    const auto id = base::load_be<std::int32_t>(base::as_bytes(data::text(value)).data() + 1);
+    base::log_warn("{}: {}-{}@{} looks like Avro with schema id {}, but is passed on undecoded: {}",
+                   task_name(setup_), message_->topic, message_->partition, message_->offset, id,
                    value_.has_registry
                        ? "no schema of its topic fits it; converter = \"avro\" accepts any "
                          "registered schema and rejects all other values"
@@ -216,6 +220,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
 }
 
 record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
+    message_ = &from;
     weir_record record = {};
     record.topic = data::text_of(from.topic);
     record.partition = from.partition;

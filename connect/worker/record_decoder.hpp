@@ -7,8 +7,10 @@
 #include <deque>
 #include <expected>
 #include <optional>
+#include <set>
 #include <vector>
 
+#include "connect/converters/avro_input.hpp"
 #include "connect/converters/fill_values.hpp"
 #include "connect/converters/row_converter.hpp"
 #include "connect/data/schema.hpp"
@@ -76,7 +78,9 @@ class record_decoder {
     // JSON.
     std::unique_ptr<converters::converter> plain_;
     std::vector<data::record_header> types_headers_;  // of the current record
-    bool has_warned_of_avro_ = false;
+    const kafka::message* message_ = nullptr;         // the current record
+    converters::json_writer json_{converters::readable_json};
+    std::set<std::string, std::less<>> undecoded_topics_;  // that have had their warning
     data::arena memory_;
 };
 

@@ -21,6 +21,7 @@ class retrying_registry final : public data::schema_registry {
     result<std::vector<std::string>> subjects_of(std::int32_t id) override {
         return retried<std::vector<std::string>>([&] { return next_->subjects_of(id); });
     }
+    std::uint32_t generation() const override { return next_->generation(); }
     // Its caller has an alternative.
     result<std::vector<std::int32_t>> ids() override { return next_->ids(); }
     result<std::int32_t> id_of(const data::schema_registration& schema) override {

@@ -148,9 +148,11 @@ def unusual_rows():
     server.sql("""create table u(at timestamp(3) primary key, "a b" text, doc jsonb, raw bytea);
         alter table u alter doc set storage external, alter raw set storage external;
         insert into u values ('2026-01-02 03:04:05.6', '1', to_jsonb(repeat('x', 9000)),
-                              repeat('y', 9000)::bytea); create schema copy""")
+                              repeat('y', 9000)::bytea); create schema copy;
+        create table v(id int primary key, f real default 'NaN', g real not null default 'inf');
+        insert into v values (1)""")
     body = component("source", "pg", {
-        "dsn": server.dsn(), "topic": "{table}", "tables": ["public.u"],
+        "dsn": server.dsn(), "topic": "{table}", "tables": ["public.*"],
         "toast": "placeholder", "skipped.operations": "none", **AVRO})
     for name, sql, more in (
             ("events", "SELECT * FROM u", {"format": "debezium"}),
@@ -162,9 +164,12 @@ def unusual_rows():
     body += component("sink", "copy", {"dsn": server.dsn(), "from": ["events", "mixed"],
                                        "table": "copy.{topic}", "schema.evolution": "basic"})
     with RegistryWorker(body) as worker, AvroReader(worker.address, worker.registry) as reader:
+        assert reader.await_values("v", 1)[0]["after"]["g"] == float("inf")
         one = {"scale": 0, "value": b"\1"}
         assert reader.await_values("total", 1) == [{"n": one}] and reader.keys("total") == ["{}"]
         assert reader.await_values("1-n", 1) == [{"a_n": one}]
+        tap = weir("tap", "total", "--from-beginning", "--to-end", "--file", worker.file)
+        assert tap.stdout.endswith('{"n":1}\n'), tap
         server.sql("""update u set "a b" = 'NaN'""")
         reader.until(lambda: len(reader.of("bad")) == 2, 60, "NaN is a bad record")
         assert reader.await_values("total", 2)[1] is None

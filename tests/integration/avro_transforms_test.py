@@ -1,5 +1,6 @@
 """Goal: readers keep damaged Avro apart from trouble with the registry, and a view's Avro keys stay
 right when schemas change. Method: records from fastavro, and a registry behind a proxy."""
+import decimal
 import io
 import json
 import os
@@ -96,6 +97,20 @@ def check_verbs(worker):
     assert weir(*query, "--skip-errors").stdout.split() == ["city", "Oslo", "Rome", "Bern"]
 
 
+def check_other_subject(worker, producer):
+    price = {"type": "bytes", "logicalType": "decimal", "precision": 6, "scale": 2}
+    order = record("Order", line=record("Line", price=price))
+    schema_id = worker.registry.register("original-value", order)
+    value = encoded(order, line={"price": decimal.Decimal("19.99")})
+    producer.produce("mirror", framed(schema_id, value))
+    assert producer.flush(60) == 0
+    assert "39.98" in weir("sql", "SELECT line.price * 2 FROM mirror", "--file", worker.file).stdout
+    worker.reload_with(file_sink(**{"from": ["mirror"]}))
+    worker.await_log(f"mirror-0@0 looks like Avro with schema id {schema_id}")
+    worker.write(transform("lines", "SELECT line FROM mirror"))
+    assert 'input = "avro"' in weir("check", worker.file).stdout
+
+
 def foreign_records():
     body = (transform("copy", "SELECT id, city FROM people", dlq="bad", **AVRO) +
             file_sink(dlq="bad", **AVRO))
@@ -118,6 +133,7 @@ def foreign_records():
         reader.until(lambda: len(reader.of("bad")) == 6, 60, "the dead letters")
         assert {each.value() for each in reader.of("bad")} == set(damaged)
         check_verbs(worker)
+        check_other_subject(worker, people.producer)
 
 
 def changed_view():

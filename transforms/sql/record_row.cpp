@@ -153,7 +153,7 @@ void record_row::prepare(const schema_pointer& schema) {
 void record_row::sample(const decoded_record& from) {
     ++rows_seen_;
     seen_.take(*from.row);
-    if (from.may_be_avro && (uses(all_columns) || uses("message")))
+    if (from.may_be_avro && !uses("_value") && !uses("_value_bytes"))
         warn(-1, std::string(from.not_json));
     for (std::size_t index = 0; index < columns_.size(); ++index) {
         auto& members = columns_[index].members;
