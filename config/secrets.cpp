@@ -29,9 +29,9 @@ bool has_one_of(std::string_view name, std::span<const std::string_view> words) 
 
 // What is about a secret and is none: where it is, how it is got.
 bool names_place(std::string_view name) {
-    constexpr std::array<std::string_view, 13> ends{
-        "url",      "uri",  "endpoint", "host", "port",      "user",      "username",
-        "location", "type", "file",     "path", "timeoutms", "lifetimems"};
+    constexpr std::array<std::string_view, 14> ends{
+        "url",      "uri",  "endpoint", "host", "port",      "user",       "username",
+        "location", "type", "file",     "path", "timeoutms", "lifetimems", "credentialssource"};
     return std::ranges::any_of(ends, [&](auto each) { return name.ends_with(each); });
 }
 

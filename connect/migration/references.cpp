@@ -30,6 +30,14 @@ std::string rewritten_reference(std::string_view inside, const flat_config& work
     return "env:" + configs::variable_for(inside);
 }
 
+// Whether a router's regular expression has a group of this name.
+bool names_group(const section& of, const std::string& name) {
+    for (const auto& [key, text] : of.given) {
+        if (key.ends_with("regex") && text.contains("?<" + name + ">")) return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 void rewrite_references(section& of, const flat_config& worker) {
@@ -49,8 +57,7 @@ void rewrite_references(section& of, const flat_config& worker) {
             }
             const auto inside = text.substr(at + 2, end - at - 2);
             auto replacement = "${" + rewritten_reference(inside, worker);
-            // A router's ${NAME} is a group of its regular expression.
-            const bool is_group = key.ends_with("replacement") && !inside.contains(':');
+            const bool is_group = key.ends_with("replacement") && names_group(of, inside);
             if (is_group && replacement.contains(':')) replacement = "$${" + inside;
             if (is_literal || (at > 0 && text[at - 1] == '$')) replacement = "${" + inside;
             if (replacement.starts_with("${env:WEIR_") && !inside.contains("WEIR_"))

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/json/scanner.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/utf8.hpp"
 #include "config/toml_text.hpp"
 #include "connect/configs/connector_classes.hpp"
@@ -79,8 +80,12 @@ bool is_plain_text(std::string_view text) {
 }  // namespace
 
 std::string read_flat_properties(std::string_view text, flat_config& into) {
+    // Java reads these files as Latin-1.
+    std::string converted;
+    for (const unsigned char each : base::is_utf8(text) ? "" : text)
+        base::append_utf8(converted, each);
     config::settings read;
-    config::read_properties(text, "", read);
+    config::read_properties(converted.empty() ? text : converted, "", read);
     for (const auto& [key, each] : read.values) {
         if (!is_plain_text(key + each.value)) return not_utf8;
         into.emplace_back(key, each.value);
@@ -95,6 +100,12 @@ std::string read_saved(saved_file file, std::vector<saved_connector>& into) {
         const auto count = into.size();
         auto error = is_plain_text(text) ? read_documents(file, into) : not_utf8;
         return error.empty() && into.size() == count ? "there are no connectors" : error;
+    }
+    std::size_t classes = 0;
+    for (const auto line : base::split(text, '\n')) {
+        if (line.starts_with("apiVersion:")) return "YAML is not read; import the URL of Connect";
+        if (base::trim(line).starts_with(configs::class_key) && ++classes > 1)
+            return "connector.class occurs twice; use one properties file for each connector";
     }
     auto& added = into.emplace_back();
     if (auto error = read_flat_properties(text, added.config); !error.empty()) return error;

@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
+#include "connect/configs/step_keys.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 
 namespace weir::connect::migration {
@@ -44,12 +45,46 @@ void remove_lineage(section& connector, std::string& aliases) {
     }
 }
 
+// Only Debezium 1, which has no topic.prefix, knows these names of the outbox router's options.
+void rename_outbox_option(section& source, std::string& key) {
+    constexpr std::pair<std::string_view, std::string_view> names[] = {
+        {".debezium.expand.json.payload", ".table.expand.json.payload"},
+        {".table.field.event.payload.id", ".table.field.event.key"}};
+    for (const auto& [former, current] : names) {
+        if (!key.ends_with(former)) continue;
+        const auto renamed = key.substr(0, key.size() - former.size()).append(current);
+        if (!source.value(renamed).empty()) continue;
+        if (source.value("topic.prefix").empty()) return void(key = renamed);
+        source.comment(note_label, key, "Debezium 2 ignores it; the current name is " + renamed);
+    }
+}
+
+// As with converters, the default is true in Connect and false in Weir.
+void write_step_defaults(section& connector, const pipeline::reading_options& options) {
+    constexpr const char* name = "replace.null.with.default";
+    const auto aliases = pipeline::connect_list(connector.value("transforms"));
+    if (aliases.size() > configs::aliases_max) return;
+    for (const auto& alias : aliases) {
+        const auto prefix = "transforms." + alias + ".";
+        const auto* step = configs::find_step(connector.value(prefix + "type"), options);
+        if (step == nullptr) continue;
+        for (const auto& each : step->options) {
+            if (each.name == name) connector.give_default(prefix + name, "true");
+        }
+    }
+}
+
 }  // namespace
 
-void substitute_settings(section& connector) {
+void substitute_settings(section& connector, const pipeline::reading_options& options) {
+    if (!connector.translated.class_name.starts_with(configs::own_prefix))
+        write_step_defaults(connector, options);
     std::string index;
     for (auto& [key, text] : connector.given) {
         if (key == "topic.index.map") index = take_index_map(connector, text);
+        rename_outbox_option(connector, key);
+        if (text == "io.debezium.converters.ByteBufferConverter")
+            text = "io.debezium.converters.BinaryDataConverter";
         if (key == "transforms") remove_lineage(connector, text);
         // Java's Y is the year of the week, which depends on the worker's locale.
         const bool has_week_year = text.contains("YY") && text.find_first_of("w'$") == text.npos;

@@ -7,6 +7,6 @@
 namespace weir::connect::migration {
 
 // Changes the given keys, and adds a note for each difference.
-void substitute_settings(section& connector);
+void substitute_settings(section& connector, const pipeline::reading_options& options);
 
 }  // namespace weir::connect::migration

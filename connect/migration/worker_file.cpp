@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 #include "connect/configs/connector_classes.hpp"
 #include "connect/pipeline/shared_options.hpp"
 
@@ -17,6 +18,20 @@ constexpr std::string_view access_keys = "security.protocol|sasl.*|ssl.*";
 constexpr std::string_view inherited_keys =
     "producer.compression.type|producer.max.request.size|producer.partitioner.*|"
     "consumer.auto.offset.reset|consumer.group.id";
+
+// A value of a shell or of a Compose file, without its quotes and its comment.
+std::string_view unquoted(std::string_view text) {
+    if (matches_any("\"*\"*|'*'*", text)) return text.substr(1, text.rfind(text[0]) - 1);
+    return base::trim(text.substr(0, text.find(" #")));
+}
+
+// "A=b" for the lines "export A=b" and "- A=b".
+std::string_view without_decoration(std::string_view line) {
+    const auto text = base::trim(line);
+    if (!matches_any("- *|export *", text)) return line;
+    const auto rest = base::trim(text.substr(text.find(' ')));
+    return matches_any("\"*|'*", rest) ? unquoted(rest) : rest;
+}
 
 std::string_view client_option(std::string_view key) {
     return key.substr(matches_any("producer.*|consumer.*", key) ? key.find('.') + 1 : 0);
@@ -43,22 +58,24 @@ void inherit_converter(const std::string& key, section& connector, const flat_co
     }
     if (!connector.value(key).empty()) return;
     connector.give_default(key, pipeline::converter_classes[0].first);
+    std::string note = "assumed JsonConverter";
+    if (connector.value(prefix + "schemas.enable").empty()) note += " with schemas";
     connector.comment(note_label, key,
-                      "assumed JsonConverter with schemas; name the worker's converter in the "
-                      "file after --worker");
+                      note + "; name the worker's converter in the file after --worker");
 }
 
 }  // namespace
 
 std::string read_worker(std::string_view text, flat_config& into) {
-    if (auto error = read_flat_properties(text, into); !error.empty()) return error;
+    const auto lines = base::join(base::split(text, '\n'), "\n", without_decoration);
+    if (auto error = read_flat_properties(lines, into); !error.empty()) return error;
     if (into.size() > worker_keys_max) return "a worker may have at most 1000 keys";
     bool is_worker = false;
     for (auto& [key, value] : into) {
         if (key == base::upper(key)) {
             key = base::lower(key.substr(key.starts_with("CONNECT_") ? key.find('_') + 1 : 0));
             std::ranges::replace(key, '_', '.');
-            if (matches_any("\"*\"|'*'", value)) value = value.substr(1, value.size() - 2);
+            value = std::string(unquoted(value));
         }
         if (key == configs::class_key) return "this is a connector; give it without --worker";
         is_worker = is_worker || matches_any("bootstrap.servers|*.converter", key);

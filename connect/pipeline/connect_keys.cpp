@@ -21,8 +21,8 @@ constexpr std::string_view transforms = "transforms";
 constexpr std::string_view predicates = "predicates";
 
 constexpr std::string_view supported_converters =
-    "the supported converters are JsonConverter, StringConverter, ByteArrayConverter and "
-    "Confluent's AvroConverter";
+    "the supported converters are JsonConverter, StringConverter, ByteArrayConverter, "
+    "BinaryDataConverter and Confluent's AvroConverter";
 
 constexpr std::array unused_keys = {
     connect_key{"name", false, true, "the table header names the component"},

@@ -63,6 +63,7 @@ def usual_configurations():
         "publication.autocreate.mode": "all_tables", "include.unknown.datatypes": False,
         "value.converter": names.JSON, "value.converter.replace.null.with.default": True}.items()
     assert tables["source"]["ledger"]["value.converter.replace.null.with.default"] is False
+    assert tables["source"]["bakery-rows"]["smt"][0]["replace.null.with.default"] == "true"
     for each in ("# dropped: database.server.name", "assumed JsonConverter", "embedded broker",
                  "${env:APP_PASSWORD} has no value"):
         assert each in text, (each, text)
@@ -82,6 +83,7 @@ def forms_of_files():
     assert list(tables["source"]) == [name, "b"]
     for content, error in (('{\n"a": "planted",\n}', "line 3"), ("", "no connector.class"),
                            ([wrapped, {"name": "x", "config": {}}], "no connector.class"),
+                           (properties(LINES) * 2, "occurs twice"),
                            ({**LINES, "topic": ["a"]}, "topic must be a string")):
         assert error in run_import(saved("bad.json", content), status=2)[0], content
 
@@ -113,7 +115,8 @@ def worker_and_references():
                                "database.port": "${DB_PORT}", "database.user": "${vars:DB_USER}",
                                "database.password": "${vault:db:password}",
                                "value.converter.schemas.enable": "true"})
-    variables = {"CONNECT_" + key.upper().replace(".", "_"): each for key, each in keys.items()}
+    variables = {"export CONNECT_" + key.upper().replace(".", "_"): f"'{each}' # a comment"
+                 for key, each in keys.items()}
     for worker in (keys, variables):
         text, tables = run_import(file, "--worker", saved("worker", properties(worker)), needs={
             "DB_PORT": str(PORT), "DB_USER": "ann", "WEIR_VAULT_DB_PASSWORD": "secret"})
@@ -138,6 +141,12 @@ def substitutes():
                               status=1)
     assert [each["timestamp.format"] for each in tables["source"]["a"]["smt"]] == ["yyyy-MM"]
     assert "# error: topic.index.map" in text and "connector alone" in text, text
+    outbox = {**SHOP, "topic.prefix": None, **names.steps(box=(
+        "io.debezium.transforms.outbox.EventRouter",
+        {"table.field.event.payload.id": "a", "route.topic.replacement": "${STAGE}"})),
+        "value.converter": "io.debezium.converters.ByteBufferConverter"}
+    assert run_import(saved("a.json", outbox), STAGE="b")[1]["source"]["a"]["smt"][0].items() >= {
+        "table.field.event.key": "a", "route.topic.replacement": "${env:STAGE}"}.items()
 
 
 def running_connect():
