@@ -38,19 +38,22 @@ std::string read_import_file(const std::string& path, bool is_worker,
 }
 
 std::string write_secrets(const std::string& path, const migration::flat_config& secrets) {
+    // The variables of earlier imports stay, because the file may be their only copy.
     std::string text(secrets_heading);
+    if (::access(path.c_str(), F_OK) == 0) text = read_bounded(path, import_bytes_max).value_or("");
+    if (!text.starts_with(secrets_heading))
+        return path + " exists and is not from an import; choose another name";
+    if (!text.ends_with('\n')) text += '\n';
     for (const auto& [name, value] : secrets) {
         // Some servers return asterisks for a secret. The variable must then stay unset.
-        if (value.find_first_not_of('*') == value.npos) text += "# Masked by the server: ";
-        text.append(name).append("='");
+        const bool is_masked = value.find_first_not_of('*') == value.npos;
+        auto line = (is_masked ? "# Masked by the server: " : "") + name + "='";
+        const auto last = text.rfind('\n' + line);
         for (const char each : value)
-            text += each == '\'' ? "'\\''" : std::string_view(&each, 1);
-        text += "'\n";
+            line += each == '\'' ? "'\\''" : std::string_view(&each, 1);
+        line += "'\n";
+        if (last == text.npos || text.compare(last + 1, line.size(), line) != 0) text += line;
     }
-    const bool is_replaceable =
-        ::access(path.c_str(), F_OK) != 0 ||
-        read_bounded(path, import_bytes_max).value_or("").starts_with(secrets_heading);
-    if (!is_replaceable) return path + " exists and is not from an import; choose another name";
     auto draft = path + ".XXXXXX";
     const int file = ::mkstemp(draft.data());  // with the mode 600
     bool is_written = file >= 0 && ::write(file, text.data(), text.size()) == std::ssize(text);
@@ -105,7 +108,7 @@ int run_import(const arguments& given) {
          "FILE", "none"},
         {"--bootstrap", &request.bootstrap, "The brokers of the Kafka cluster", "ADDRESS",
          "the worker's"},
-        {"--secrets", &secrets, "Write the variables that replace passwords to this file", "FILE",
+        {"--secrets", &secrets, "Add the variables that replace passwords to this file", "FILE",
          "none"},
         {"--user", &login.user, "Log in to Connect, with the password in WEIR_HTTP_PASSWORD",
          "NAME", "none"},

@@ -57,6 +57,22 @@ std::string read_source_offsets(rest::get_options request, saved_connector& sour
     return {};
 }
 
+// Empty unless all of Debezium's plugins have one version.
+std::string read_debezium_version(rest::get_options request) {
+    request.path.replace(request.path.rfind('/'), std::string::npos, "/connector-plugins");
+    const auto page = rest::get(request);
+    const auto plugins = base::json::value::parse(page ? page->body : "");
+    if (!plugins) return {};
+    std::string_view version;
+    for (const auto& each : plugins->items()) {
+        if (!each["class"].string().starts_with("io.debezium.")) continue;
+        if (!version.empty() && version != each["version"].string()) return {};
+        version = each["version"].string();
+    }
+    // Weir lists these classes too, with its own version.
+    return std::string(connect::configs::matches_any("*.*.*.*", version) ? version : "");
+}
+
 }  // namespace
 
 std::string read_running_connect(std::string_view url, const connect_login& login,
@@ -82,10 +98,12 @@ std::string read_running_connect(std::string_view url, const connect_login& logi
     std::vector<saved_connector> all;
     auto error = connect::migration::read_saved({.text = page->body}, all);
     const auto count = into.size();
+    const auto version = read_debezium_version(*request);
     for (auto& each : all) {
         if (!error.empty() || (!only.empty() && each.name != only)) continue;
         const auto type = connect::configs::trimmed_value(each.config, connect::configs::class_key);
         if (!type.contains("Sink")) error = read_source_offsets(*request, each);
+        each.debezium_version = version;
         into.emplace_back() = std::move(each);
     }
     return error.empty() && into.size() == count ? "Connect has no connector " + only : error;

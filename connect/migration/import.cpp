@@ -157,7 +157,7 @@ class importer {
         if (!translated.class_name.starts_with(configs::own_prefix))
             inherit_from_worker(into, request_.worker);
         check_overrides(into, request_.connectors.size() == 1);
-        substitute_settings(into, options_);
+        substitute_settings(into, saved.debezium_version, options_);
         resolve_references(into);
         translated = configs::translate(into.given, context);
         for (const auto& each : translated.errors)

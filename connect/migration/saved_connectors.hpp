@@ -16,6 +16,7 @@ struct saved_connector {
     std::string state;          // RUNNING, PAUSED and so on; empty if it is unknown
     base::json::value offsets;  // the array of GET /connectors/NAME/offsets; null if it is unknown
     std::string offsets_error;  // why a running Connect has not returned them
+    std::string debezium_version;  // empty if it is unknown
 };
 
 struct saved_file {

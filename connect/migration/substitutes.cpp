@@ -45,22 +45,41 @@ void remove_lineage(section& connector, std::string& aliases) {
     }
 }
 
-// Only Debezium 1, which has no topic.prefix, knows these names of the outbox router's options.
-void rename_outbox_option(section& source, std::string& key) {
-    constexpr std::pair<std::string_view, std::string_view> names[] = {
-        {".debezium.expand.json.payload", ".table.expand.json.payload"},
-        {".table.field.event.payload.id", ".table.field.event.key"}};
-    for (const auto& [former, current] : names) {
-        if (!key.ends_with(former)) continue;
-        const auto renamed = key.substr(0, key.size() - former.size()).append(current);
-        if (!source.value(renamed).empty()) continue;
-        if (source.value("topic.prefix").empty()) return void(key = renamed);
-        source.comment(note_label, key, "Debezium 2 ignores it; the current name is " + renamed);
+// Weir understands these names of Debezium 1, so a leftover would change the key or the payload.
+void drop_outbox_leftovers(section& source) {
+    if (source.value("topic.prefix").empty()) return;
+    for (auto index = source.given.size(); index-- > 0;) {
+        const auto& key = source.given[index].first;
+        if (!configs::matches_any("*.debezium.expand.json.payload|*.event.payload.id", key))
+            continue;
+        source.comment(note_label, key, "is left out, because Debezium 2 and later ignore it");
+        source.given.erase(source.given.begin() + static_cast<std::ptrdiff_t>(index));
     }
 }
 
+// Debezium 3.2 removed two options of ExtractNewRecordState, and stopped dropping deletes by
+// default.
+void write_delete_mode(section& connector, const std::string& prefix, std::string_view version) {
+    const auto key = prefix + "delete.tombstone.handling.mode";
+    if (!connector.value(key).empty()) return;
+    const bool has_former = !connector.value(prefix + "drop.tombstones").empty() ||
+                            !connector.value(prefix + "delete.handling.mode").empty();
+    if (version.empty()) {
+        return connector.comment(
+            note_label, key,
+            has_former
+                ? "assumed Debezium before 3.2; later versions ignore drop.tombstones and "
+                  "delete.handling.mode, so set this to tombstone if you ran one"
+                : "assumed Debezium 3.2 or later; earlier versions drop deletes, so set this "
+                  "to drop if you ran one");
+    }
+    const bool is_former = configs::matches_any("0.*|1.*|2.*|3.0.*|3.1.*", version);
+    if (!is_former || !has_former) connector.give_default(key, is_former ? "drop" : "tombstone");
+}
+
 // As with converters, the default is true in Connect and false in Weir.
-void write_step_defaults(section& connector, const pipeline::reading_options& options) {
+void write_step_defaults(section& connector, std::string_view version,
+                         const pipeline::reading_options& options) {
     constexpr const char* name = "replace.null.with.default";
     const auto aliases = pipeline::connect_list(connector.value("transforms"));
     if (aliases.size() > configs::aliases_max) return;
@@ -68,6 +87,8 @@ void write_step_defaults(section& connector, const pipeline::reading_options& op
         const auto prefix = "transforms." + alias + ".";
         const auto* step = configs::find_step(connector.value(prefix + "type"), options);
         if (step == nullptr) continue;
+        if (step->class_name.ends_with("NewRecordState"))
+            write_delete_mode(connector, prefix, version);
         for (const auto& each : step->options) {
             if (each.name == name) connector.give_default(prefix + name, "true");
         }
@@ -76,15 +97,14 @@ void write_step_defaults(section& connector, const pipeline::reading_options& op
 
 }  // namespace
 
-void substitute_settings(section& connector, const pipeline::reading_options& options) {
+void substitute_settings(section& connector, std::string_view version,
+                         const pipeline::reading_options& options) {
     if (!connector.translated.class_name.starts_with(configs::own_prefix))
-        write_step_defaults(connector, options);
+        write_step_defaults(connector, version, options);
+    drop_outbox_leftovers(connector);
     std::string index;
     for (auto& [key, text] : connector.given) {
         if (key == "topic.index.map") index = take_index_map(connector, text);
-        rename_outbox_option(connector, key);
-        if (text == "io.debezium.converters.ByteBufferConverter")
-            text = "io.debezium.converters.BinaryDataConverter";
         if (key == "transforms") remove_lineage(connector, text);
         // Java's Y is the year of the week, which depends on the worker's locale.
         const bool has_week_year = text.contains("YY") && text.find_first_of("w'$") == text.npos;

@@ -6,7 +6,8 @@
 
 namespace weir::connect::migration {
 
-// Changes the given keys, and adds a note for each difference.
-void substitute_settings(section& connector, const pipeline::reading_options& options);
+// Changes the given keys, and adds a note for each difference. `version` is Debezium's, or empty.
+void substitute_settings(section& connector, std::string_view version,
+                         const pipeline::reading_options& options);
 
 }  // namespace weir::connect::migration

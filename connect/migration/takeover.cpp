@@ -65,11 +65,23 @@ json current_offsets(section& source, const json& offsets, const json& partition
     return out;
 }
 
+// Other Debezium connectors on the database would publish Weir's messages, or fail on them.
+void avoid_wal_messages(section& source) {
+    constexpr std::string_view key = "heartbeat.interval.ms";
+    if (!source.value("heartbeat.action.query").empty()) return;
+    if (source.value(key).empty()) return source.set("heartbeat.every", "0s");
+    source.comment(
+        note_label, key,
+        "Weir's heartbeats write to the WAL; set message.prefix.exclude.list to weir.* in "
+        "each Debezium connector that stays on this database");
+}
+
 void plan_source(section& source, const saved_connector& saved, const flat_config& worker) {
     const bool is_debezium = source.translated.class_name.starts_with("io.debezium.");
     const auto member = is_debezium ? option_text(source, "topic.prefix") : source.value("file");
     const auto partition =
         member.empty() ? json() : json::object({{is_debezium ? "server" : "filename", member}});
+    if (is_debezium) avoid_wal_messages(source);
     auto start = current_offsets(source, saved.offsets, partition);
     if (is_debezium && source.value("plugin.name") != "pgoutput") {
         return source.comment(
@@ -83,13 +95,18 @@ void plan_source(section& source, const saved_connector& saved, const flat_confi
     if (saved.offsets.is_null() && topic == "connect-offsets" && !partition.is_null())
         start.push_back(json::object({{"partition", partition}}));
     if (!start.items().empty()) return source.set(start_key, start.dump());
+    if (is_debezium && configs::matches_any("never|no_data", source.value("snapshot.mode")))
+        return source.comment(note_label, start_key, "none; an existing slot gives the position");
+    // Debezium has a slot without an offset if its tables are empty.
+    const bool is_blocked =
+        !saved.offsets_error.empty() || (is_debezium && saved.offsets.is_array());
     std::string text = "Connect has stored no offsets";
     if (saved.offsets.is_null()) text = "a file has no offsets; `weir import URL` takes them";
     if (!saved.offsets_error.empty()) text = saved.offsets_error;
     text += is_debezium ? ". If the slot exists, set snapshot.mode = \"never\" to continue at its "
                           "position, or drop it to read all tables"
                         : ". Without them, the source starts at the beginning";
-    source.comment(saved.offsets_error.empty() ? note_label : error_label, start_key, text);
+    source.comment(is_blocked ? error_label : note_label, start_key, text);
 }
 
 }  // namespace

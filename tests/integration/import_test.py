@@ -59,14 +59,15 @@ def usual_configurations():
     text, tables = run_import(saved("all.json", configs), needs={"APP_PASSWORD": "secret"})
     assert {*tables["source"], *tables["sink"]} == set(USUAL) and "change-me" not in text, text
     assert tables["source"]["library"].items() >= {
-        "slot.name": "debezium", "publication.name": "dbz_publication",
+        "slot.name": "debezium", "publication.name": "dbz_publication", "heartbeat.every": "0s",
         "publication.autocreate.mode": "all_tables", "include.unknown.datatypes": False,
         "value.converter": names.JSON, "value.converter.replace.null.with.default": True}.items()
     assert tables["source"]["ledger"]["value.converter.replace.null.with.default"] is False
     assert tables["source"]["bakery-rows"]["smt"][0]["replace.null.with.default"] == "true"
     for each in ("# dropped: database.server.name", "assumed JsonConverter", "embedded broker",
-                 "${env:APP_PASSWORD} has no value"):
+                 "${env:APP_PASSWORD} has no value", "assumed Debezium before 3.2"):
         assert each in text, (each, text)
+    run_import(saved("another.json", SHOP))
     assert with_secrets('printf %s "$WEIR_LIBRARY_DATABASE_PASSWORD"').stdout == SECRET
     assert os.stat(os.path.join(DIRECTORY, "secrets.env")).st_mode & 0o077 == 0
     assert weir("import", "all.json", "--secrets", "all.json", cwd=DIRECTORY).returncode == 2
@@ -141,22 +142,23 @@ def substitutes():
                               status=1)
     assert [each["timestamp.format"] for each in tables["source"]["a"]["smt"]] == ["yyyy-MM"]
     assert "# error: topic.index.map" in text and "connector alone" in text, text
-    outbox = {**SHOP, "topic.prefix": None, **names.steps(box=(
+    outbox = {**SHOP, **names.steps(box=(
         "io.debezium.transforms.outbox.EventRouter",
         {"table.field.event.payload.id": "a", "route.topic.replacement": "${STAGE}"})),
         "value.converter": "io.debezium.converters.ByteBufferConverter"}
-    assert run_import(saved("a.json", outbox), STAGE="b")[1]["source"]["a"]["smt"][0].items() >= {
-        "table.field.event.key": "a", "route.topic.replacement": "${env:STAGE}"}.items()
+    assert run_import(saved("a.json", outbox), STAGE="b")[1]["source"]["a"]["smt"] == [
+        {"type": outbox["transforms.box.type"], "route.topic.replacement": "${env:STAGE}"}]
 
 
 def running_connect():
     current = {"partition": {"server": "library"}, "offset": {"lsn": 2**60 + 1}}
     offsets = {"a%2F%20b": [{"partition": {"server": "earlier"}, "offset": {"lsn": 1}}, current],
-               "paused": [current], "decoderbufs": [current],
+               "paused": [current], "decoderbufs": [current], "empty": [],
                "loading": [{**current, "offset": {"lsn": 5, "snapshot": True}}]}
     listing = {name: {"info": {"name": name, "config": {**SHOP, "slot.name": f"s{index}"}},
                       "status": {"connector": {"state": "RUNNING"}}}
-               for index, name in enumerate(("a/ b", "paused", "decoderbufs", "loading", "old"))}
+               for index, name in enumerate(("a/ b", "old", *list(offsets)[1:]))}
+    listing["a/ b"]["info"]["config"] |= names.steps(a=(names.UNWRAP, {"drop.tombstones": "true"}))
     listing["paused"]["status"]["connector"]["state"] = "PAUSED"
     del listing["decoderbufs"]["info"]["config"]["plugin.name"]
 
@@ -165,8 +167,11 @@ def running_connect():
             return Reply(401)
         if request["path"].startswith("/proxy/connectors?"):
             return Reply(body=json.dumps(listing).encode())
+        if request["path"] == "/proxy/connector-plugins":
+            plugin = {"class": names.DEBEZIUM, "version": "3.7.0.Final"}
+            return Reply(body=json.dumps([plugin]).encode())
         found = offsets.get(request["path"].split("/")[3])
-        return Reply(200 if found else 404, json.dumps({"offsets": found}).encode())
+        return Reply(404 if found is None else 200, json.dumps({"offsets": found}).encode())
 
     stub = Stub(answer, tls=self_signed(DIRECTORY)).start()
     url, trust = stub.url + "/proxy/", ("--ca", "cert.pem")
@@ -176,6 +181,7 @@ def running_connect():
     text, tables = run_import(url, *trust, "--user", "ann", status=1, WEIR_HTTP_PASSWORD="planted")
     assert list(tables["source"]) == ["a/ b"], text
     assert json.loads(tables["source"]["a/ b"]["start_offsets"]) == [current]
+    assert tables["source"]["a/ b"]["smt"][0]["delete.tombstone.handling.mode"] == "tombstone"
     for each in ("is not stopped", "is paused", "# error: plugin.name", "first snapshot", "3.5"):
         assert each in text, (each, text)
     one = url.replace("//", "//ann:planted@") + "connectors/a%2F%20b"
