@@ -6,7 +6,8 @@ weir_library(weir_config_files COLD config_files.cpp LINK weir_config)
 weir_library(weir_broker_verb COLD broker.cpp fetch_url.cpp process.cpp
   LINK weir_http_client weir_config_files weir_server)
 weir_library(weir_loading COLD pipeline/loading.cpp pipeline/registry_setup.cpp
-  LINK weir_config_files weir_configs weir_http_gate weir_pipeline weir_registry weir_smt weir_views)
+  LINK weir_config_files weir_configs weir_http_gate weir_pipeline weir_registry weir_smt
+  weir_views)
 
 add_executable(weir main.cpp tool.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp pipeline/test_view.cpp

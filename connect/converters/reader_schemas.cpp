@@ -54,6 +54,9 @@ void reader_schemas::start_batch() {
     ++batch_;
     misses_ = 0;
     ids_.reset();
+    const auto generation = registry_->generation();
+    if (generation != generation_) schemas_.clear();
+    generation_ = generation;
 }
 
 bool reader_schemas::is_current(const reader_schema& schema) const {

@@ -35,6 +35,7 @@ class reader_schemas {
     reader_schemas(std::shared_ptr<data::schema_registry> registry, bool is_key);
     ~reader_schemas();
 
+    // Invalidates the results of find().
     void start_batch();
     // Never null; valid until the next call.
     result<reader_schema*> find(std::string_view reference, data::schema_store& store);
@@ -49,6 +50,7 @@ class reader_schemas {
 
     std::shared_ptr<data::schema_registry> registry_;
     bool is_key_;
+    std::uint32_t generation_ = 0;  // of the registry
     data::schema_store* store_ = nullptr;
     std::map<std::string, reader_schema, std::less<>> schemas_;
     reader_schema unknown_;

@@ -12,7 +12,10 @@ class registry_reader::state {
     state(std::shared_ptr<data::schema_registry> registry, bool is_key, registry_match match)
         : schemas_(std::move(registry), is_key), match_(match) {}
 
-    void start_batch() { schemas_.start_batch(); }
+    void start_batch() {
+        last_ = nullptr;
+        schemas_.start_batch();
+    }
 
     registry_value read(std::string_view bytes, const record_context& context, data::arena& memory,
                         data::schema_store& store) {

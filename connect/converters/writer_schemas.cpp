@@ -1,7 +1,6 @@
 #include "connect/converters/writer_schemas.hpp"
 
 #include "connect/avro/from_connect.hpp"
-#include "connect/data/schema_registry.hpp"
 
 namespace weir::connect::converters {
 namespace {
@@ -55,6 +54,9 @@ writer_schema& writer_schemas::add(const data::schema& type) {
 }
 
 converted<std::int32_t> writer_schemas::request_id(writer_schema& schema, std::string_view topic) {
+    const auto generation = registry_->generation();
+    if (generation != schema.generation) schema.ids.clear();
+    schema.generation = generation;
     std::string subject;
     if (options_.strategy != subject_strategy::record) subject.append(topic).append("-");
     if (options_.strategy == subject_strategy::topic) {

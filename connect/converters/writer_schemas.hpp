@@ -6,6 +6,7 @@
 
 #include "connect/avro/program.hpp"
 #include "connect/converters/converter.hpp"
+#include "connect/data/schema_registry.hpp"
 
 namespace weir::connect::converters {
 
@@ -14,6 +15,7 @@ struct writer_schema {
     std::string text;
     std::string error;  // why no value of this schema can be written
     std::map<std::string, std::int32_t, std::less<>> ids;  // by topic
+    std::uint32_t generation = 0;                          // of the registry, for `ids`
 };
 
 class writer_schemas {
@@ -29,7 +31,9 @@ class writer_schemas {
     // The error is the registry's.
     converted<std::int32_t> id_of(writer_schema& schema, std::string_view topic) {
         const auto kept = schema.ids.find(topic);
-        return kept != schema.ids.end() ? kept->second : request_id(schema, topic);
+        const bool is_valid =
+            kept != schema.ids.end() && schema.generation == registry_->generation();
+        return is_valid ? kept->second : request_id(schema, topic);
     }
 
   private:

@@ -48,6 +48,8 @@ class schema_registry {
     virtual result<std::vector<std::int32_t>> ids() = 0;
     // Registers the schema, or looks it up. A refused or missing schema is an error.
     virtual result<std::int32_t> id_of(const schema_registration& schema) = 0;
+    // Changes when the ids that callers have cached may be stale. It is cheap and does not block.
+    virtual std::uint32_t generation() const { return 0; }
 };
 
 }  // namespace weir::connect::data

@@ -114,7 +114,7 @@ class registry_table {
             if (auto why = config::unencoded_password(each)) {
                 error("url", std::move(*why));
             } else if (each.contains(",http") || each.contains('?')) {
-                error("url", R"(must be a list of URLs without a query: ["http://a:8081", ...])");
+                error("url", "must be a list with one URL in each item, without a query");
             } else if (const auto parsed = http::client::parse_url(each); !parsed) {
                 error("url", parsed.error());
             }

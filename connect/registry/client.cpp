@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t schema_not_found = 40403;
 constexpr std::size_t cache_bytes_max = 32 << 20;
-// A registry that was set up again has other schemas under the same ids.
+// A registry that was set up again has other schemas under the same versions.
 constexpr std::int64_t cache_lifetime_ms = 300'000;
 constexpr std::size_t references_max = 1000;
 constexpr std::size_t reference_depth_max = 100;
@@ -112,7 +112,7 @@ class external_registry final : public data::schema_registry {
         auto answer = server_.send(target);
         if (!answer) return std::unexpected(answer.error());
         if (answer->status == 200 && answer->body["schema"].is_string()) {
-            remember(target, answer->body.dump());
+            if (!target.starts_with("/schemas/ids/")) remember(target, answer->body.dump());
             return std::move(answer->body);
         }
         if (answer->code() / 100 == 404) return {};
@@ -165,7 +165,7 @@ class external_registry final : public data::schema_registry {
         const auto body = fetch(target);
         if (!body) return std::unexpected(body.error());
         if (body->is_null()) return nullptr;
-        const auto out = std::make_shared<data::registered_schema>();
+        auto out = std::make_shared<data::registered_schema>();
         out->type = (*body)["schemaType"].string();
         out->text = (*body)["schema"].string();
         if (out->type.empty()) out->type = "AVRO";

@@ -1,4 +1,5 @@
-// client: an external schema registry for converters, with a cache of the schemas that it found.
+// client: an external schema registry for converters. It caches references and GUIDs; id_watch
+// caches ids.
 #pragma once
 
 #include "connect/data/schema_registry.hpp"

@@ -29,7 +29,7 @@ std::unexpected<std::string> connection::response::rejected() const {
     std::string_view remedy = "; check that this is the URL of a schema registry";
     if (status >= 500 || status == 408 || status == 429) remedy = "";
     if (status == 401 || status == 403)
-        remedy = "; check registry.auth, or the converter's basic.auth.user.info";
+        remedy = "; check registry.auth, basic.auth.user.info or the login in the URL";
     return std::unexpected(fmt::format("the schema registry {} answers with status {} ({}){}", url,
                                        status, message.empty() ? "unexpected body" : message,
                                        remedy));
@@ -132,7 +132,8 @@ connection::outcome connection::send(const std::string& target, const std::strin
     std::unique_lock lock(mutex_);
     auto index = preferred_;
     lock.unlock();
-    outcome out = std::unexpected("the schema registry has no valid URL");
+    outcome out = std::unexpected(
+        "the schema registry's URL is invalid; it needs http or https, a host and a port");
     for (auto left = access_.urls.size(); left > 0 && base::steady_ms() < until_ms; --left) {
         if (const auto server = http::client::parse_url(access_.urls[index])) {
             auto path = server->target.substr(0, server->target.find('?'));

@@ -5,9 +5,7 @@
 #include <memory>
 #include <string>
 
-namespace weir::connect::data {
-class schema_registry;
-}
+#include "connect/data/schema_registry.hpp"
 
 namespace weir::connect::registry {
 

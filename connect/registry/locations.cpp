@@ -7,7 +7,7 @@
 #include "base/text/lists.hpp"
 #include "connect/http/client/access_options.hpp"
 #include "connect/http/client/get.hpp"
-#include "connect/pipeline/pipeline.hpp"
+#include "connect/registry/id_watch.hpp"
 
 namespace weir::connect::registry {
 namespace {
@@ -40,7 +40,7 @@ class client_directory final : public directory {
   public:
     client_directory(const pipeline::registry_config& config,
                      std::shared_ptr<data::schema_registry> embedded)
-        : config_(config), embedded_(std::move(embedded)) {}
+        : config_(config), embedded_(embedded ? with_id_watch(std::move(embedded)) : nullptr) {}
 
     std::shared_ptr<data::schema_registry> find(const location& wanted) override {
         if (is_embedded(config_, wanted)) return embedded_;
@@ -50,7 +50,8 @@ class client_directory final : public directory {
             if (place.urls == wanted.urls && place.user_info == wanted.user_info) return client;
         }
         std::erase_if(clients_, [](const auto& each) { return each.second.use_count() == 1; });
-        return clients_.emplace_back(wanted, make_client(access_of(config_, wanted))).second;
+        auto client = with_id_watch(make_client(access_of(config_, wanted)));
+        return clients_.emplace_back(wanted, std::move(client)).second;
     }
 
   private:

@@ -4,12 +4,9 @@
 // because a connector created by REST may name any URL.
 #pragma once
 
+#include "connect/pipeline/pipeline.hpp"
 #include "connect/registry/client.hpp"
 #include "connect/registry/directory.hpp"
-
-namespace weir::connect::pipeline {
-struct registry_config;
-}
 
 namespace weir::connect::registry {
 

@@ -1,7 +1,6 @@
 #include "connect/registry/service.hpp"
 
 #include "base/log.hpp"
-#include "connect/pipeline/pipeline.hpp"
 #include "connect/registry/embedded.hpp"
 #include "connect/registry/locations.hpp"
 #include "connect/registry/routes.hpp"

@@ -4,12 +4,9 @@
 
 #include "base/metrics.hpp"
 #include "connect/http/server.hpp"
+#include "connect/pipeline/pipeline.hpp"
 #include "connect/registry/directory.hpp"
 #include "connect/stores/compacted_log.hpp"
-
-namespace weir::connect::pipeline {
-struct registry_config;
-}
 
 namespace weir::connect::registry {
 

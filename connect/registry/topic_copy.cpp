@@ -44,6 +44,7 @@ void topic_copy::reset() {
     if (lost_.empty()) {
         for (auto& [offset, kept] : records_)
             lost_.push_back(std::move(kept.record));
+        lost_state_ = std::move(state_);
     }
     records_.clear();
     offsets_.clear();
@@ -53,23 +54,22 @@ void topic_copy::reset() {
 
 // The topic may hold the restored records, some of them so far, or those of another registry.
 void topic_copy::compare_with_lost() {
-    auto before = empty_state();
-    for (const auto& each : lost_)
-        std::ignore = before.apply(each.key, each.value);
     bool has_conflict = false;
     for (const auto& [subject, versions] : state_.subjects()) {
         for (const auto& each : versions) {
-            const auto* version = before.find(subject, each.version);
-            const auto* was = before.find(each.id);
+            const auto* version = lost_state_.find(subject, each.version);
+            const auto* was = lost_state_.find(each.id);
             const auto* is = state_.find(each.id);
             if (version != nullptr && version->id != each.id) has_conflict = true;
             if (was != nullptr && is != nullptr && was->text != is->text) has_conflict = true;
         }
     }
-    if (!has_conflict && !lost_records().empty()) return;
+    const auto is_back = [this](const auto& each) { return offsets_.contains(each.key); };
+    if (!has_conflict && !std::ranges::all_of(lost_, is_back)) return;
     if (!has_conflict) base::log_info("registry: the topic {} has its records again", topic_);
     has_lost_ids_ = has_lost_ids_ || has_conflict;
     lost_.clear();
+    lost_state_ = empty_state();
 }
 
 void topic_copy::warn_of_stored_level() const {

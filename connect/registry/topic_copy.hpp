@@ -41,6 +41,7 @@ class topic_copy {
     std::map<std::string, std::int64_t> offsets_;  // by key
     std::size_t invalid_count_ = 0;
     std::vector<stores::log_record> lost_;
+    core::state lost_state_;
     bool has_lost_ids_ = false;
 };
 

@@ -12,10 +12,7 @@
 #include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
 #include "connect/kafka/client.hpp"
-
-namespace weir::connect::registry {
-class directory;
-}
+#include "connect/registry/directory.hpp"
 
 namespace weir::connect::worker {
 

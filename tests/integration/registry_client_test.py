@@ -10,6 +10,7 @@ from connector_data import await_equal, produce
 from http_stub import Reply, Stub
 from node import free_port, read_text, write_text
 from pipeline_process import weir
+from reading import read_to_end
 from schema_registry import RegistryWorker, framed, record_of
 from security_http_test import expect
 from workers import Worker, basic_login, run_scenarios
@@ -23,6 +24,13 @@ converter = "avro"
 path = "{directory}/{partition}-{offset}.jsonl"
 roll.every = "50ms"
 dlq = "bad"
+"""
+LINES = """
+[source.lines]
+type = "file"
+paths = ["{directory}/*.txt"]
+topic = "lines"
+converter = "avro"
 """
 
 
@@ -63,7 +71,7 @@ def read_references(registry, worker):
     outer = {"type": "record", "name": "outer", "fields": [{"name": "r", "type": "row"}]}
     made = registry.register("rows-value", outer,
                              references=[{"name": "row", "subject": "inner row", "version": 1}])
-    unknown = [framed(each, b"") for each in (0, -1, *range(1000, 1040))]
+    unknown = [framed(each, b"") for each in (*range(1000, 1040), 0, -1)]
     produce(worker.address, {"rows": [*unknown, *[framed(made, b"\x02")] * 100]})
     return [{"r": {"a": 1}}] * 100
 
@@ -81,7 +89,7 @@ def faults():
         assert worker.metric("kafka_connect_task_error_total_record_errors") == 0
         front.fault = None
         await_equal(lambda: rows_of(worker), expected)
-        assert sum(each["path"] == "/api/schemas/ids/2" for each in front.requests) == 1
+        assert sum(each["path"] == "/api/schemas/ids/2" for each in front.requests) < len(expected)
         assert worker.rest.get("/registry/schemas/ids/1") == host.registry.get("/schemas/ids/1")
         assert worker.rest.call("GET", "/registry/schemas/ids/9").body["error_code"] == 40403
         assert worker.rest.call("GET", "/registry/schemas/ids/..").status == 404
@@ -114,5 +122,46 @@ def logins():
         assert len(other.requests) == 1
 
 
+def hanging_server():
+    """Such a server delays neither the next URL nor the end of the worker for long."""
+    with RegistryWorker() as host, Front(host.registry, None) as first, \
+            Front(host.registry, None) as second, \
+            Worker(f'{SINK}[registry]\nurl = ["{first.url}/api", "{second.url}/api"]') as worker:
+        first.fault = Reply(action="hang")
+        await_equal(lambda: rows_of(worker), read_references(host.registry, worker))
+        second.fault = first.fault
+        produce(worker.address, {"rows": [framed(99, b"")]})
+        worker.await_problem("cannot reach the schema registry")
+        worker.stop()
+        assert "all components have stopped" in worker.log()
+
+
+def replaced_registry():
+    with RegistryWorker() as first, RegistryWorker() as second, \
+            Front(first.registry, None) as front, \
+            Worker(f'{SINK}{LINES}[registry]\nurl = "{front.url}/api"') as worker:
+        row = {"rows": [framed(first.registry.register("rows-value", record_of("a")), b"\x02")]}
+        produce(worker.address, row)
+        write_text(f"{worker.files}/a.txt", "first\n")
+        await_equal(lambda: rows_of(worker), [{"a": 1}])
+        await_equal(lambda: worker.metric("kafka_connect_source_task_source_record_write_total"), 1)
+
+        front.registry = second.registry
+        for lost in 1, 2:
+            worker.await_log(f"has lost id {lost}")
+        produce(worker.address, row)
+        await_equal(lambda: rows_of(worker), [{"a": 1}] * 2)
+        # The source registers again, and gets the id of the rows.
+        write_text(f"{worker.files}/b.txt", "second\n")
+        worker.rest.await_trace("lines", "no longer has the same schema for id 1")
+        produce(worker.address, row)
+        worker.rest.await_trace("out", "no longer has the same schema for id 1")
+
+        front.registry = first.registry
+        await_equal(lambda: rows_of(worker), [{"a": 1}] * 3)
+        await_equal(lambda: [each.value() for each in read_to_end(worker.address, "lines", 1)],
+                    [framed(2, b"\x0afirst"), framed(2, b"\x0csecond")])
+
+
 if __name__ == "__main__":
-    run_scenarios([faults, logins])
+    run_scenarios([faults, logins], [hanging_server, replaced_registry])

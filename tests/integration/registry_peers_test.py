@@ -8,20 +8,12 @@ import os
 import subprocess
 import sys
 
-from connector_data import await_equal
+from connector_data import await_equal, produce
 from herder_clients_test import use_clients_environment
 from node import Node, wait_for, write_text
-from registry_client_test import SINK, read_references, rows_of
+from registry_client_test import LINES, SINK, read_references, rows_of
 from schema_registry import Registry, RegistryWorker, record_of
 from workers import SECONDS, Worker, run_scenarios
-
-LINES = """
-[source.lines]
-type = "file"
-paths = ["{directory}/*.txt"]
-topic = "lines"
-converter = "avro"
-"""
 
 
 def peer(script, *arguments):
@@ -83,8 +75,10 @@ def running_karapace(broker):
 
 
 def contents(registry):
+    """Karapace also lists the schemas of deleted subjects."""
+    subjects = registry.get("/subjects")
     return sorted((each["subject"], each["version"], each["id"], json.loads(each["schema"]))
-                  for each in registry.get("/schemas"))
+                  for each in registry.get("/schemas") if each["subject"] in subjects)
 
 
 def karapace():
@@ -102,11 +96,14 @@ def karapace():
             before = contents(registry)
         with RegistryWorker(bootstrap=broker.address) as worker:
             registry = worker.registry
-            assert contents(registry) == before and not worker.metric("weir_registry_problems")
+            assert contents(registry) == before, (contents(registry), before)
+            assert not worker.metric("weir_registry_problems")
             assert registry.register("inner row", record_of("a")) == 1
             assert registry.register("lines-value", "float") == highest + 1
             registry.ok("DELETE", "/subjects/gone?permanent=true")
             before = contents(registry)
+        # Karapace waits for a record at the last offset, which is a transaction marker.
+        produce(broker.address, {"_schemas": [('{"keytype":"NOOP","magic":0}', "{}")]})
         with running_karapace(broker) as registry:
             assert contents(registry) == before
 

@@ -7,7 +7,7 @@ import tempfile
 
 from certificates import Authority
 from connector_data import await_equal, produce
-from node import Node, wait_for
+from node import Node, wait_for, write_text
 from pipeline_process import weir
 from schema_registry import Registry, RegistryWorker, record_of, subject_path
 from secure_node import SecureNode
@@ -23,6 +23,13 @@ BODY = {"schema": json.dumps(record_of("a"), separators=(",", ":"))}
 def schemas_topic(broker, tool, *arguments):
     expect(weir("tool", tool, "--bootstrap-server", broker.address, "--topic", "_schemas",
                 *arguments), 0)
+
+
+def stored(subject, schema_id):
+    """A record of the topic."""
+    version = {"subject": subject, "version": 1}
+    return (json.dumps({"keytype": "SCHEMA", **version, "magic": 1}),
+            json.dumps({**version, "id": schema_id, "schema": json.dumps(record_of(subject))}))
 
 
 def check_routes(registry):
@@ -96,10 +103,9 @@ def one_node():
 
 
 def existing_topic():
-    key = '{"keytype":"SCHEMA","subject":"s","version":%d,"magic":1}'
-    value = json.dumps({"subject": "s", "version": 1, "id": 7, "deleted": False, **BODY})
+    key, _ = stored("broken", 1)
     with Node() as broker:
-        produce(broker.address, {"_schemas": [(key % 2, "{"), (key % 1, value)]})
+        produce(broker.address, {"_schemas": [(key, "{"), stored("a", 7)]})
         with RegistryWorker(bootstrap=broker.address) as worker:
             registry = worker.registry
             assert registry.schema(7) == record_of("a")
@@ -109,7 +115,7 @@ def existing_topic():
             assert refused.body["error_code"] == 50001 and "compact" in refused.body["message"]
             schemas_topic(broker, "kafka-configs", "--alter", "--add-config",
                           "cleanup.policy=compact")
-            produce(broker.address, {"_schemas": [(key % 2, None)]})
+            produce(broker.address, {"_schemas": [(key, None)]})
             assert registry.register("t", "int") == 8
             assert "invalid records" not in worker.page("/health")
 
@@ -118,9 +124,39 @@ def existing_topic():
             await_equal(lambda: worker.metric("weir_registry_problems"), 0)
             worker.kill()
             worker.start()
-            assert registry.get("/subjects") == ["s", "t"] and registry.register("u", "long") == 9
+            assert registry.get("/subjects") == ["a", "t"] and registry.register("u", "long") == 9
             broker.kill()
             assert registry.schema(8) == "int"
+
+
+def replaced_topic():
+    """A large topic is restored, but not over the schemas of another registry."""
+    count = 50_000
+    with Node() as broker, RegistryWorker(bootstrap=broker.address) as worker:
+        worker.registry.register("first", "int")
+        produce(broker.address, {"_schemas": [stored(f"s{n}", n) for n in range(2, count + 1)]})
+        await_equal(lambda: worker.metric("weir_registry_schemas"), count)
+        schemas_topic(broker, "kafka-topics", "--delete")
+        worker.await_log("has its records again")
+        assert len(worker.registry.get("/subjects")) == count
+        worker.freeze()
+        schemas_topic(broker, "kafka-topics", "--delete")
+        schemas_topic(broker, "kafka-topics", "--create", "--config", "cleanup.policy=compact")
+        produce(broker.address, {"_schemas": [stored("other", 1)]})
+        worker.thaw()
+        worker.await_problem("its ids now mean other schemas")
+        assert worker.registry.get("/subjects") == ["other"]
+
+
+def deleted_subject():
+    source = '[source.g]\ntype = "generator"\nrate = 20\ntopic = "g"\nconverter = "avro"\n'
+    with RegistryWorker(source) as worker:
+        wait_for(lambda: worker.metric("kafka_connect_source_task_source_record_write_total"),
+                 SECONDS, "the source writes")
+        for query in "", "?permanent=true":
+            worker.registry.ok("DELETE", "/subjects/g-value" + query)
+        worker.await_log("has lost id 1")
+        await_equal(lambda: [each["id"] for each in worker.registry.get("/schemas")], [2])
 
 
 def register_everywhere(registries, prefix):
@@ -128,11 +164,11 @@ def register_everywhere(registries, prefix):
     def register(number):
         name = f"{prefix}{number}"
         writer, reader = (registries[(number + step) % len(registries)] for step in (0, 1))
-        body = {"schema": json.dumps(record_of(name))}
-        made = wait_for(lambda: writer.call("POST", f"/subjects/{name}/versions", body)[1].get("id"),
+        versions, body = f"/subjects/{name}/versions", {"schema": json.dumps(record_of(name))}
+        made = wait_for(lambda: writer.call("POST", versions, body).body.get("id"),
                         SECONDS, f"{name} is registered")
         # Status 500 means that the topic has no leader yet.
-        for path in f"/subjects/{name}/versions/1", f"/schemas/ids/{made}":
+        for path in f"{versions}/1", f"/schemas/ids/{made}":
             assert reader.call("GET", path).status in (200, 500)
         return made
 
@@ -181,6 +217,15 @@ def secured():
             for change in ("POST /subjects/s/versions", "DELETE /subjects/s", "PUT /config",
                            "DELETE /subjects/s/versions/1", "PUT /mode/s", "DELETE /config/s"):
                 assert port.status(*change.split(), GUEST, body) == 403
+            # A converter reaches the embedded registry without a login, also by its URL.
+            write_text(f"{worker.files}/a.txt", "a line\n")
+            source = {"connector.class": "weir.FileSource", "paths": f"{worker.files}/a.txt",
+                      "topic": "lines", "converter": "avro",
+                      "value.converter.schema.registry.url": f"https://localhost:{port.number}"}
+            made = Port(worker.http_port, authority).ask("PUT", "/connectors/a/config", ADMIN,
+                                                         json.dumps(source))
+            assert made[0] == 201, made
+            await_equal(lambda: port.status("GET", "/subjects/lines-value/versions", GUEST), 200)
 
 
 def rights():
@@ -193,7 +238,8 @@ def rights():
         expect(weir("check", worker.file, "--connect"), 2, "_schemas: access is denied")
         for problem, right in (
                 ("Read on this topic", (*WRITING, "--operation", "Read", "--topic", "_schemas")),
-                ("id weir-registry", ("--operation", "Write", "--transactional-id", "weir-registry"))):
+                ("id weir-registry",
+                 ("--operation", "Write", "--transactional-id", "weir-registry"))):
             wait_for(lambda problem=problem: problem in answer(), SECONDS, problem)
             worker.await_problem(problem)
             expect(broker.tool("kafka-acls", "--add", "--allow-principal", "User:alice", *right), 0)
@@ -223,4 +269,5 @@ def options():
 
 
 if __name__ == "__main__":
-    run_scenarios([options, one_node, existing_topic, two_workers, secured], [cluster, rights])
+    run_scenarios([options, one_node, existing_topic, two_workers, secured],
+                  [cluster, deleted_subject, replaced_topic, rights])
