@@ -28,7 +28,7 @@ bool is_wholly_secret(const written_value& value) {
     const auto word = base::lower(value.key.substr(value.key.find_last_of("._-") + 1));
     const bool is_named = config::names_secret(value.key) || word == "pass" || word == "pw" ||
                           word == "license" || value.key.contains("sensitive.") ||
-                          value.key.ends_with(".user.info") || text.contains("PRIVATE KEY-----");
+                          text.contains("PRIVATE KEY-----");
     if (is_named) return value.has_secret_type || (text != "true" && text != "false");
     if (value.key.starts_with("headers.") && !text.starts_with('{'))
         return value.has_secret_type || config::names_secret_header(value.key);

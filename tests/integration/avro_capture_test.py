@@ -7,6 +7,8 @@ import confluent_kafka
 
 from avro_capture import AvroCapture
 from node import wait_for
+from pipeline_process import weir
+from postgres_capture import component
 from postgres_server import Postgres, needs_postgres
 from workers import run_scenarios
 
@@ -14,11 +16,11 @@ TOPIC = "pg.public.t"
 SUBJECT = TOPIC + "-value"
 
 
-def capture_of(database, setup, **options):
+def capture_of(database, setup, more="", **options):
     server.sql(f"create database {database}")
     server.sql(setup, database)
     return AvroCapture({"dsn": server.dsn(database), "slot.name": database,
-                        "snapshot.repair": False, **options})
+                        "snapshot.repair": False, **options}, more)
 
 
 def await_refusal(capture):
@@ -55,6 +57,9 @@ def one_schema():
             "tags": [], "grid": None, "at": {"x": 0, "y": 0, "wkb": None, "srid": None},
             "data": b"", "day": 0, "ratio": 0}, delete
         assert dict(reader.of(TOPIC)[2].headers())["__weir.types"].endswith(b";f(11)01111101111")
+        done = weir("sql", "--csv", "--file", capture.file,
+                    f"SELECT count(price) FROM {TOPIC} WHERE name = 'a'")
+        assert done.stdout.split() == ["count", "1"], done  # the fill value for NaN is no price
         assert tombstone is None and truncate["op"] == "t"
         assert reader.keys(TOPIC) == [{"id": 1}] * 4 + [None]
         assert capture.registry.versions(SUBJECT) == [1]
@@ -62,6 +67,7 @@ def one_schema():
                  "the lost values are logged")
         row = reader.await_values("pg.public.2nd_table", 1)[0]["after"]
         assert row == {"the_id": 1, "a_b": "x", "_1st": "y"}, row
+        assert "the id to the_id, a.b to a_b" in capture.log()
         assert reader.await_values("__debezium-heartbeat.pg", 1)[0]["ts_ms"] > 0
 
 
@@ -78,6 +84,27 @@ def flat_rows_after_transforms():
         assert rows == [("a", "false"), (None, "true")], rows
         assert capture.registry.versions("rows-value") == [1]
         reader.until(lambda: reader.of("bad"), 60, "the nested array is a dead letter")
+
+
+def unchanged_toast(form="debezium"):
+    """An array of decimals has no placeholder, but the copy must keep it."""
+    name, copy = f"toast_{form}", f"copy_{form}"
+    table = "create table t(id int primary key, n int, a numeric(8,2)[] not null, b numeric(8,2)[])"
+    setup = f"""{table}; alter table t alter a set storage external, alter b set storage external;
+        insert into t select 1, 1, array_agg(n), array_agg(n) from generate_series(1, 3000) n"""
+    server.sql(f"create database {copy}")
+    server.sql(table, copy)
+    sink = component("sink", "copy", {"dsn": server.dsn(copy), "from": [TOPIC], "table": "t",
+                                      "insert.mode": "upsert", "primary.key.mode": "record_key"})
+    with capture_of(name, setup, sink, format=form):
+        wait_for(lambda: server.sql("select 1 from t", copy), 60, "the row is copied")
+        server.sql("update t set n = 2", name)
+        query = "select cardinality(a), cardinality(b) from t where n = 2"
+        assert wait_for(lambda: server.sql(query, copy), 60, "the update") == [(3000, 3000)]
+
+
+def unchanged_toast_in_flat_rows():
+    unchanged_toast("flat")
 
 
 def altered_table():
@@ -124,12 +151,14 @@ def refusal_within_a_transaction(database="unfinished", hasten=pause):
         server.sql("""insert into other values (1); insert into t select generate_series(1, 100);
                       alter table t alter n type text; insert into t values (101)""", database)
         await_refusal(capture)
+        with capture.reader(isolation_level="read_uncommitted") as uncommitted:
+            uncommitted.await_values("pg.public.other", 1)
         producer = confluent_kafka.Producer({"bootstrap.servers": capture.address, "log_level": 0})
         producer.produce("pg.public.other", key="k", value="foreign")
         producer.flush()
         hasten(capture)
         reader.until(lambda: reader.of("pg.public.other"), 60, "the transaction is aborted")
-        assert not reader.of(TOPIC)
+        assert reader.of("pg.public.other")[0].value() == b"foreign" and not reader.of(TOPIC)
         accept_any_schema(capture)
         capture.ask("PUT", "/connectors/pg/resume")
         server.sql("insert into t values (102)", database)
@@ -142,5 +171,6 @@ def long_refusal_within_a_transaction():
 
 needs_postgres()
 with Postgres() as server:
-    run_scenarios([one_schema, flat_rows_after_transforms, altered_table,
-                   refusal_within_a_transaction], full=[long_refusal_within_a_transaction])
+    run_scenarios([one_schema, flat_rows_after_transforms, unchanged_toast, altered_table,
+                   refusal_within_a_transaction],
+                  full=[unchanged_toast_in_flat_rows, long_refusal_within_a_transaction])

@@ -373,9 +373,20 @@ class event_writer::state {
         const auto& key = after != nullptr ? after->key : before->key;
         const auto key_value = key != nullptr ? *key : sdk::null_value();
         add(table_->topic(), key_value, event(op, before, is_key_only, after));
+        if (options_.avro_values && !reader_.lost().empty()) mark_lost(before, after);
         // Without a key, too, as Debezium has it.
         if (op == operation::remove && options_.tombstones)
             add(table_->topic(), key_value, sdk::null_value());
+    }
+
+    [[gnu::cold]] void mark_lost(const row_values* before, const row_values* after) {
+        table_schema::row_images images;
+        if (before != nullptr) images.before = before->fields;
+        if (after != nullptr) images.after = after->fields;
+        for (const auto& each : reader_.lost()) {
+            if (each.why == no_placeholder) images.unchanged.push_back(each.column);
+        }
+        records_.back().value.schema = table_->schema_marking(images);
     }
 
     // Another key is another record: the one with the key before is deleted.

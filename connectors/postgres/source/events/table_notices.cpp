@@ -39,20 +39,29 @@ void table_notices::begins(const table_schema& table) {
     if (auto shared = topics_.add(table.of(), options_)) texts_.push_back(std::move(*shared));
     look_at_key(table);
     look_at_rules(table);
-    if (options_.avro_values) look_at_names(table);
+    if (options_.avro_values || options_.avro_keys) look_at_names(table);
 }
 
 void table_notices::look_at_names(const table_schema& table) {
     std::map<std::string, std::string, std::less<>> columns;  // by field
+    std::string renamed;
     for (const auto& each : table.rows().columns) {
         const auto& name = table.of().columns[each.index].name;
         const auto [found, is_first] = columns.try_emplace(table.field_name(name), name);
+        if (found->first != name)
+            renamed.append(", ").append(name).append(" to ").append(found->first);
         if (is_first) continue;
         texts_.push_back(name_of(table.of()) + ": the columns " + found->second + " and " + name +
-                         " have the same name in Avro, so its rows are bad records; set "
+                         " have the same name in Avro; set "
                          "field.name.adjustment.mode = \"avro_unicode\"");
         return;
     }
+    if (renamed.empty()) return;
+    const auto text =
+        name_of(table.of()) +
+        ": field.name.adjustment.mode renames columns for Avro: " + renamed.substr(2) +
+        ". Sinks and SQL see only the adjusted names";
+    count(text, text);
 }
 
 void table_notices::look_at_rules(const table_schema& table) {

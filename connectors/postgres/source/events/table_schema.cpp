@@ -1,5 +1,7 @@
 #include "connectors/postgres/source/events/table_schema.hpp"
 
+#include <algorithm>
+
 #include "base/text/ascii.hpp"
 #include "connect/data/column_types.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
@@ -29,6 +31,15 @@ std::uint32_t declared_length(const column& of) {
 
 bool needs_avro_name(const event_options& options, name_adjustment mode) {
     return (options.avro_keys || options.avro_values) && mode != name_adjustment::none;
+}
+
+// connect/data/FORMAT.md specifies the digits.
+const weir_schema* with_fill_digits(const weir_schema& envelope, const std::string& digits,
+                                    schema_book& book) {
+    if (digits.find_first_not_of('0') == digits.npos) return &envelope;
+    schema_change change{.optional = false};
+    change.parameters.emplace_back(connect::data::filled_hint, digits);
+    return book.variant(envelope, change);
 }
 
 }  // namespace
@@ -93,7 +104,11 @@ void table_schema::set_fill(column_plan& plan) const {
     // The default of a hidden column must stay hidden too.
     const column without_default;
     const auto& of = plan.change == nullptr ? of_.columns[plan.index] : without_default;
-    if (plan.required) plan.fill = fill_value(plan.with, of, with_.book);
+    if (!plan.required) return;
+    auto fill = *fill_value(plan.with, of, with_.book);
+    // The address of this copy distinguishes the fill value from an equal real one.
+    fill.schema = with_.book.variant(*plan.with.schema, {});
+    plan.fill = with_.book.keep(fill);
 }
 
 // The columns of a primary key, or of an index that is an identity, are NOT NULL; with the whole
@@ -260,10 +275,27 @@ const weir_schema* table_schema::make_filled_envelope(const row_schemas& rows) c
             each.change != nullptr && each.change->is == column_change::kind::mask;
         digits += each.required && !each.in_identity && !is_masked ? '1' : '0';
     }
-    if (!digits.contains('1')) return rows.envelope;
-    schema_change change{.optional = false};
-    change.parameters.emplace_back(connect::data::filled_hint, digits);
-    return with_.book.variant(*rows.envelope, change);
+    return with_fill_digits(*rows.envelope, digits, with_.book);
+}
+
+const weir_schema* table_schema::schema_marking(const row_images& images) {
+    std::string digits;
+    for (const auto& each : rows().columns) {
+        const auto is_filled = [&](std::span<const weir_value> row) {
+            return each.fill != nullptr && !row.empty() &&
+                   row[digits.size()].schema == each.fill->schema;
+        };
+        char digit = '0';
+        if (is_filled(images.before)) digit += 1;
+        if (is_filled(images.after)) digit += 2;
+        if (std::ranges::count(images.unchanged, each.index) > 0) digit += 4;
+        digits += digit;
+    }
+    const auto* usual = rows().flat != nullptr ? rows().flat : rows().envelope;
+    if (usual == rows().flat) digits.resize(usual->field_count, '0');
+    auto& known = by_fill_digits_[digits];
+    if (known == nullptr) known = with_fill_digits(*usual, digits, with_.book);
+    return known;
 }
 
 // Of a deleted row the key alone may be known: the other columns may be null. No default stands

@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -84,6 +85,13 @@ class table_schema {
     void use_usual() {
         if (current_ != usual_) use(row_shape(of_.columns.size(), 1));
     }
+    // With Avro: the value schema whose types header marks the fill values in these rows.
+    struct row_images {
+        std::span<const weir_value> before;
+        std::span<const weir_value> after;
+        std::vector<std::size_t> unchanged;  // columns with a TOAST value that has no placeholder
+    };
+    const weir_schema* schema_marking(const row_images& images);
 
   private:
     std::unique_ptr<row_schemas> make_rows() const;
@@ -115,6 +123,7 @@ class table_schema {
     const weir_schema* open_key_schema_ = nullptr;
     row_shape shape_;
     std::map<row_shape, std::unique_ptr<row_schemas>> by_shape_;
+    std::map<std::string, const weir_schema*> by_fill_digits_;
     const row_schemas* current_ = nullptr;
     const row_schemas* usual_ = nullptr;
 };
