@@ -104,7 +104,7 @@ void translate_converter(const std::string& key, table_draft& draft) {
     for (const auto& each : pipeline::converter_classes) {
         if (!names_class(name, each.first)) continue;
         if (each.second == "avro") translate_avro_keys(key, draft);
-        if (each.first.ends_with(".BinaryDataConverter")) translate_delegate_keys(key, draft);
+        if (pipeline::has_delegate(each.first)) translate_delegate_keys(key, draft);
         return draft.set({key, key}, each.first);
     }
     draft.error(key, not_supported, pipeline::find_connect_key(key)->instead);

@@ -68,8 +68,7 @@ class converter_reader {
         const auto* by_class = find(prefix_.substr(0, prefix_.size() - 1));
         const auto* chosen = by_class != nullptr ? by_class : find(own_key_);
         if (const auto* delegate = find_option(delegate_option)) {
-            to_.passes_bytes = !reads_ && by_class != nullptr &&
-                               by_class->value.text == "io.debezium.converters.BinaryDataConverter";
+            to_.passes_bytes = !reads_ && by_class != nullptr && has_delegate(by_class->value.text);
             if (to_.passes_bytes) {
                 chosen = by_class = delegate;
             } else {
@@ -164,6 +163,13 @@ converter_problems apply_converters(const shared_settings& from, bool has_regist
     return problems;
 }
 
+bool has_delegate(std::string_view class_name) {
+    for (const auto& each : converter_classes) {
+        if (each.first == class_name) return class_name.starts_with("io.debezium.");
+    }
+    return false;
+}
+
 std::string without_delegate(std::string key) {
     constexpr std::string_view infix = ".converter.delegate.converter.type.";
     if (const auto at = key.find(infix); at != key.npos && at == key.find('.'))
@@ -181,7 +187,11 @@ bool is_avro_option(std::string_view option) {
 std::string_view unknown_converter_option(std::string_view key) {
     if (key.contains(".ssl.") || key.contains(".bearer.") || key.contains(".proxy."))
         return "configure the connection in [registry], with url, tls.* and auth.*";
-    return "JsonConverter has the options schemas.enable, decimal.format and "
+    if (key.contains(".use."))
+        return "remove it; records are written with their own schema, and read with the writer's";
+    if (key.ends_with(".support"))
+        return "remove it; enums are read as strings, and union members get their short type names";
+    return "remove it; JsonConverter has the options schemas.enable, decimal.format and "
            "replace.null.with.default; docs/AVRO.md lists those of AvroConverter";
 }
 

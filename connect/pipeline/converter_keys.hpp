@@ -14,6 +14,8 @@ struct converter_problems {
 // Sets both converters of `to`. `has_registry`: the pipeline has [registry].
 converter_problems apply_converters(const shared_settings& from, bool has_registry, component& to);
 
+// Whether the class is BinaryDataConverter, under either of its names.
+bool has_delegate(std::string_view class_name);
 // "value.converter.X" for "value.converter.delegate.converter.type.X"; other keys are unchanged.
 std::string without_delegate(std::string key);
 // Whether an option such as "normalize.schemas" belongs to AvroConverter.

@@ -37,6 +37,7 @@ inline constexpr std::pair<std::string_view, std::string_view> converter_classes
     {"org.apache.kafka.connect.converters.ByteArrayConverter", "bytes"},
     {"io.confluent.connect.avro.AvroConverter", "avro"},
     {"io.debezium.converters.BinaryDataConverter", "bytes"},
+    {"io.debezium.converters.ByteBufferConverter", "bytes"},  // its earlier name
 };
 // BinaryDataConverter's option for the converter of values other than bytes, and the prefix of
 // that converter's options.

@@ -163,6 +163,10 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
     if (!headers) return failed_at(stage::header_converter, "headers", headers.error());
     out.key = *key;
     out.value = *value;
+    if (tools_.routes_by_content) {
+        if (auto why = topics_.refusal_of_name(out); !why.empty())
+            return failed_at(stage::kafka_produce, connector_type_, std::move(why));
+    }
     out.headers = with_types(*headers, record->value);
     if (cuts_.is_open() && topics_.is_partitioned(out)) out.headers = with_order(out.headers);
     if (record->partition >= 0) out.partition = record->partition;

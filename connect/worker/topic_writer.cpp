@@ -203,8 +203,18 @@ write_result topic_writer::make_topic(const kafka::record& first) {
 
 write_result topic_writer::create(kafka::topic_spec topic) {
     auto made = topics_.ensure(*producer_, std::move(topic));
-    if (!made) return std::unexpected(end_of(made.error()));
-    return {};
+    if (made) return {};
+    constexpr std::int16_t invalid_topic = 17;
+    name_refusal_ = made.error().code == invalid_topic ? made.error().text : "";
+    return std::unexpected(end_of(made.error()));
+}
+
+std::string topic_writer::refusal_of_name(const kafka::record& what) {
+    if (topic_failed_) return {};
+    const auto made = make_topic(what);
+    if (made) return {};
+    if (name_refusal_.empty()) topic_failed_ = made.error();
+    return name_refusal_;
 }
 
 write_result topic_writer::make_topics(std::span<const kafka::record> records) {

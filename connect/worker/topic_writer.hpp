@@ -72,6 +72,8 @@ class topic_writer {
 
     // Creates the topic if it is missing; valid until the next call.
     const record_limits& limits_of(const kafka::record& what);
+    // Creates the topic if it is missing. Returns why the cluster rejects its name, if it does.
+    std::string refusal_of_name(const kafka::record& what);
     // Whether the record's topic may have several partitions. Creates the topic if it is missing.
     bool is_partitioned(const kafka::record& what);
     // Changes a record that its topic would reject, where that is better than stopping the task.
@@ -97,6 +99,7 @@ class topic_writer {
     std::unique_ptr<kafka::producer> producer_;
     std::optional<kafka::client_error> failed_;  // of a delivery
     std::string last_topic_;
+    std::string name_refusal_;  // of the latest topic that could not be created
     bool in_transaction_ = false;
     bool has_trouble_ = false;
     std::uint64_t queued_ = 0;    // records handed to the client

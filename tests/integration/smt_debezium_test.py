@@ -213,13 +213,14 @@ def stable_avro_schemas(sync):
 def bad_outbox_rows(sync):
     sync.source("""create table outbox(id serial primary key, aggregatetype text,
         aggregateid text, payload text default 'p', part int); insert into outbox(aggregatetype)
-        values ('a b'), (null), (''), ('connect-offsets'), (repeat('x', 250)), ('good')""")
+        values ('a b'), (null), (''), ('connect-offsets'), (repeat('x', 250)),
+            ('a_b'), ('a.b'), ('good')""")
     sync.weir.write(component("source", "shop", {"dsn": sync.source.dsn, "dlq": "bad", "smt": [
         {"type": "EventRouter", "route.topic.replacement": "${routedByValue}",
          "table.fields.additional.placement": "part:partition"}]}))
     sync.weir.start()
     assert [each.value() for each in sync.records("good", 1)] == [b"p"]
-    assert len(sync.records("bad", 5)) == 5
+    assert len(sync.records("bad", 6)) == 6
     sync.source("insert into outbox(aggregatetype, part) values ('good', 1)")
     sync.until(lambda: "add partitions" in sync.weir.log(), "the remedy")
     admin = AdminClient({"bootstrap.servers": sync.weir.address})

@@ -143,6 +143,9 @@ class chain final : public data::record_transform {
             running_ = each.type;
             auto done =
                 only_routes ? each.made->route(change, memory) : each.made->apply(change, memory);
+            if (!done && unwraps_ && done.error().ends_with("found: null"))
+                done.error() +=
+                    "; to let deletes pass, give the step a negated RecordIsTombstone predicate";
             if (!done)
                 return std::unexpected(data::transform_error{each.type, std::move(done.error())});
             if (!*done) return false;
@@ -157,6 +160,7 @@ class chain final : public data::record_transform {
         if (!found) {
             problems.push_back({"type", found.error()});
         } else {
+            unwraps_ = unwraps_ || found->make == make_extract_row;
             added.in_route = routing_of(*found, step);
             added.made = found->make({.options = step.options,
                                       .on = found->on,
@@ -177,6 +181,7 @@ class chain final : public data::record_transform {
   private:
     data::schema_store schemas_;
     std::vector<link> links_;
+    bool unwraps_ = false;      // a step may turn deletes into null
     std::string_view running_;  // the type of the current step
     warning_sink warn_of_step_ = [this](std::string_view text) {
         if (warn) warn(joined({running_.substr(running_.rfind('.') + 1), ": ", text}));

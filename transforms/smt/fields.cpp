@@ -1,5 +1,9 @@
 #include "transforms/smt/fields.hpp"
 
+#include "base/text/ascii.hpp"
+#include "base/text/avro_name.hpp"
+#include "connect/data/column_types.hpp"
+
 namespace weir::transforms::smt {
 
 outcome check_not_in_rows(const data::value& of, const name_set& hidden) {
@@ -16,6 +20,28 @@ outcome check_not_in_rows(const data::value& of, const name_set& hidden) {
                            "it; use column.exclude.list or column.mask.with.N.chars in the source, "
                            "or field.exclude.list in a database sink");
         }
+    }
+    return true;
+}
+
+[[gnu::cold]] outcome check_hidden_names(const data::schema& of, const name_set& hidden,
+                                         step_warning& missing) {
+    const auto after = data::field_index(of, "after");
+    const auto& row = after && data::field_index(of, "op") ? *of.fields[*after].schema : of;
+    for (const auto& name : hidden.names()) {
+        if (data::field_index(of, name)) continue;
+        using enum base::name_adjustment;
+        for (const auto mode : {none, avro, avro_unicode}) {
+            const auto adjusted = base::adjusted_name(name, mode);
+            for (const auto& field : std::span(row.fields, row.field_count)) {
+                const auto actual = data::view(field.name);
+                if (base::equals_ignoring_case(actual, adjusted) && !hidden.contains(actual))
+                    return refused({"cannot hide ", name, ", because the field is named ", actual,
+                                    "; use that name in the step"});
+            }
+        }
+        if (data::is_captured_table(of))
+            missing.report({data::view(of.name), " has no field ", name, " to hide"});
     }
     return true;
 }

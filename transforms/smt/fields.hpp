@@ -136,6 +136,10 @@ class plan_cache {
 // transform sees only the envelope, so the field would pass unchanged.
 outcome check_not_in_rows(const data::value& of, const name_set& hidden);
 
+// Fails if a struct, or the row of an event, has a field to hide only in another case or under its
+// name for Avro. Warns if a captured table lacks the field.
+outcome check_hidden_names(const data::schema& of, const name_set& hidden, step_warning& missing);
+
 // SchemaUtil.copySchemaBasics: name, version, doc and parameters; neither optional nor default.
 data::schema_parts basics_of(const data::schema& of);
 // SchemaBuilder.field and build: refuses a name that is empty or there already.

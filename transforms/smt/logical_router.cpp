@@ -29,6 +29,7 @@ class logical_router final : public step {
     logical_router(const making& from, const settings& given, const char* key_field)
         : builder_(from.schemas, from.warn),
           text_(from.schemas.plain(WEIR_STRING)),
+          unmatched_(from.warn),
           topics_(from, given, "topic."),
           identifiers_(from, given, "key.field."),
           adjustment_(
@@ -47,7 +48,11 @@ class logical_router final : public step {
 
     outcome apply(data::record& change, data::arena& memory) override {
         const auto original = data::view(change.topic);
-        if (!rename_topic(change, memory)) return true;
+        if (!rename_topic(change, memory)) {
+            if (topic_.empty() && event_in(change.value))
+                unmatched_.report({"topic.regex has matched no topic yet, including ", original});
+            return true;
+        }
         if (topic_ != data::view(change.topic)) {
             topic_ = data::view(change.topic);
             namespace_ = base::adjusted_name(topic_, adjustment_);
@@ -121,6 +126,7 @@ class logical_router final : public step {
 
     object_builder builder_;
     const data::schema* text_;
+    step_warning unmatched_;
     name_rewriter topics_;
     name_rewriter identifiers_;
     base::name_adjustment adjustment_;

@@ -82,7 +82,8 @@ class mask_field final : public sided_step {
         : sided_step(from.on),
           fields_(given.names("fields")),
           replacement_(given.text_or_empty("replacement")),
-          defaults_(given.boolean(replace_null_option.name)) {
+          defaults_(given.boolean(replace_null_option.name)),
+          missing_(from.warn) {
         const bool custom = given.text("replacement").has_value();
         for (std::size_t kind = 0; kind < kind_count; ++kind) {
             const auto of = static_cast<weir_kind>(kind);
@@ -138,7 +139,9 @@ class mask_field final : public sided_step {
         return true;
     }
 
-    std::expected<std::vector<bool>, std::string> masked_in(const data::schema& with) const {
+    std::expected<std::vector<bool>, std::string> masked_in(const data::schema& with) {
+        if (auto checked = check_hidden_names(with, fields_, missing_); !checked)
+            return refusal(checked.error());
         std::vector<bool> out(with.field_count);
         for (std::size_t index = 0; index < out.size(); ++index)
             out[index] = fields_.contains(data::view(with.fields[index].name));
@@ -148,6 +151,7 @@ class mask_field final : public sided_step {
     name_set fields_;
     std::string replacement_;
     bool defaults_;
+    step_warning missing_;
     data::arena memory_;  // of the masks
     masks masks_;
     plan_cache<std::vector<bool>> plans_;

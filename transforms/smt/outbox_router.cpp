@@ -1,4 +1,5 @@
 // Debezium's EventRouter: turns each row that is inserted into an outbox table into a message.
+#include <algorithm>
 #include <array>
 
 #include "base/text/ascii.hpp"
@@ -60,6 +61,8 @@ constexpr std::array outbox_options = {
     // Of earlier versions of Debezium.
     option{.name = "table.fields.additional.error.on.missing", .type = option_type::boolean},
     option{.name = "debezium.op.invalid.behavior", .valid = "warn|error|fatal", .any_case = true},
+    option{.name = "debezium.expand.json.payload", .type = option_type::boolean},
+    option{.name = "table.field.event.payload.id", .filled = true},
     // Debezium does not use the first, and uses the others only with OpenTelemetry.
     option{.name = "table.field.event.type"}, option{.name = "tracing.span.context.field"},
     option{.name = "tracing.operation.name"},
@@ -120,7 +123,8 @@ class outbox_router final : public step {
                     from.schemas, from.warn),
           topics_(from, given, "route.topic."),
           placed_(read_placements(from, given)),
-          expands_(given.boolean("table.expand.json.payload")),
+          expands_(given.boolean("table.expand.json.payload") ||
+                   given.boolean("debezium.expand.json.payload")),
           writes_tombstones_(given.boolean("route.tombstone.on.empty.payload")),
           skips_missing_(is_set_to(given, "table.field.additional.missing", "ignore") ||
                          is_set_to(given, "table.fields.additional.error.on.missing", "false")),
@@ -131,6 +135,10 @@ class outbox_router final : public step {
           not_expanded_(from.warn) {
         for (std::size_t index = 0; index < outbox_column_count; ++index)
             columns_[index] = given.text_or_empty(outbox_options[index].name);
+        const auto earlier_key = given.text("table.field.event.payload.id");
+        if (earlier_key && std::ranges::count(from.options, outbox_options[key_column].name,
+                                              &written_options::value_type::first) == 0)
+            columns_[key_column] = *earlier_key;
         for (const auto& each : placed_)
             has_envelope_ = has_envelope_ || each.place == "envelope";
     }

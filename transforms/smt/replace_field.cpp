@@ -26,7 +26,8 @@ class replace_field final : public sided_step {
           exclude_(given.names("exclude")),
           include_(given.names("include")),
           renames_(names.begin(), names.end()),
-          defaults_(given.boolean(replace_null_option.name)) {
+          defaults_(given.boolean(replace_null_option.name)),
+          missing_(from.warn) {
         for (const auto& [before, after] : renames_)
             reverse_.emplace_back(after, before);
     }
@@ -88,6 +89,8 @@ class replace_field final : public sided_step {
     }
 
     std::expected<struct_plan, std::string> plan_of(const data::schema& with) {
+        if (auto checked = check_hidden_names(with, exclude_, missing_); !checked)
+            return refusal(checked.error());
         struct_plan plan;
         auto parts = basics_of(with);
         for (std::size_t index = 0; index < with.field_count; ++index) {
@@ -114,6 +117,7 @@ class replace_field final : public sided_step {
     name_pairs renames_;
     name_pairs reverse_;
     bool defaults_;
+    step_warning missing_;
     plan_cache<struct_plan> plans_;
 };
 

@@ -201,6 +201,11 @@ database_result<void> table_set::fit_untyped(table_feed& feed, table_outline key
         return obstacle("table " + feed.table->name.text() +
                         " does not exist, and the events in topic " + feed.stored.topic +
                         " have no types; CREATE TABLE it, or write the events with their schemas");
+    if (options_.inserts > insert_mode::insert)
+        host_.warn("the records in topic " + feed.stored.topic + " have no types, so table " +
+                   feed.table->name.text() +
+                   " stores each as JSON in _value, with any TOAST placeholders; to get columns, "
+                   "write schemas or set types_header in the source");
     return fit(feed, with_record_columns(std::move(keys)));
 }
 

@@ -60,6 +60,14 @@ TEST(debezium, earlier_delete_options_have_their_earlier_defaults) {
               "dropped dropped");
 }
 
+TEST(debezium, earlier_outbox_options_apply) {
+    json_step step(
+        {"EventRouter",
+         {{"debezium.expand.json.payload", "true"}, {"table.field.event.payload.id", "id"}}});
+    EXPECT_EQ(step(outbox_insert("{}")), "{}");
+    EXPECT_EQ(step.record.key.of.integer, 1);
+}
+
 TEST(debezium, other_records_pass_with_few_warnings) {
     json_step step({"ExtractNewRecordState"});
     EXPECT_EQ(step(R"({"ts_ms":1})"), R"({"ts_ms":1})");
@@ -93,6 +101,37 @@ TEST(debezium, the_schemas_of_payloads_take_bounded_memory) {
     }
     EXPECT_EQ(step.record.value.schema, nullptr);
     EXPECT_FALSE(step.warnings.empty());
+}
+
+TEST(debezium, a_column_under_a_similar_name_does_not_pass_unhidden) {
+    data::schema_store schemas;
+    const auto* row =
+        schemas.keep({.type = WEIR_STRUCT,
+                      .name = "t.Value",
+                      .fields = {{data::text_of("e_mail"), schemas.plain(WEIR_STRING)}}});
+    const auto secret = data::make_string("secret");
+    for (const auto& [type, option] :
+         {std::pair("MaskField$Value", "fields"), std::pair("ReplaceField$Value", "exclude")}) {
+        for (const std::string name : {"e-mail", "E_Mail", "other"}) {
+            json_step step({type, {{option, name}}});
+            step.record.value = data::make_struct({&secret, 1}, row);
+            EXPECT_EQ(step.chain->apply(step.record, step.memory).has_value(), name == "other");
+            EXPECT_EQ(step.warnings.size(), name == "other" ? 1U : 0U);
+        }
+    }
+}
+
+TEST(debezium, a_step_that_rejects_an_unwrapped_delete_names_the_remedy) {
+    json_step step({"ExtractNewRecordState"});
+    step.chain =
+        make_chain({{"ExtractNewRecordState"}, {"MaskField$Value", {{"fields", "a"}}}}).value();
+    EXPECT_TRUE(step(deletion).contains("RecordIsTombstone"));
+}
+
+TEST(debezium, a_router_that_matches_nothing_warns) {
+    json_step step({"ByLogicalTableRouter", {{"topic.regex", "x"}, {"topic.replacement", "y"}}});
+    EXPECT_EQ(step(deletion), deletion);
+    EXPECT_EQ(step.warnings.size(), 1U);
 }
 
 TEST(confluent, tombstones_are_made_and_dropped) {
