@@ -1,4 +1,4 @@
-// fill_values: replaces the fill values in the old row of a decoded Avro change with null, for
+// fill_values: replaces the fill values in the rows of a decoded Avro change with null, for
 // sinks and their transforms. The types header marks them (connect/data/FORMAT.md). Pure.
 #pragma once
 
@@ -14,13 +14,19 @@ class fill_values {
     void clear(data::value& change, std::string_view types_header, data::arena& memory);
 
   private:
-    void derive_schema(const data::schema& change, std::optional<std::size_t> before);
+    // The result for the last change, which the next one often shares.
+    struct derivation {
+        const data::schema* original = nullptr;
+        const data::schema* derived = nullptr;
+    };
+    void clear_row(data::value& row, int bits, derivation& last, data::arena& memory);
 
     data::schema_store& schemas_;
-    // Of the last change.
-    const data::schema* original_ = nullptr;
     std::string marks_;
-    const data::schema* derived_ = nullptr;
+    std::string_view placeholder_;  // valid during clear()
+    derivation before_;
+    derivation after_;
+    derivation envelope_;
 };
 
 }  // namespace weir::connect::converters

@@ -196,13 +196,19 @@ class source_run {
 
     write_result encode(const weir_batch& batch) {
         encoder_.clear();
+        std::uint32_t reported = 0;  // bad records up to here are logged and counted
         for (std::uint32_t next = 0; next < batch.record_count;) {
             const auto& record = batch.records[next++];
             auto encoded = encoder_.encode(record);
             if (encoded) continue;
             auto& failed = encoded.error();
             if (!failed.is_of_registry) {
-                if (auto settled = settle(record, std::move(failed)); !settled) return settled;
+                if (next <= reported) {
+                    settle_again(record, std::move(failed));
+                } else if (auto settled = settle(record, std::move(failed)); !settled) {
+                    return settled;
+                }
+                reported = std::max(reported, next);
                 continue;
             }
             if (auto waited = await_registry(record, failed.reason); !waited) return waited;
@@ -263,6 +269,12 @@ class source_run {
             if (auto done = commit(true); !done) return done;
         }
         return std::unexpected(cannot_heal(errors::place_and_reason(from, why) + how_to_skip));
+    }
+
+    [[gnu::cold]] void settle_again(const weir_record& record, errors::failure failed) {
+        if (errors::verdict_of(component_.errors) != errors::verdict::dead_letter) return;
+        if (const auto& hide = setup_.options->without_secrets) failed.reason = hide(failed.reason);
+        encoder_.add_dead_letter(record, failed);
     }
 
     write_result commit_if_due(bool drained) {

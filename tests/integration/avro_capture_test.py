@@ -2,11 +2,13 @@
 nothing. Method: a private Postgres; Confluent's deserializer reads the topics. postgres_golden_test
 compares schemas and column types with Debezium's."""
 import decimal
+import json
+import os
 
 import confluent_kafka
 
 from avro_capture import AvroCapture
-from node import wait_for
+from node import read_text, wait_for
 from pipeline_process import weir
 from postgres_capture import component
 from postgres_server import Postgres, needs_postgres
@@ -45,7 +47,8 @@ def one_schema():
         create table "2nd table"("the id" int primary key, "a.b" text, "1st" text);
         insert into "2nd table" values (1, 'x', 'y')"""
     options = {"skipped.operations": "none", "heartbeat.interval.ms": 100}
-    with capture_of("shapes", setup, **options) as capture, capture.reader() as reader:
+    sink = component("sink", "out", {"from": [TOPIC], "path": "{directory}/out.jsonl"}, "file")
+    with capture_of("shapes", setup, sink, **options) as capture, capture.reader() as reader:
         capture.wait_streaming(server, "shapes")
         server.sql("update t set price = 'NaN', grid = '{{1},{2}}'; delete from t; truncate t",
                    "shapes")
@@ -69,6 +72,13 @@ def one_schema():
         assert row == {"the_id": 1, "a_b": "x", "_1st": "y"}, row
         assert "the id to the_id, a.b to a_b" in capture.log()
         assert reader.await_values("__debezium-heartbeat.pg", 1)[0]["ts_ms"] > 0
+        path = capture.path("out.jsonl")
+        wait_for(lambda: os.path.exists(path) and read_text(path).count("\n") >= 3, 60, "the file")
+        update, delete = map(json.loads, read_text(path).splitlines()[1:3])
+        assert update["after"]["price"] is None and delete["before"]["name"] is None
+        server.sql('create table twins(id int primary key, "a-b" int, "a+b" int)', "shapes")
+        done = weir("check", "--connect", capture.file)
+        assert done.returncode == 2 and "have the same name in Avro" in done.stdout, done
 
 
 def flat_rows_after_transforms():
@@ -91,16 +101,19 @@ def unchanged_toast(form="debezium"):
     name, copy = f"toast_{form}", f"copy_{form}"
     table = "create table t(id int primary key, n int, a numeric(8,2)[] not null, b numeric(8,2)[])"
     setup = f"""{table}; alter table t alter a set storage external, alter b set storage external;
-        insert into t select 1, 1, array_agg(n), array_agg(n) from generate_series(1, 3000) n"""
+        insert into t select 1, 1, array_agg(n), array_agg(n) from generate_series(1, 3000) n;
+        alter table t add "e-mail" text"""
     server.sql(f"create database {copy}")
     server.sql(table, copy)
     sink = component("sink", "copy", {"dsn": server.dsn(copy), "from": [TOPIC], "table": "t",
-                                      "insert.mode": "upsert", "primary.key.mode": "record_key"})
+                                      "insert.mode": "upsert", "primary.key.mode": "record_key",
+                                      "field.exclude.list": ["e-mail"]})
     with capture_of(name, setup, sink, format=form):
         wait_for(lambda: server.sql("select 1 from t", copy), 60, "the row is copied")
         server.sql("update t set n = 2", name)
         query = "select cardinality(a), cardinality(b) from t where n = 2"
         assert wait_for(lambda: server.sql(query, copy), 60, "the update") == [(3000, 3000)]
+        assert "e_mail" not in server.value("select to_json(t)::text from t", copy)
 
 
 def unchanged_toast_in_flat_rows():

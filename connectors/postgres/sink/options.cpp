@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/avro_name.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/percent.hpp"
 #include "base/text/placeholders.hpp"
@@ -303,7 +304,16 @@ bool sink_options::writes(std::string_view topic, std::string_view column) const
         const auto entry = stored_name(each);
         return entry == stored_name(column) || entry == stored_name(qualified);
     };
-    if (std::ranges::any_of(excluded, matches)) return false;
+    for (const auto& each : excluded) {
+        if (matches(each)) return false;
+        // A column stays excluded if its source begins to rename it for Avro.
+        const bool has_topic = each.starts_with(qualified.substr(0, topic.size() + 1));
+        auto name = each.substr(has_topic ? topic.size() + 1 : 0);
+        if (name.contains(':')) continue;
+        if (matches(base::adjusted_name(name, base::name_adjustment::avro_unicode))) return false;
+        std::ranges::replace(name, '.', '_');
+        if (matches(base::adjusted_name(name, base::name_adjustment::avro))) return false;
+    }
     // Entries for other topics do not restrict this one.
     const auto applies = [&](const std::string& each) {
         return !each.contains(':') || each.starts_with(qualified.substr(0, topic.size() + 1));

@@ -49,6 +49,10 @@ std::string filled(std::string_view pattern, const event_options& options, const
     return out;
 }
 
+bool needs_avro_name(const event_options& options, name_adjustment mode) {
+    return (options.avro_keys || options.avro_values) && mode != name_adjustment::none;
+}
+
 }  // namespace
 
 std::string topic_name(std::string_view name, const event_options& by) {
@@ -84,6 +88,25 @@ std::string topic_of(const relation& of, const event_options& by) {
 std::string message_topic(const event_options& by) {
     const bool is_earlier = by.form == record_form::first_release;
     return by.prefix + (is_earlier ? by.delimiter : ".") + "message";
+}
+
+std::string field_name_of(std::string_view column, const event_options& options) {
+    auto out = adjusted_name(column, options.field_names);
+    if (!needs_avro_name(options, options.field_names)) return out;
+    // Avro allows dots only in the names of records.
+    for (auto at = out.find('.'); at != out.npos; at = out.find('.', at))
+        out.replace(at, 1, options.field_names == name_adjustment::avro ? "_" : "_u002e");
+    return out;
+}
+
+std::string struct_name_of(std::string_view name, const event_options& options) {
+    auto out = adjusted_name(name, options.schema_names);
+    if (!needs_avro_name(options, options.schema_names)) return out;
+    // No part of a namespace may be empty or begin with a digit.
+    for (auto at = out.find('.'); at != out.npos; at = out.find('.', at + 1)) {
+        if (out[at + 1] == '.' || base::is_digit(out[at + 1])) out.insert(at + 1, "_");
+    }
+    return out;
 }
 
 }  // namespace weir::connectors::postgres

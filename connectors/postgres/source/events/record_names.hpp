@@ -20,4 +20,8 @@ std::string topic_of(const relation& of, const event_options& by);
 // Of logical messages: Debezium's has a dot whatever topic.delimiter is.
 std::string message_topic(const event_options& by);
 
+// These apply field.name.adjustment.mode and schema.name.adjustment.mode.
+std::string field_name_of(std::string_view column, const event_options& options);
+std::string struct_name_of(std::string_view name, const event_options& options);
+
 }  // namespace weir::connectors::postgres

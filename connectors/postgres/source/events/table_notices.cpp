@@ -39,29 +39,30 @@ void table_notices::begins(const table_schema& table) {
     if (auto shared = topics_.add(table.of(), options_)) texts_.push_back(std::move(*shared));
     look_at_key(table);
     look_at_rules(table);
-    if (options_.avro_values || options_.avro_keys) look_at_names(table);
+    if (const auto names = check_avro_names(table.of(), options_); !names.text.empty())
+        count(names.text, names.text);
 }
 
-void table_notices::look_at_names(const table_schema& table) {
+name_notice check_avro_names(const relation& table, const event_options& options) {
+    if (!options.avro_values && !options.avro_keys) return {};
     std::map<std::string, std::string, std::less<>> columns;  // by field
     std::string renamed;
-    for (const auto& each : table.rows().columns) {
-        const auto& name = table.of().columns[each.index].name;
-        const auto [found, is_first] = columns.try_emplace(table.field_name(name), name);
-        if (found->first != name)
-            renamed.append(", ").append(name).append(" to ").append(found->first);
-        if (is_first) continue;
-        texts_.push_back(name_of(table.of()) + ": the columns " + found->second + " and " + name +
-                         " have the same name in Avro; set "
-                         "field.name.adjustment.mode = \"avro_unicode\"");
-        return;
+    for (const auto& each : table.columns) {
+        if (!options.columns.captures(table, each)) continue;
+        const auto [found, is_first] =
+            columns.try_emplace(field_name_of(each.name, options), each.name);
+        if (!is_first) {
+            return {name_of(table) + ": the columns " + found->second + " and " + each.name +
+                        " have the same name in Avro; set field.name.adjustment.mode = "
+                        "\"avro_unicode\"",
+                    true};
+        }
+        if (found->first != each.name)
+            renamed.append(", ").append(each.name).append(" to ").append(found->first);
     }
-    if (renamed.empty()) return;
-    const auto text =
-        name_of(table.of()) +
-        ": field.name.adjustment.mode renames columns for Avro: " + renamed.substr(2) +
-        ". Sinks and SQL see only the adjusted names";
-    count(text, text);
+    if (renamed.empty()) return {};
+    return {name_of(table) + ": columns are renamed for Avro: " + renamed.substr(2) +
+            ". Use the adjusted names in smt steps, sinks and SQL"};
 }
 
 void table_notices::look_at_rules(const table_schema& table) {

@@ -23,6 +23,13 @@ class topic_owners {
     std::map<std::string, std::string, std::less<>> tables_;  // by topic
 };
 
+// Reports the columns that are renamed for Avro; the text is empty if there are none.
+struct name_notice {
+    std::string text;
+    bool is_collision = false;
+};
+name_notice check_avro_names(const relation& table, const event_options& options);
+
 class table_notices {
   public:
     explicit table_notices(const event_options& options) : options_(options) {}
@@ -40,7 +47,6 @@ class table_notices {
 
   private:
     void look_at_key(const table_schema& table);
-    void look_at_names(const table_schema& table);
     void look_at_rules(const table_schema& table);
     // Reports the 1st, 10th, 100th ... occurrence of `subject`.
     void count(const std::string& subject, std::string text);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/text/ascii.hpp"
 #include "connect/data/column_types.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
@@ -27,10 +26,6 @@ std::uint32_t declared_length(const column& of) {
     constexpr oid varchar = 1043;
     const bool has = (of.type == bpchar || of.type == varchar) && of.modifier > 4;
     return has ? static_cast<std::uint32_t>(of.modifier - 4) : 0;
-}
-
-bool needs_avro_name(const event_options& options, name_adjustment mode) {
-    return (options.avro_keys || options.avro_values) && mode != name_adjustment::none;
 }
 
 // connect/data/FORMAT.md specifies the digits.
@@ -80,24 +75,7 @@ void table_schema::use(row_shape shape) {
 }
 
 std::string table_schema::field_name(std::string_view column) const {
-    const auto& options = with_.options;
-    auto out = adjusted_name(column, options.field_names);
-    if (!needs_avro_name(options, options.field_names)) return out;
-    // Avro allows dots only in the names of records.
-    for (auto at = out.find('.'); at != out.npos; at = out.find('.', at))
-        out.replace(at, 1, options.field_names == name_adjustment::avro ? "_" : "_u002e");
-    return out;
-}
-
-std::string table_schema::record_name(std::string_view suffix) const {
-    const auto& options = with_.options;
-    auto out = adjusted_name(std::string(name_).append(suffix), options.schema_names);
-    if (!needs_avro_name(options, options.schema_names)) return out;
-    // No part of a namespace may be empty or begin with a digit.
-    for (auto at = out.find('.'); at != out.npos; at = out.find('.', at + 1)) {
-        if (out[at + 1] == '.' || base::is_digit(out[at + 1])) out.insert(at + 1, "_");
-    }
-    return out;
+    return field_name_of(column, with_.options);
 }
 
 void table_schema::set_fill(column_plan& plan) const {
@@ -185,7 +163,7 @@ void table_schema::make_key() {
         open_fields.emplace_back(name, field_schema(plan, false));
     }
     if (key_.empty()) return;
-    const auto name = record_name(".Key");
+    const auto name = struct_name_of(name_ + ".Key", with_.options);
     schema_parts parts = {.type = WEIR_STRUCT, .name = name, .fields = std::move(fields)};
     key_schema_ = with_.book.add(parts);
     parts.fields = std::move(open_fields);
@@ -246,7 +224,7 @@ const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) c
         hints.emplace_back(connect::data::exact_hint, "");
     return with_.book.add({.type = WEIR_STRUCT,
                            .optional = true,
-                           .name = record_name(".Value"),
+                           .name = struct_name_of(name_ + ".Value", with_.options),
                            .parameters = std::move(hints),
                            .fields = std::move(fields)});
 }
@@ -255,7 +233,7 @@ const weir_schema* table_schema::make_envelope(const weir_schema* before,
                                                const weir_schema* after) const {
     const auto& fixed = with_.fixed;
     return with_.book.add({.type = WEIR_STRUCT,
-                           .name = record_name(".Envelope"),
+                           .name = struct_name_of(name_ + ".Envelope", with_.options),
                            .version = 2,
                            .fields = {{"before", before},
                                       {"after", after},
@@ -315,7 +293,7 @@ const weir_schema* table_schema::make_flat(const row_schemas& rows) const {
     fields.emplace_back("__lsn", fixed.int64_optional);
     fields.emplace_back("__source_ts_ms", fixed.int64_optional);
     return with_.book.add({.type = WEIR_STRUCT,
-                           .name = record_name(".Value"),
+                           .name = struct_name_of(name_ + ".Value", with_.options),
                            .parameters = row_hints(omitted_fields(), with_.options.values),
                            .fields = std::move(fields)});
 }

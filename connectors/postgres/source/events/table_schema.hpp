@@ -70,7 +70,6 @@ class table_schema {
     std::string_view collection() const { return collection_; }  // "public.orders"
     std::string_view schema_name() const { return schema_name_; }
     std::string_view table_name() const { return table_name_; }
-    std::string field_name(std::string_view column) const;
     bool has_key() const { return key_schema_ != nullptr; }
     const weir_schema* key_schema() const { return key_schema_; }
     // For keys of which something is not known: all fields may be null.
@@ -109,7 +108,7 @@ class table_schema {
     std::optional<column_plan> key_plan_of(std::size_t index) const;
     const weir_schema* field_schema(const column_plan& of, bool known) const;
     bool is_required(const column& of) const;
-    std::string record_name(std::string_view suffix) const;
+    std::string field_name(std::string_view column) const;
 
     relation of_;
     tools with_;

@@ -30,6 +30,12 @@ class capture_judgement {
             judge_table(*each);
             if (const auto shared = topics.add(each->of, settings_.events))
                 out_.warn("topic", *shared);
+            const auto names = check_avro_names(each->of, settings_.events);
+            if (names.is_collision) {
+                out_.error("field.name.adjustment.mode", names.text);
+            } else if (!names.text.empty()) {
+                out_.warn("field.name.adjustment.mode", names.text);
+            }
         }
         for (const auto& each : now_.tables) {
             if (each.captured || via_root()) judge_identity(each);
