@@ -223,8 +223,17 @@ class signal_topic::reader {
             offer(request.dump());
         } else if (other_keys_logged_ < other_keys_logged_max) {
             ++other_keys_logged_;
-            base::log_info("{}: skipping the signal at offset {} of {}, because its key is not {}",
-                           task_name(setup_), record.offset, log_.topic, key_);
+            // Sources may share the topic, so only a key that suits none of them is a mistake.
+            const auto key = kafka::optional_text(record.key).value_or("");
+            if (pipeline::is_topic_name(key)) {
+                base::log_info("{}: skipping the signal at offset {} of {}: its key is {}, not {}",
+                               task_name(setup_), record.offset, log_.topic, key, key_);
+            } else {
+                base::log_warn(
+                    "{}: skipping the signal at offset {} of {}: it needs the key {}, without "
+                    "quotes",
+                    task_name(setup_), record.offset, log_.topic, key_);
+            }
         }
     }
 

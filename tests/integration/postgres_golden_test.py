@@ -304,7 +304,7 @@ def main():
     needs_postgres()
     there = sorted(os.path.basename(os.path.dirname(path))
                    for path in glob.glob(f"{CASES}/*/case.json"))
-    names = sys.argv[1:] or there
+    names = sys.argv[1:] or [name for name in there if FULL or not name.startswith("signal_")]
     assert names, "there are no cases"
     good = []
     with Postgres() as server, concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:

@@ -149,6 +149,8 @@ def invalid_signals_stop_nothing():
              (("log", "x" * 100_000), "longer than 64 KiB"), (("resume-snapshot",), "no effect"),
              (execute("signals"), "public.signals matches no captured table"),
              (execute("b", "true; DELETE FROM b"), '";" is not allowed'),
+             (execute("b", "CAST(id AS text) = ''"), "instead of CAST"),
+             (execute("b", "false", **{"additional-condition": "true"}), "several filters"),
              (execute("b", "gate(id)"), "not among the functions"),
              (execute("b", "v = 'hidden'"), "a column rule hides"),
              (execute("b", "1 / (id - 1) = 1"), "division by zero"),
@@ -174,14 +176,17 @@ def topic_signals_act_once(node=""):
             shop.produce(*execute("b", f"id = {number}"))
         debezium = confluent_kafka.Consumer({"bootstrap.servers": shop.node.address,
                                              "group.id": "kafka-signal"})
-        debezium.commit(offsets=[confluent_kafka.TopicPartition("shop-signal", 0, 1)],
-                        asynchronous=False)
+        consumed = [confluent_kafka.TopicPartition("shop-signal", 0, 1)]
+        debezium.committed(consumed, WAIT)  # waits for the group's coordinator
+        debezium.commit(offsets=consumed, asynchronous=False)
         debezium.close()
         shop.options["signal.enabled.channels"] = "source,kafka"
         shop.node.write(source("pg", shop.options), node)
         shop.crash()
         shop.produce(*execute("b"), key="other")
         shop.produce("reboot")
+        shop.produce(*execute("b"), key=None)
+        shop.await_log("it needs the key shop")
         shop.await_log("the signal at offset 3 of shop-signal was rejected")
         shop.produce(*execute("b", "id = 3"))
         shop.crash()
@@ -263,6 +268,18 @@ def a_signal_waits_for_a_closed_database():
         assert shop.ids("b") == [1]
 
 
+def a_waiting_signal_is_not_received_again():
+    with running() as shop:
+        shop.settle()
+        SERVER.sql(f"ALTER DATABASE {shop.name} ALLOW_CONNECTIONS false")
+        shop.insert(*execute("b", "id = 1"))
+        shop.await_log("cannot check")
+        SERVER.sql(f"ALTER DATABASE {shop.name} ALLOW_CONNECTIONS true")
+        shop.sql("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots")
+        shop.settle()
+        assert shop.ids("b") == [1], shop.ids("b")
+
+
 def a_replaced_table_cannot_be_stopped():
     with running(format="exact") as shop:
         shop.sql("ALTER TABLE a DROP CONSTRAINT a_pkey, REPLICA IDENTITY FULL; TRUNCATE a;"
@@ -287,6 +304,7 @@ def the_table_and_the_topic_can_be_recreated():
         wait_for(lambda: "does not exist" in shop.node.page("/health"), WAIT, "a problem")
         shop.sql(TABLES.splitlines()[1])
         wait_for(lambda: "signal" not in shop.node.page("/health"), WAIT, "no problem")
+        shop.await_log("is published from now on")
         shop.insert(*execute("b", "id = 2"))
         shop.settle(shop.produce)
         shop.settle()
@@ -336,4 +354,4 @@ with Postgres(enable_sort="off") as SERVER:
                    a_signal_waits_for_a_closed_database, a_replaced_table_cannot_be_stopped,
                    the_table_and_the_topic_can_be_recreated, signals_move_with_a_rest_connector,
                    librdkafka_reads_the_topic_too, no_row_goes_back_in_time,
-                   check_names_what_has_no_effect])
+                   check_names_what_has_no_effect, a_waiting_signal_is_not_received_again])

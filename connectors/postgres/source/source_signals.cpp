@@ -34,6 +34,8 @@ void postgres_source::receive_signal(std::span<const cell> row) {
         return host_.warn(signal_label(json) +
                           " was rejected: 128 KiB of signals are waiting; send it again later");
     waiting_signals_.append(json).push_back('\n');
+    // The position must pass the row, or a reconnect would receive it again.
+    has_request_ = true;
 }
 
 void postgres_source::perform_waiting_signals() {
@@ -69,6 +71,10 @@ sdk::outcome postgres_source::perform_signal(std::string_view json) {
     for (const auto& each : chosen->unmatched)
         host_.warn(std::string(prefix).append(each).append(
             " matches no captured table; write SCHEMA.TABLE or a regular expression"));
+    if (chosen->has_unused_filter)
+        host_.warn(
+            prefix +
+            "a table has several filters, and only its first applies; join them with AND or OR");
     if (reads) return queue_signalled(*signal, *chosen, prefix);
     const auto* tables = signal->collections.empty() ? nullptr : &chosen->tables;
     if (control_backfill(*signal->action, tables, prefix).empty())

@@ -152,6 +152,13 @@ class surveyor {
             return refuse(ran.error());
         }
         added_ = out_.listed.added;
+        for (const auto& each : now_.signal_table) {
+            const bool was_added =
+                each.published_since == 0 && std::ranges::count(added_, each.of.id) > 0;
+            if (was_added && history_.has_position)
+                host_.warn("the signal table " + each.name() +
+                           " is published from now on; send earlier signals again");
+        }
         return {};
     }
 

@@ -62,7 +62,10 @@ std::string assign_conditions(const parsed_signal& signal, signal_selection& int
             const auto& table = *into.tables[index];
             if (!matcher.matches(table)) continue;
             has_match = true;
-            if (!into.conditions[index].empty()) continue;
+            if (!into.conditions[index].empty()) {
+                into.has_unused_filter = true;
+                continue;
+            }
             const auto condition = condition_of_filter(filter, table);
             if (!condition)
                 return "the filter must be a condition, or SELECT * FROM " + table.name() +

@@ -9,6 +9,7 @@ struct signal_selection {
     std::vector<const table_facts*> tables;  // in the signal's order, each once
     std::vector<std::string> conditions;     // for each table, not checked yet; empty: all rows
     std::vector<std::string> unmatched;      // data collections
+    bool has_unused_filter = false;          // a table matches more than one
 };
 
 // A partitioned table stands for its captured partitions. The error is a sentence.

@@ -120,6 +120,8 @@ class condition_writer {
         }
         if (lists("select table exists", word))
             return std::unexpected("subqueries are not allowed");
+        if (word == "cast" && next_is('('))
+            return std::unexpected("write value::type instead of CAST");
         if (next_is('\'')) return type_named(word);
         if (next_is('(') && lists(conditionals, word)) return word;
         if (next_is('(') && lists(functions, word)) return "pg_catalog." + word;
