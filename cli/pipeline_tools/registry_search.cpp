@@ -1,10 +1,14 @@
 #include "cli/pipeline_tools/registry_search.hpp"
 
+#include <fmt/format.h>
+
 #include "base/time/clock.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline/registry_setup.hpp"
 #include "cli/pipeline_tools/http_port.hpp"
+#include "cli/pipeline_tools/text_form.hpp"
 #include "connect/kafka/record_views.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
 #include "connect/registry/client.hpp"
 #include "connect/registry/core/state.hpp"
 #include "connect/registry/embedded.hpp"
@@ -22,7 +26,7 @@ class searched_registry final : public schema_registry {
           plan_{.cluster = cluster,
                 .start = start_at::offset,
                 .to_end = true,
-                .optional_topics = {"_schemas"}} {}
+                .optional_topics = {std::string(connect::pipeline::schemas_topic)}} {}
 
     result<schema_pointer> find(std::int32_t id) override {
         if (id <= 0) return nullptr;
@@ -65,24 +69,37 @@ class searched_registry final : public schema_registry {
     // Binary data may begin with any id. Only one near the latest justifies a read each time.
     result<schema_pointer> stored(std::int32_t id, std::string_view guid) {
         constexpr std::int32_t near_ids = 1000;
-        constexpr std::int64_t read_interval_ms = 1000;
-        const bool is_due = id - near_ids < state_.highest_id() ||
-                            base::steady_ms() - read_at_ms_ > read_interval_ms;
+        const bool is_due = id - near_ids < state_.highest_id() || is_interval_over();
         if (is_due && state_.find(id) == nullptr) {
             if (auto read = read_topic(); !read) return std::unexpected(read.error());
         }
         return connect::registry::schema_in(state_, id, guid).schema;
     }
 
+    // The topic is only a guess until it has yielded a record. If it is missing or unreadable
+    // before that, the command works as it does without a registry.
     result<void> read_topic() {
-        if (lacks_topic_) return {};
-        const auto failed = [](const std::string& reason) {
-            return std::unexpected("cannot read the topic _schemas: " + reason +
-                                   "; name the registry with --registry or --file");
-        };
+        const bool is_guess = plan_.number == 0;
+        if (is_guess && !is_interval_over()) return {};
+        const auto read = read_records();
+        read_at_ms_ = base::steady_ms();
+        if (read) return {};
+        const auto text = fmt::format(
+            "cannot read the topic {}: {}; use --file, --registry URL or --registry none",
+            plan_.optional_topics.front(), read.error());
+        if (!is_guess) return std::unexpected(text);
+        if (!std::exchange(has_warned_, true))
+            fmt::print(stderr, "weir: Avro is not decoded: {}\n", escaped(text));
+        return {};
+    }
+
+    bool is_interval_over() const {
+        return read_at_ms_ == 0 || base::steady_ms() - read_at_ms_ > (has_warned_ ? 60'000 : 1000);
+    }
+
+    text_result<std::size_t> read_records() {
         const auto reader = topic_reader::open(plan_);
-        if (!reader) return failed(reader.error());
-        lacks_topic_ = (*reader)->parts().empty();
+        if (!reader) return std::unexpected(reader.error());
         const auto apply = [this](const connect::kafka::message& record) {
             // The registry itself reports invalid records.
             (void)state_.apply(connect::kafka::optional_text(record.key).value_or(""),
@@ -90,12 +107,10 @@ class searched_registry final : public schema_registry {
             plan_.number = record.offset + 1;
         };
         text_result<std::size_t> came;
-        while (came && !lacks_topic_ && !(*reader)->at_end())
+        while (came && !(*reader)->parts().empty() && !(*reader)->at_end())
             came = (*reader)->poll(std::chrono::milliseconds(10), 10'000, apply);
         (*reader)->close();
-        read_at_ms_ = base::steady_ms();
-        if (!came) return failed(came.error());
-        return {};
+        return came;
     }
 
     broker_choice choice_;
@@ -104,7 +119,7 @@ class searched_registry final : public schema_registry {
     read_plan plan_;
     connect::registry::core::state state_;
     std::int64_t read_at_ms_ = 0;
-    bool lacks_topic_ = false;
+    bool has_warned_ = false;
 };
 
 }  // namespace

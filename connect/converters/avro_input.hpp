@@ -48,7 +48,8 @@ std::string_view plain_text_of(const data::value& typed, json_writer& writer, da
 // Whether bytes that were not decoded deserve a hint: they begin with a plausible schema id.
 bool looks_like_avro(std::string_view bytes);
 inline constexpr std::string_view registry_option_hint =
-    "the value looks like Avro, but its schema was not found; name the schema registry with "
+    "the value looks like Avro, but its schema was deleted or is in another registry; select that "
+    "with "
     "--registry URL or --file PIPELINE";
 
 }  // namespace weir::connect::converters

@@ -10,6 +10,7 @@ namespace {
 constexpr std::int64_t registry_backoff_ms_min = 100;
 constexpr std::int64_t registry_backoff_ms_max = 2000;
 constexpr std::int64_t open_transaction_ms_max = 10'000;
+constexpr const char* registry_restart_text = "restarts after waiting for the schema registry: ";
 
 }  // namespace
 
@@ -42,8 +43,11 @@ run_end registry_wait::restart() const {
 
 run_end registry_restart(const task_setup& setup, const std::string& reason) {
     if (setup.control->is_ending()) return asked();
-    return {core::end_kind::may_heal, "restarts after waiting for the schema registry: " + reason,
-            registry_backoff_ms_min};
+    return {core::end_kind::may_heal, registry_restart_text + reason, registry_backoff_ms_min};
+}
+
+bool is_registry_restart(const run_end& ended) {
+    return ended.reason.starts_with(registry_restart_text);
 }
 
 }  // namespace weir::connect::worker

@@ -38,5 +38,6 @@ class registry_wait {
 
 // Ends a run that has stopped waiting. The next run reads the uncommitted records again.
 run_end registry_restart(const task_setup& setup, const std::string& reason);
+bool is_registry_restart(const run_end& ended);
 
 }  // namespace weir::connect::worker

@@ -10,6 +10,7 @@
 #include "base/time/clock.hpp"
 #include "connect/worker/burst_memory.hpp"
 #include "connect/worker/group_reader.hpp"
+#include "connect/worker/registry_wait.hpp"
 #include "connect/worker/transform_avro.hpp"
 #include "connect/worker/transform_warnings.hpp"
 
@@ -233,6 +234,8 @@ run_end run_transform(const task_setup& setup) {
     auto ended = (*transform)->stateful() != nullptr ? run_view(setup, std::move(*transform))
                                                      : transform_run(setup, **transform).run();
     if (ended.how != core::end_kind::may_heal) return ended;
+    // retry.for does not limit the wait for the registry.
+    if (is_registry_restart(ended)) return ended;
     auto& metrics = *setup.metrics;
     if (metrics.failing_since_ms == 0) metrics.failing_since_ms = base::steady_ms();
     const auto limit_ms = setup.component->errors.retry_for.count();

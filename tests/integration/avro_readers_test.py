@@ -195,4 +195,4 @@ def other_modes():
 
 needs_postgres()
 with Postgres() as server:
-    run_scenarios([default_modes, unusual_rows], full=[other_modes])
+    run_scenarios([default_modes], full=[unusual_rows, other_modes])

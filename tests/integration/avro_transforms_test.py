@@ -159,6 +159,7 @@ def outage(hasten=True):
         proxy = CutProxy(owner.registry.port)
         proxy.refuse()
         body = (transform("copy", "SELECT id FROM people", dlq="bad", **AVRO) +
+                '"retry.for" = "1ms"\n' +
                 transform("totals", TOTALS, dlq="bad", **AVRO) + file_sink(dlq="bad") +
                 Registry(proxy.port).external_table)
         with Worker(body) as worker, AvroReader(worker.address, owner.registry) as reader:
@@ -174,7 +175,7 @@ def outage(hasten=True):
                 worker.stop()
                 worker.start()
             else:
-                wait_for(lambda: worker.log().count("restarts after waiting") >= 3, 60, "restarts")
+                wait_for(lambda: worker.log().count("restarts after waiting") >= 6, 60, "restarts")
             proxy.refuse(False)
             people.send(2, "Oslo")
             await_table(reader, "totals", [("Oslo", 2)])
@@ -196,4 +197,4 @@ def long_outage():
     outage(hasten=False)
 
 
-run_scenarios([foreign_records, changed_view, outage], full=[long_outage])
+run_scenarios([foreign_records, changed_view], full=[outage, long_outage])
