@@ -81,19 +81,22 @@ std::string read_running_connect(std::string_view url, const connect_login& logi
     if (!request) return request.error();
     // The URL of one connector selects it.
     const auto end = request->path.find('/', request->path.find("/connectors") + 1);
-    const auto only =
-        end == std::string::npos ? "" : rest::percent_decode(request->path.substr(end + 1));
+    const auto tail = end == std::string::npos ? "" : request->path.substr(end + 1);
+    const auto only = rest::percent_decode(tail.substr(0, tail.find('/')));
     request->path = request->path.substr(0, end);
     auto listing = *request;
     listing.path += "?expand=info&expand=status";
     const auto page = rest::get(listing);
     if (!page) return page.error() + (page.error().contains("TLS") ? "; see --ca" : "");
     if (page->status != 200 || !base::json::value::parse(page->body)) {
-        const bool needs_login = page->status == 401 || page->status == 403;
+        const char* advice = "give the URL of Connect's REST API, with https:// if it uses TLS";
+        if (page->status == 401 || page->status == 403) {
+            advice = request->authorization.empty()
+                         ? "log in with --user and WEIR_HTTP_PASSWORD"
+                         : "it has refused the user name or the password";
+        }
         return fmt::format("{} returned status {} and no connectors; {}", request->address,
-                           page->status,
-                           needs_login ? "log in with --user and WEIR_HTTP_PASSWORD"
-                                       : "give the URL of Connect's REST API");
+                           page->status, advice);
     }
     std::vector<saved_connector> all;
     auto error = connect::migration::read_saved({.text = page->body}, all);

@@ -19,6 +19,7 @@ result<position_map> read_stored(const access& to, kafka::producer& cluster) {
     auto stored = stores::read_positions(
         {.client = to.client(), .component = to.component().name, .timeout = to.time_left()});
     if (!stored) return cluster_failure(action, stored.error());
+    stored->erase(worker::start_marker);
     return std::move(*stored);
 }
 

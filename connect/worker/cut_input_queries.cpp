@@ -158,7 +158,18 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
         auto wanted = first_ends ? core::offset_in(*first_ends, name) : 0;
         if (committed->contains(name)) wanted = core::offset_in(*committed, name);
         if (wanted <= mark) start = std::max(start, wanted);
-        if (given.offset >= 0) start = given.offset;
+        if (given.offset >= 0) {
+            start = given.offset;
+        } else if (committed->contains(name) && start == wanted) {
+            // Connect's offset must stay in the group until the destination has a later one.
+            published_[name] = start;
+            base::log_info("{}: {}-{} begins at its group's offset {}", task_name(setup_),
+                           name.first, name.second, start);
+        } else if (!setup_.component->start_offsets.empty() && mark > 0) {
+            base::log_warn(
+                "{}: its group has no valid offset of Connect for {}-{}, which begins at {}",
+                task_name(setup_), name.first, name.second, start);
+        }
         queues_.add(name, start);
         core::raise_offset(topic_ids_, name, given.topic_id);
     }
@@ -216,6 +227,8 @@ cut_input::answer cut_input::answer_query() {
 }
 
 void cut_input::publish(std::span<const weir_partition> stored) {
+    // start_offsets needs the mark to tell these offsets from those of Connect.
+    const bool is_marked = !setup_.origin.began_earlier || !setup_.component->start_offsets.empty();
     std::vector<partition_lag> lags;
     std::vector<kafka::group_offset> offsets;
     for (const auto& each : stored) {
@@ -226,8 +239,7 @@ void cut_input::publish(std::span<const weir_partition> stored) {
                                    cuts_.covered(name), core::offset_in(backlog_ends_, name)});
         lags.push_back({topic, index, end - each.offset});
         if (published_.contains(name) && core::offset_in(published_, name) == each.offset) continue;
-        offsets.push_back(
-            {topic, index, each.offset, setup_.origin.began_earlier ? "" : origin_mark});
+        offsets.push_back({topic, index, each.offset, is_marked ? origin_mark : ""});
     }
     setup_.metrics->set_lags(std::move(lags));
     if (base::steady_ms() < publish_at_ms_) return;

@@ -5,6 +5,7 @@
 #include "connect/data/value.hpp"
 #include "connect/stores/position_json.hpp"
 #include "connect/worker/group_offsets.hpp"
+#include "connect/worker/sink_origin.hpp"
 #include "connect/worker/topic_watch.hpp"
 
 namespace weir::connect::worker {
@@ -46,30 +47,8 @@ std::unexpected<run_end> refused_start(call_end call) {
     return std::unexpected(end_of(call));
 }
 
-}  // namespace
-
-std::expected<stores::positions, call_end> translate_positions(const task_setup& setup,
-                                                               const stores::positions& stored,
-                                                               weir_offsets_action action,
-                                                               const stores::positions& wanted) {
-    hook_output out;
-    const auto stored_views = abi_positions(stored);
-    const auto wanted_views = abi_positions(wanted);
-    const auto call = call_offsets(setup, {.size = sizeof(weir_offsets_request),
-                                           .action = action,
-                                           .stored = stored_views.data(),
-                                           .stored_count = stored_views.size(),
-                                           .wanted = wanted_views.data(),
-                                           .wanted_count = wanted_views.size(),
-                                           .context = &out,
-                                           .put = hook_output::put});
-    if (!call.is_ok()) return std::unexpected(call);
-    if (out.is_valid) return std::move(out.positions);
-    return std::unexpected(
-        call_end{WEIR_RETRY, "The connector returned a position that is not a JSON object"});
-}
-
-std::expected<stores::positions, run_end> start_positions(const task_setup& setup,
+// None if the source has stored a position.
+std::expected<stores::positions, run_end> first_positions(const task_setup& setup,
                                                           const stores::positions& stored) {
     const auto given = base::json::value::parse(setup.component->start_offsets);
     const bool has_hook = source_table(*setup.connector).offsets != nullptr;
@@ -95,16 +74,57 @@ std::expected<stores::positions, run_end> start_positions(const task_setup& setu
     return std::move(*translated);
 }
 
+}  // namespace
+
+std::expected<stores::positions, call_end> translate_positions(const task_setup& setup,
+                                                               const stores::positions& stored,
+                                                               weir_offsets_action action,
+                                                               const stores::positions& wanted) {
+    hook_output out;
+    const auto stored_views = abi_positions(stored);
+    const auto wanted_views = abi_positions(wanted);
+    const auto call = call_offsets(setup, {.size = sizeof(weir_offsets_request),
+                                           .action = action,
+                                           .stored = stored_views.data(),
+                                           .stored_count = stored_views.size(),
+                                           .wanted = wanted_views.data(),
+                                           .wanted_count = wanted_views.size(),
+                                           .context = &out,
+                                           .put = hook_output::put});
+    if (!call.is_ok()) return std::unexpected(call);
+    if (out.is_valid) return std::move(out.positions);
+    return std::unexpected(
+        call_end{WEIR_RETRY, "The connector returned a position that is not a JSON object"});
+}
+
+std::expected<stores::positions, run_end> start_positions(const task_setup& setup,
+                                                          const stores::positions& stored) {
+    if (setup.component->start_offsets.empty() || stored.contains(start_marker)) return {};
+    auto out = first_positions(setup, stored);
+    if (out && !(out->empty() && stored.empty())) (*out)[start_marker] = "{}";
+    return out;
+}
+
 std::expected<core::partition_offsets, run_end> group_starts(const task_setup& setup) {
     if (setup.component->start_offsets.empty()) return {};
     const auto listing = setup.topics->list([&] { return setup.control->is_ending(); });
     if (!listing) return std::unexpected(asked());
     if (listing->error) return std::unexpected(may_heal(offsets_problem(setup, *listing->error)));
+    if (kafka::builtin::supports_admin(setup.options->client_settings)) {
+        const auto is_used =
+            kafka::builtin::admin(client_options_of(setup, "lag")).has_members(group_of(setup));
+        if (!is_used) return std::unexpected(may_heal(offsets_problem(setup, is_used.error())));
+        if (*is_used) {
+            return std::unexpected(may_heal("waits until the group " + group_of(setup) +
+                                            " has no members; stop the connector in Connect"));
+        }
+    }
     const auto committed = group_offsets_reader(*setup.options).read(setup, listing->topics);
     if (!committed) return std::unexpected(may_heal(offsets_problem(setup, committed.error())));
     core::partition_offsets out;
     for (const auto& each : *committed) {
-        if (each.offset >= 0) out[{each.topic, each.partition}] = each.offset;
+        if (each.offset >= 0 && each.metadata != origin_mark)
+            out[{each.topic, each.partition}] = each.offset;
     }
     return out;
 }

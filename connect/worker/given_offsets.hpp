@@ -6,17 +6,22 @@
 
 namespace weir::connect::worker {
 
+// A stored partition that says that start_offsets was used. Neither connectors nor users see it, so
+// it outlives a reset, and the positions that a source deletes.
+inline constexpr const char* start_marker = R"({"weir":"start_offsets"})";
+
 // Calls weir_source.offsets, which must exist. Returns the positions to show or to write.
 std::expected<stores::positions, call_end> translate_positions(const task_setup& setup,
                                                                const stores::positions& stored,
                                                                weir_offsets_action action,
                                                                const stores::positions& wanted);
 
-// The positions that a source must write for its start_offsets; none once it has stored any.
+// The positions that a source must write for its start_offsets, with the marker.
 std::expected<stores::positions, run_end> start_positions(const task_setup& setup,
                                                           const stores::positions& stored);
 
-// The offsets that the group of a sink has committed, if it has start_offsets = "group".
+// With start_offsets = "group": the offsets that Connect, not Weir, has committed for a sink. Fails
+// for as long as the group has members.
 std::expected<core::partition_offsets, run_end> group_starts(const task_setup& setup);
 
 }  // namespace weir::connect::worker

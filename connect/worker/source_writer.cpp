@@ -45,13 +45,14 @@ write_result source_writer::open() {
 [[gnu::cold]] write_result source_writer::store_start(stores::positions& stored) {
     const auto start = start_positions(setup_, stored);
     if (!start) return std::unexpected(start.error());
-    if (start->empty()) return {};
     core::progress all;
     for (const auto& [partition, offset] : *start) {
         all.positions.push_back({partition, offset});
         stored[partition] = offset;
         if (offset.empty()) stored.erase(partition);
     }
+    stored.erase(start_marker);
+    if (start->empty()) return {};
     auto sent = is_exactly_once() ? send_positions(all, position_tag) : store_positions(all);
     if (!sent) return sent;
     return is_exactly_once() ? out_.commit() : out_.flush(setup_.options->request_timeout);

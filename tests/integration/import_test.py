@@ -184,7 +184,7 @@ def running_connect():
     assert tables["source"]["a/ b"]["smt"][0]["delete.tombstone.handling.mode"] == "tombstone"
     for each in ("is not stopped", "is paused", "# error: plugin.name", "first snapshot", "3.5"):
         assert each in text, (each, text)
-    one = url.replace("//", "//ann:planted@") + "connectors/a%2F%20b"
+    one = url.replace("//", "//ann:planted@") + "connectors/a%2F%20b/config"
     assert run_import(one, *trust)[1] == tables
     assert {each["method"] for each in stub.requests} == {"GET"}
     stub.stop()

@@ -39,7 +39,8 @@ def capture(database, name, at):
 
 
 def prepare_offsets(database, address):
-    """Leaves what Connect would. Returns a position within the transaction of the rows 3 and 4."""
+    """Leaves what Connect would. Returns a position within the transaction of the rows 3 and 4,
+    and a consumer that is still a member of the sink's group."""
     database.sql("create table t (id int primary key); create table copy (id int);"
                  "create table mirror (id int primary key); insert into mirror values (1), (2);"
                  "insert into t values (1); create publication p for table t")
@@ -49,17 +50,36 @@ def prepare_offsets(database, address):
     at = lsn(database.value("insert into t values (3), (4) returning pg_current_wal_insert_lsn()"))
     produce(address, {"connect-offsets": [('["stored",{"server":"stored"}]', f'{{"lsn":{at}}}')],
                       "rows": ['{"id":1}', '{"id":2}']})
-    group = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "connect-copy"})
+    group = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "connect-copy",
+                                      "enable.auto.commit": False})
     read = [confluent_kafka.TopicPartition("rows", 0, 1)]
     group.committed(read, SECONDS)  # waits for the coordinator
     group.commit(offsets=[confluent_kafka.TopicPartition("rows", 0, 1)], asynchronous=False)
-    group.close()
-    return at
+    group.subscribe(["rows"])
+    wait_for(lambda: group.poll(0.1), SECONDS, "the consumer has joined")
+    return at, group
+
+
+def check_fresh_starts(worker, database):
+    """The option does not apply again after a reset, or to a target that is rebuilt."""
+    rest = worker.rest
+    await_equal(lambda: rest.get("/connectors/copy/offsets")["offsets"][0]["offset"],
+                {"kafka_offset": 3})
+    for name in ("lines", "copy"):
+        rest.ok("PUT", f"/connectors/{name}/stop")
+        rest.await_state(name, "STOPPED")
+    rest.ok("DELETE", "/connectors/lines/offsets")
+    database.sql("truncate copy; delete from weir.offsets where sink = 'copy'")
+    for name in ("lines", "copy"):
+        rest.ok("PUT", f"/connectors/{name}/resume")
+    await_equal(lambda: values(worker.address, "lines")[2:], ["one", "two", "three"])
+    await_equal(lambda: database.value("select count(*) from copy"), 3)
+    worker.await_log("no valid offset of Connect for rows-0")
 
 
 def start_offsets():
     with Postgres() as database, Node(offsets_topic_num_partitions=1) as broker:
-        at = prepare_offsets(database, broker.address)
+        at, member = prepare_offsets(database, broker.address)
         file = os.path.join(broker.directory, "in.txt")
         write_text(file, "one\ntwo\n")
         start = json.dumps([{"partition": {"filename": file}, "offset": {"position": 4}}])
@@ -82,6 +102,8 @@ def start_offsets():
                 await_equal(lambda query=query: database.value(query), ids)
 
         with Worker(body, broker.address) as worker:
+            worker.rest.await_trace("copy", "stop the connector in Connect")
+            member.close()
             await_output([3, 4], ["two"], [2])
             worker.rest.await_trace("outdated", "import again")
             worker.stop()
@@ -90,6 +112,7 @@ def start_offsets():
             produce(broker.address, {"rows": ['{"id":3}']})
             worker.start()
             await_output([3, 4, 5], ["two", "three"], [2, 3])
+            check_fresh_starts(worker, database)
 
 
 def write_rows(database, ended):

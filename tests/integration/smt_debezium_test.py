@@ -142,8 +142,13 @@ def unwrapped_copies(sync):
                                            "heartbeat.interval.ms": 100, **source})
         text += sync.sink(f"to_{name}", {"from": [f"{name}.public.*"], "table": name, **UPSERT,
                                          **sink})
+    text += component("source", "untyped", {"dsn": sync.source.dsn, **DEBEZIUM, **unwrap,
+                                            "converter": "json", "skipped.operations": "t"})
+    text += sync.sink("to_untyped", {"from": ["untyped.public.*"], "table": "untyped", **UPSERT,
+                                     "converter": "json", "schema.evolution": "basic"})
     sync.weir.write(text + Registry().table)
     sync.weir.start()
+    sync.until(lambda: "untyped.public.items have no types" in sync.weir.log(), "the warning")
     for change in ("select 1", "update items set n = 1.1 where id = 1; "
                                "delete from items where id = 2"):
         sync.source(change)

@@ -97,6 +97,14 @@ client_result<void> admin::remove_client(const group_client& removed) const {
     }
 }
 
+client_result<bool> admin::has_members(const std::string& group) const {
+    const auto settings = admin_settings(options_);
+    if (!settings) return std::unexpected(settings.error());
+    const auto described = client::admin(*settings).describe_group(group);
+    if (!described) return std::unexpected(error_from(described.error()));
+    return !described->members.empty();
+}
+
 client_result<std::vector<std::uint32_t>> admin::topic_ids(
     const std::vector<std::string>& topics) const {
     std::vector<std::uint32_t> out(topics.size());

@@ -29,6 +29,7 @@ class admin {
     client_result<void> leave_group(const membership& of) const;
     // Removes the members with a client id, after a short wait for them to leave by themselves.
     client_result<void> remove_client(const group_client& removed) const;
+    client_result<bool> has_members(const std::string& group) const;
     // 32 bits of each topic's id, which differs from that of an earlier topic with the same name.
     // 0 means that the cluster has no id for it.
     client_result<std::vector<std::uint32_t>> topic_ids(
