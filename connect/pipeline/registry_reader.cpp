@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
 #include "connect/http/client/access_options.hpp"
 #include "connect/http/client/get.hpp"
@@ -42,7 +43,8 @@ class registry_table {
         std::span<const sdk::option> options = embedded_registry_options;
         std::span<const sdk::option> others = external_registry_options;
         if (is_external) std::swap(options, others);
-        std::vector<std::string_view> names = {"url"};
+        std::vector<std::string_view> names;
+        if (!is_external) names.emplace_back("url");
         std::vector<plugin::component_setting> settings;
         for (const auto& each : options) {
             names.push_back(each.name);
@@ -60,7 +62,7 @@ class registry_table {
             }
             const auto nearest = base::nearest_of(names, each.name);
             error(each.name, nearest.empty()
-                                 ? "unknown key; set listen, or the url of an external registry"
+                                 ? "unknown key; the keys are " + base::join(names, ", ")
                                  : fmt::format("unknown key; did you mean {}?", nearest));
         }
     }

@@ -53,7 +53,7 @@ http::client::answer connection::exchange(http::client::request call, std::int64
     }
     if (!client) {
         auto made = http::client::client::make(access_.http);
-        if (!made) return {.failure = made.error()};
+        if (!made) return {.failure = made.error(), .last_phase = http::client::phase::handshake};
         client = std::move(*made);
     }
     client->start(std::move(call));
@@ -105,9 +105,12 @@ connection::outcome connection::send_to(const http::client::url& server, http::c
     if (!login->empty()) call.headers.emplace_back("Authorization", *login);
     const auto answer = exchange(std::move(call), until_ms);
     if (!answer.failure.empty()) {
-        return std::unexpected(fmt::format(
-            "cannot reach the schema registry {}: {}; check its URL and that it is running",
-            out.url, answer.failure));
+        const bool is_tls = server.tls && answer.last_phase == http::client::phase::handshake;
+        const auto* remedy = is_tls ? "registry.tls in the pipeline file; its paths are relative "
+                                      "to the working directory"
+                                    : "its URL and that it is running";
+        return std::unexpected(fmt::format("cannot reach the schema registry {}: {}; check {}",
+                                           out.url, answer.failure, remedy));
     }
     out.status = answer.status;
     if (auto parsed = base::json::value::parse(answer.body)) out.body = std::move(*parsed);

@@ -23,7 +23,7 @@ std::unexpected<std::string> stale_id(std::int32_t id) {
         id));
 }
 
-class id_watch final : public data::schema_registry {
+class id_watch final : public data::schema_registry, public std::enable_shared_from_this<id_watch> {
   public:
     explicit id_watch(std::shared_ptr<schema_registry> next) : next_(std::move(next)) {}
 
@@ -40,7 +40,7 @@ class id_watch final : public data::schema_registry {
 
     result<schema_pointer> find(std::int32_t id) override {
         if (const std::lock_guard lock(mutex_); const auto* kept = entry_of(id)) {
-            if (kept->state != id_state::reassigned) return kept->schema;
+            if (kept->state != id_state::reassigned && !is_idle_) return kept->schema;
         }
         auto found = next_->find(id);
         return found ? compare(id, *found) : found;
@@ -136,6 +136,9 @@ class id_watch final : public data::schema_registry {
         std::unique_lock lock(mutex_);
         while (!closed_.wait_for(lock, id_check_interval, [this] { return is_closed_; })) {
             checks_left_ = std::min(checks_left_ + ids_per_check, entries_.size());
+            // The login of a deleted connector must not be sent any more.
+            is_idle_ = weak_from_this().use_count() <= 1;
+            if (is_idle_) continue;
             for (bool is_reachable = true; is_reachable && checks_left_ > 0 && !is_closed_;) {
                 --checks_left_;
                 const auto next = entries_.upper_bound(id);
@@ -154,6 +157,7 @@ class id_watch final : public data::schema_registry {
     std::mutex mutex_;
     std::condition_variable closed_;
     bool is_closed_ = false;
+    bool is_idle_ = false;
     std::map<std::int32_t, entry> entries_;
     std::size_t bytes_ = 0;
     std::size_t checks_left_ = 0;

@@ -9,7 +9,7 @@
 
 namespace weir::connect::registry {
 
-// `next` must not cache the results of find().
+// `next` must not cache the results of find(). The checks pause while only the directory holds it.
 std::shared_ptr<data::schema_registry> with_id_watch(std::shared_ptr<data::schema_registry> next);
 
 }  // namespace weir::connect::registry

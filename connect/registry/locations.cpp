@@ -12,6 +12,9 @@
 namespace weir::connect::registry {
 namespace {
 
+// An unused client still knows the ids that a restarting task has used.
+constexpr std::size_t kept_clients_max = 64;
+
 std::vector<std::string> urls_of(const location& wanted) {
     std::vector<std::string> out;
     for (const auto each : base::split(wanted.urls, ',')) {
@@ -45,11 +48,17 @@ class client_directory final : public directory {
     std::shared_ptr<data::schema_registry> find(const location& wanted) override {
         if (is_embedded(config_, wanted)) return embedded_;
         if (wanted.urls.empty() && !config_.exists()) return nullptr;
+        std::shared_ptr<data::schema_registry> unused;  // joins a thread, so it outlives the lock
         const std::lock_guard lock(mutex_);
         for (const auto& [place, client] : clients_) {
             if (place.urls == wanted.urls && place.user_info == wanted.user_info) return client;
         }
-        std::erase_if(clients_, [](const auto& each) { return each.second.use_count() == 1; });
+        const auto oldest = std::ranges::find_if(
+            clients_, [](const auto& each) { return each.second.use_count() == 1; });
+        if (clients_.size() >= kept_clients_max && oldest != clients_.end()) {
+            unused = std::move(oldest->second);
+            clients_.erase(oldest);
+        }
         auto client = with_id_watch(make_client(access_of(config_, wanted)));
         return clients_.emplace_back(wanted, std::move(client)).second;
     }

@@ -111,6 +111,11 @@ http::handler handler_of(const operation& row, store& schemas) {
             return http::error_response(415, "The Content-Type must be application/json.");
         auto reply = perform(row, schemas, asked);
         if (!reply) return respond(reply.error().body(), reply.error().http_status());
+        // Quotes within a schema's text are escaped, so only the member can match.
+        const bool wants_resolved = row.kind != effect::write && asked.asks("format", "resolved");
+        if (wants_resolved && reply->body.contains(R"("references":[{)"))
+            return http::error_response(422,
+                                        "format=resolved is not supported; fetch each reference.");
         if (!reply->records.empty()) {
             base::log_info("registry: {} {}{}{}", asked.method, asked.path,
                            asked.user.empty() ? "" : " by HTTP user ", asked.user);

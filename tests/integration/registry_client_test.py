@@ -5,7 +5,7 @@ import contextlib
 import glob
 import json
 
-from certificates import Authority
+from certificates import Authority, run
 from connector_data import await_equal, produce
 from http_stub import Reply, Stub
 from node import free_port, read_text, write_text
@@ -94,6 +94,7 @@ def faults():
         assert worker.rest.call("GET", "/registry/schemas/ids/9").body["error_code"] == 40403
         assert worker.rest.call("GET", "/registry/schemas/ids/..").status == 404
         assert not any(".." in each["path"] for each in front.requests)
+        assert host.registry.call("GET", "/schemas/ids/2?format=resolved").status == 422
         shown = worker.log() + worker.page("/export")
         assert SECRET not in shown and login not in shown
 
@@ -112,7 +113,10 @@ def logins():
                  'client_secret = "b-secret" }\n')
         source = ('[source.a]\ntype = "generator"\ntopic = "t"\nconverter = "avro"\n'
                   '"value.converter.schema.registry.url" = "%s/api"\n')
-        for lines, code, text in ((bearer, 2, "certificate"), (tls, 2, "status 401"),
+        locked = host.path("locked.key")
+        run("openssl", "pkey", "-in", own.key, "-aes128", "-passout", "pass:test", "-out", locked)
+        for lines, code, text in ((bearer, 2, "check registry.tls"), (tls, 2, "status 401"),
+                                  (tls.replace(own.key, locked), 2, "the key is encrypted"),
                                   (tls + oauth, 0, "ok"),
                                   (tls + bearer + source % front.url, 0, "ok"),
                                   (tls + bearer + source % other.url, 0, "ok")):

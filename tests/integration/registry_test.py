@@ -13,6 +13,7 @@ from schema_registry import Registry, RegistryWorker, record_of, subject_path
 from secure_node import SecureNode
 from secure_pipeline import WRITING, kafka_lines
 from security_http_test import ADMIN, GUEST, USERS, VARIABLES, Port, expect
+from tier import FULL, by_tier
 from workers import SECONDS, Workers, run_scenarios
 
 EVERYTHING = '[sink.all]\ntype = "blackhole"\nfrom = ["*"]\n'
@@ -118,10 +119,10 @@ def existing_topic():
             produce(broker.address, {"_schemas": [(key, None)]})
             assert registry.register("t", "int") == 8
             assert "invalid records" not in worker.page("/health")
-
-            schemas_topic(broker, "kafka-topics", "--delete")
-            worker.await_log("has its records again")
-            await_equal(lambda: worker.metric("weir_registry_problems"), 0)
+            if FULL:
+                schemas_topic(broker, "kafka-topics", "--delete")
+                worker.await_log("has its records again")
+                await_equal(lambda: worker.metric("weir_registry_problems"), 0)
             worker.kill()
             worker.start()
             assert registry.get("/subjects") == ["a", "t"] and registry.register("u", "long") == 9
@@ -177,7 +178,7 @@ def register_everywhere(registries, prefix):
 
 
 def two_workers():
-    clients = 'producer = "librdkafka"\nconsumer = "librdkafka"'
+    clients = by_tier("", 'producer = "librdkafka"\nconsumer = "librdkafka"')
     with Node() as broker, RegistryWorker(bootstrap=broker.address) as first, \
             RegistryWorker(bootstrap=broker.address, node=clients) as second:
         assert register_everywhere([first.registry, second.registry], "a") == [*range(1, 13)]

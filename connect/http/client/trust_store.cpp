@@ -43,8 +43,19 @@ std::expected<trust_store, std::string> trust_store::open(const client_options& 
         return openssl_failure("tls.ca");
     if (!cert.empty() && SSL_CTX_use_certificate_chain_file(context, cert.c_str()) != 1)
         return openssl_failure("tls.cert");
-    if (!key.empty() && SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) != 1)
-        return openssl_failure("tls.key");
+    if (key.empty()) return out;
+    // Without a callback, OpenSSL would ask for the password on the terminal.
+    bool is_encrypted = false;
+    SSL_CTX_set_default_passwd_cb_userdata(context, &is_encrypted);
+    SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void* flag) {
+        *static_cast<bool*>(flag) = true;
+        return -1;
+    });
+    if (SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) != 1) {
+        auto failure = openssl_failure("tls.key");
+        if (is_encrypted) failure.error() = "tls.key: the key is encrypted; use a decrypted copy";
+        return failure;
+    }
     return out;
 }
 

@@ -14,8 +14,8 @@ result<void> check_deletable(const state& registry, const request& call, version
     const auto ids = find_referrers(registry, call.subject, version, shown);
     if (ids.empty()) return {};
     return refuse(errc::still_referenced,
-                  "One or more references exist to subject '{}'; first delete the schema with id "
-                  "{} in the same way",
+                  "One or more references exist to subject '{}'; first delete the versions that "
+                  "GET /schemas/ids/{}/versions?deleted=true lists, in the same way",
                   call.subject, *ids.begin());
 }
 
