@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/endian.hpp"
-#include "base/text/ascii.hpp"
+#include "base/text/uuid_text.hpp"
 #include "connect/avro/schema.hpp"
 #include "connect/converters/json_converter.hpp"
 
@@ -40,10 +40,7 @@ converted<avro::program> program_of(const data::registered_schema& schema,
 
 std::string reference_text(std::string_view reference) {
     if (reference.size() == id_reference_bytes) return fmt::format("{}", id_in(reference));
-    auto text = base::to_hex(reference.substr(1));
-    for (const std::size_t position : {8U, 13U, 18U, 23U})
-        text.insert(position, "-");
-    return text;
+    return base::uuid_text(reference.substr(1));
 }
 
 reader_schemas::reader_schemas(std::shared_ptr<data::schema_registry> registry, bool is_key)

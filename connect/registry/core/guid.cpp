@@ -6,7 +6,7 @@
 
 #include "base/bytes.hpp"
 #include "base/endian.hpp"
-#include "base/text/ascii.hpp"
+#include "base/text/uuid_text.hpp"
 
 namespace weir::connect::registry::core {
 
@@ -22,10 +22,7 @@ std::string compute_guid(const stored_schema& schema) {
     for (const auto* algorithm : {EVP_md5(), EVP_sha256()})
         if (EVP_Digest(input.data(), input.size(), digest.data(), nullptr, algorithm, nullptr) == 1)
             break;
-    auto text = base::to_hex({reinterpret_cast<const char*>(digest.data()), 16});
-    for (const auto position : {20U, 16U, 12U, 8U})
-        text.insert(position, "-");
-    return text;
+    return base::uuid_text({reinterpret_cast<const char*>(digest.data()), 16});
 }
 
 }  // namespace weir::connect::registry::core

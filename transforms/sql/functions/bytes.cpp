@@ -9,6 +9,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
+#include "base/text/uuid_text.hpp"
 #include "base/uuid.hpp"
 #include "connect/converters/json_reader.hpp"
 #include "transforms/sql/characters.hpp"
@@ -95,10 +96,7 @@ bool uuid_of_text(call_context& in, const datum* of, datum& result) {
     return bytes_of_hex(in, digits, bytes) && give_text(in, bytes, result);
 }
 bool text_of_uuid(call_context& in, const datum* of, datum& result) {
-    auto out = base::to_hex(of[0].text());
-    for (const std::size_t at : {20, 16, 12, 8})
-        out.insert(at, 1, '-');
-    return give_text(in, out, result);
+    return give_text(in, base::uuid_text(of[0].text()), result);
 }
 
 bool random_uuid(call_context& in, const datum*, datum& result) {
