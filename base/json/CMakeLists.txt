@@ -1,1 +1,1 @@
-weir_plugin_library(weir_json escape.cpp scanner.cpp value.cpp LINK weir_text)
+weir_plugin_library(weir_json escape.cpp scanner.cpp surrogates.cpp value.cpp LINK weir_text)

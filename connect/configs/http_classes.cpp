@@ -7,8 +7,11 @@ namespace {
 
 using enum value_form;
 
-constexpr const char* use_pem = "name PEM files in weir.tls.ca, weir.tls.cert and weir.tls.key";
-constexpr const char* use_proxy = "set https_proxy or http_proxy in the worker's environment";
+constexpr const char* use_pem =
+    "remove it, and name PEM files in weir.tls.ca, weir.tls.cert and weir.tls.key; docs/MIGRATE.md "
+    "shows how to convert Java's stores";
+constexpr const char* use_proxy =
+    "remove it, and set https_proxy or http_proxy in the worker's environment";
 constexpr const char* use_index = "name the index or data stream in weir.index";
 constexpr const char* http_retries =
     "the sink retries while the server is unavailable; see weir.retry.for and weir.retry.status";

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "base/endian.hpp"
 #include "base/text/ascii.hpp"
 #include "connect/avro/codec.hpp"
 #include "connect/converters/json_reader.hpp"
@@ -59,7 +58,11 @@ class registry_converter : public converter {
 class avro_converter final : public registry_converter {
   public:
     explicit avro_converter(const converter_options& options)
-        : registry_converter(options, registry_match::all), schemas_(options) {}
+        : registry_converter(options, registry_match::all),
+          schemas_(options),
+          writes_header_(options.avro.writes_header) {}
+
+    std::string_view schema_header() const override { return context_.schema_header; }
 
     converted<data::value> to_value(nullable_bytes data, data::arena& memory,
                                     data::schema_store& schemas) override {
@@ -83,18 +86,23 @@ class avro_converter final : public registry_converter {
         // Encode first, so that a bad record registers no version.
         const auto payload = avro::encode(schema.code, from, buffer_);
         if (!payload) return write_error(payload.error());
-        auto id = schemas_.id_of(schema, context_.topic);
+        auto id = schemas_.reference_of(schema, context_.topic);
         failed_at_registry_ = !id;
         if (!id) return std::unexpected(std::move(id.error()));
+        if (writes_header_) {
+            context_.schema_header = memory.copy(*id);
+            // An empty payload is not a tombstone.
+            return base::as_bytes(payload->empty() ? std::string_view("") : memory.copy(*payload));
+        }
         const auto out = memory.take_array<std::byte>(id_reference_bytes + payload->size());
-        out[0] = std::byte{0};
-        base::store_be(&out[1], *id);
+        std::copy_n(base::as_bytes(*id).data(), id_reference_bytes, out.data());
         std::ranges::copy(base::as_bytes(*payload), out.data() + id_reference_bytes);
         return out;
     }
 
   private:
     writer_schemas schemas_;
+    bool writes_header_;
     std::string buffer_;
 };
 

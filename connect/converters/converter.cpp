@@ -189,9 +189,10 @@ std::expected<std::unique_ptr<converter>, std::string> make_converter(
                 return std::unexpected(
                     "the converter avro needs a schema registry; add [registry]");
             case form::json:
-                return std::make_unique<json_converter>(*rules, numbers);
+                return std::make_unique<json_converter>(*rules, numbers,
+                                                        options.escapes_surrogates);
             case form::json_schema:
-                return std::make_unique<json_schema_converter>(*rules);
+                return std::make_unique<json_schema_converter>(*rules, options.escapes_surrogates);
             case form::string:
                 return std::make_unique<string_converter>();
             case form::bytes:

@@ -40,6 +40,7 @@ struct avro_options {
     bool normalizes_schemas = false;                      // normalize.schemas
     bool writes_metadata = true;                          // connect.meta.data
     bool scrubs_names = false;                            // scrub.invalid.names
+    bool writes_header = false;                           // {key,value}.schema.id.serializer
 
     bool operator==(const avro_options&) const = default;
 };
@@ -67,6 +68,8 @@ struct converter_options {
     bool expand_json = false;
     // auto and json: an integer beyond 64 bits keeps its digits, as WEIR_JSON.
     bool keeps_large_integers = false;
+    // json and json_schema: write characters beyond U+FFFF as two escapes, as Jackson does.
+    bool escapes_surrogates = false;
     // Required by `avro`, optional for `auto`.
     std::shared_ptr<data::schema_registry> registry = {};
     bool is_key = false;
@@ -86,6 +89,9 @@ class converter {
     virtual void start_batch() {}
     // Applies to the following conversions. The views must stay valid during them.
     virtual void set_context(const record_context&) {}
+    // After set_context() and to_bytes(): the value of the schema header that the record needs,
+    // in that call's memory; empty if it needs none.
+    virtual std::string_view schema_header() const { return {}; }
     // Whether the last conversion failed because of the registry. Its record is not bad then: the
     // caller must wait and retry.
     virtual bool failed_at_registry() const { return false; }

@@ -1,5 +1,8 @@
 #include "connect/converters/json_converter.hpp"
 
+#include <algorithm>
+
+#include "base/json/surrogates.hpp"
 #include "connect/converters/json_values.hpp"
 
 namespace weir::connect::converters {
@@ -8,8 +11,12 @@ namespace {
 // Texts are kept for so many schemas, then all are made again (schemas.cache.size).
 constexpr std::size_t texts_max = 1000;
 
-base::bytes_view copied_bytes(std::string_view text, data::arena& memory) {
-    return base::as_bytes(finished_json(text, memory));
+base::bytes_view copied_bytes(std::string_view text, bool escapes_surrogates, data::arena& memory) {
+    const auto starts_four_bytes = [](unsigned char each) { return each >= 0xf0; };
+    auto json = finished_json(text, memory);
+    if (escapes_surrogates && std::ranges::any_of(json, starts_four_bytes))
+        json = memory.copy(base::json::escape_surrogates(json));
+    return base::as_bytes(json);
 }
 
 }  // namespace
@@ -26,7 +33,7 @@ converted<std::optional<base::bytes_view>> json_converter::to_bytes(const data::
     writer_.clear();
     if (auto written = writer_.write(from.schema, from); !written)
         return std::unexpected(std::move(written.error()));
-    return copied_bytes(writer_.view(), memory);
+    return copied_bytes(writer_.view(), escapes_surrogates_, memory);
 }
 
 converted<data::value> json_schema_converter::to_value(std::optional<base::bytes_view> data,
@@ -92,7 +99,7 @@ converted<std::optional<base::bytes_view>> json_schema_converter::to_bytes(const
     if (auto written = writer_.write(from.schema, from); !written)
         return std::unexpected(std::move(written.error()));
     writer_.append("}");
-    return copied_bytes(writer_.view(), memory);
+    return copied_bytes(writer_.view(), escapes_surrogates_, memory);
 }
 
 }  // namespace weir::connect::converters

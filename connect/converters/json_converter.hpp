@@ -32,8 +32,10 @@ inline json_rules keeping_names(json_rules rules) {
 
 class json_converter final : public converter {
   public:
-    json_converter(json_rules rules, json_numbers numbers)
-        : numbers_(numbers), writer_(keeping_names(rules)) {}
+    json_converter(json_rules rules, json_numbers numbers, bool escapes_surrogates = false)
+        : numbers_(numbers),
+          writer_(keeping_names(rules)),
+          escapes_surrogates_(escapes_surrogates) {}
     void start_batch() override { writer_.start_batch(); }
     converted<data::value> to_value(std::optional<base::bytes_view> data, data::arena& memory,
                                     data::schema_store& schemas) override;
@@ -44,12 +46,16 @@ class json_converter final : public converter {
     json_numbers numbers_;
     json_reader reader_;
     json_writer writer_;
+    bool escapes_surrogates_;
 };
 
 class json_schema_converter final : public converter {
   public:
-    explicit json_schema_converter(json_rules rules)
-        : rules_(rules), writer_(keeping_names(rules)), schema_writer_(rules) {}
+    explicit json_schema_converter(json_rules rules, bool escapes_surrogates = false)
+        : rules_(rules),
+          writer_(keeping_names(rules)),
+          escapes_surrogates_(escapes_surrogates),
+          schema_writer_(rules) {}
     void start_batch() override { writer_.start_batch(); }
     converted<data::value> to_value(std::optional<base::bytes_view> data, data::arena& memory,
                                     data::schema_store& schemas) override;
@@ -70,6 +76,7 @@ class json_schema_converter final : public converter {
     json_rules rules_;
     json_reader reader_;
     json_writer writer_;
+    bool escapes_surrogates_;
     json_writer schema_writer_;
     // Schemas by their text, all in `store_`; the last one is most often the next one, too.
     data::schema_store* store_ = nullptr;

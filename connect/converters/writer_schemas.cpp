@@ -1,6 +1,9 @@
 #include "connect/converters/writer_schemas.hpp"
 
+#include "base/endian.hpp"
+#include "base/text/ascii.hpp"
 #include "connect/avro/from_connect.hpp"
+#include "connect/converters/reader_schemas.hpp"
 
 namespace weir::connect::converters {
 namespace {
@@ -53,7 +56,8 @@ writer_schema& writer_schemas::add(const data::schema& type) {
     return out;
 }
 
-converted<std::int32_t> writer_schemas::request_id(writer_schema& schema, std::string_view topic) {
+converted<std::string_view> writer_schemas::request_id(writer_schema& schema,
+                                                       std::string_view topic) {
     const auto generation = registry_->generation();
     if (generation != schema.generation) schema.ids.clear();
     schema.generation = generation;
@@ -68,9 +72,21 @@ converted<std::int32_t> writer_schemas::request_id(writer_schema& schema, std::s
                                 .text = schema.text,
                                 .normalizes = options_.normalizes_schemas,
                                 .may_register = options_.registers_schemas});
+    if (!id) return std::unexpected(std::move(id.error()));
+    std::byte prefix[id_reference_bytes] = {};
+    base::store_be(&prefix[1], *id);
+    std::string reference(base::as_text(prefix));
+    if (options_.writes_header) {
+        const auto found = registry_->find(*id);
+        if (!found) return std::unexpected(found.error());
+        // Without a GUID the header carries the id, which Confluent's deserializers also accept.
+        auto digits = *found ? (*found)->guid : "";
+        std::erase(digits, '-');
+        const auto guid = base::from_hex(digits);
+        if (guid && guid->size() + 1 == guid_reference_bytes) reference.assign("\1").append(*guid);
+    }
     if (schema.ids.size() >= topics_per_schema_max) schema.ids.clear();
-    if (id) schema.ids[std::string(topic)] = *id;
-    return id;
+    return schema.ids[std::string(topic)] = std::move(reference);
 }
 
 }  // namespace weir::connect::converters

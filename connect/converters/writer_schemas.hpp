@@ -14,8 +14,8 @@ struct writer_schema {
     avro::program code;
     std::string text;
     std::string error;  // why no value of this schema can be written
-    std::map<std::string, std::int32_t, std::less<>> ids;  // by topic
-    std::uint32_t generation = 0;                          // of the registry, for `ids`
+    std::map<std::string, std::string, std::less<>> ids;  // references, by topic
+    std::uint32_t generation = 0;                         // of the registry, for `ids`
 };
 
 class writer_schemas {
@@ -28,17 +28,19 @@ class writer_schemas {
         const auto kept = schemas_.find(&type);
         return kept != schemas_.end() ? kept->second : add(type);
     }
-    // The error is the registry's.
-    converted<std::int32_t> id_of(writer_schema& schema, std::string_view topic) {
+    // Byte 0 and the id, or byte 1 and the GUID; valid until the next call. The error is the
+    // registry's.
+    converted<std::string_view> reference_of(writer_schema& schema, std::string_view topic) {
         const auto kept = schema.ids.find(topic);
         const bool is_valid =
             kept != schema.ids.end() && schema.generation == registry_->generation();
-        return is_valid ? kept->second : request_id(schema, topic);
+        if (is_valid) return kept->second;
+        return request_id(schema, topic);
     }
 
   private:
     writer_schema& add(const data::schema& type);
-    converted<std::int32_t> request_id(writer_schema& schema, std::string_view topic);
+    converted<std::string_view> request_id(writer_schema& schema, std::string_view topic);
 
     std::shared_ptr<data::schema_registry> registry_;
     avro_options options_;

@@ -19,6 +19,7 @@ struct registered_schema {
     std::string text;
     // The texts of all referenced schemas, each once and after those that it refers to.
     std::vector<std::string> references = {};
+    std::string guid = {};  // a UUID; empty if the registry has no GUIDs
 };
 
 struct schema_registration {

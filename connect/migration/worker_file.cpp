@@ -159,6 +159,9 @@ void inherit_from_worker(section& connector, const flat_config& worker) {
     const auto json = pipeline::converter_classes[0].first;
     if (has_schemas && (writes_avro || configs::names_class(converter, json)))
         connector.give_default("value.converter.replace.null.with.default", "true");
+    // A key's bytes decide its partition and what a tombstone deletes.
+    if (!is_sink && configs::names_class(connector.value("key.converter"), json))
+        connector.give_default("key.converter.escape.surrogates", "true");
 }
 
 }  // namespace weir::connect::migration

@@ -13,6 +13,8 @@ constexpr std::pair<std::string_view, bool converters::avro_options::*> avro_fla
     {"scrub.invalid.names", &converters::avro_options::scrubs_names},
 };
 
+constexpr std::string_view id_serializer = ".schema.id.serializer";
+
 bool is_registry_option(std::string_view option) {
     return option == "schema.registry.url" || option.starts_with("basic.auth.");
 }
@@ -104,6 +106,15 @@ class converter_reader {
             option == "decimal.format" || (option == "schemas.enable" && value.integer == 0);
         if (is_of_json && to_.is_avro())
             report(problems_.warnings, setting, "has no effect here: it applies only to JSON");
+        if (option == "escape.surrogates" && value.integer != 0) {
+            to_.escapes_surrogates = !reads_ && to_.name.starts_with("json");
+            if (!to_.escapes_surrogates)
+                report(problems_.warnings, setting,
+                       "has no effect here: it applies only to JsonConverter in a source");
+        }
+        if (reads_ && option.ends_with(id_serializer))
+            return report(problems_.warnings, setting,
+                          "has no effect here: it applies only to sources");
         if (!is_avro_option(option)) return;
         const bool detects_avro = reads_ && to_.name == "auto" && is_registry_option(option);
         if (!to_.is_avro() && !detects_avro) {
@@ -129,12 +140,21 @@ class converter_reader {
             if (find_option("basic.auth.user.info") == nullptr)
                 return "USER_INFO needs basic.auth.user.info";
         }
+        if (option.ends_with(id_serializer)) return read_id_serializer(value.text);
         if (!option.ends_with(".strategy")) return {};
         const auto strategy = converters::subject_strategy_named(value.text);
         if (!strategy)
             return "must be TopicNameStrategy, RecordNameStrategy or TopicRecordNameStrategy";
         to_.avro.strategy = *strategy;
         return {};
+    }
+
+    const char* read_id_serializer(std::string_view name) {
+        constexpr std::string_view package = "io.confluent.kafka.serializers.schema.id.";
+        if (name.starts_with(package)) name.remove_prefix(package.size());
+        to_.avro.writes_header = name == "HeaderSchemaIdSerializer";
+        if (to_.avro.writes_header || name == "PrefixSchemaIdSerializer") return "";
+        return "must be PrefixSchemaIdSerializer or HeaderSchemaIdSerializer";
     }
 
     std::string read_urls(const std::string& text) {
@@ -181,12 +201,18 @@ bool is_avro_option(std::string_view option) {
     for (const auto& each : avro_flags) {
         if (each.first == option) return true;
     }
-    return is_registry_option(option) || option.ends_with(".subject.name.strategy");
+    return is_registry_option(option) || option.ends_with(".subject.name.strategy") ||
+           option.ends_with(id_serializer);
 }
 
 std::string_view unknown_converter_option(std::string_view key) {
-    if (key.contains(".ssl.") || key.contains(".bearer.") || key.contains(".proxy."))
-        return "configure the connection in [registry], with url, tls.* and auth.*";
+    if (key.contains(".proxy."))
+        return "remove it, and set https_proxy or http_proxy in the worker's environment";
+    if (key.contains(".ssl.") || key.contains(".bearer."))
+        return "remove it, schema.registry.url and basic.auth.*, and set url, tls.* and auth.* in "
+               "[registry]; docs/MIGRATE.md shows how to convert Java's stores to PEM";
+    if (key.ends_with(".schema.id.deserializer"))
+        return "remove it; the schema id is read from the header or the prefix";
     if (key.contains(".use."))
         return "remove it; records are written with their own schema, and read with the writer's";
     if (key.ends_with(".support"))

@@ -75,6 +75,7 @@ class describer {
     static std::string converter(const converter_config& of) {
         auto out = of.name;
         if (of.passes_bytes) out += " or bytes";
+        if (of.escapes_surrogates) out += " escape.surrogates";
         if (of.decimal_format != "BASE64") out += " " + of.decimal_format;
         if (of.replace_null_with_default)
             out += fmt::format(" replace.null.with.default={}", *of.replace_null_with_default);
@@ -86,9 +87,9 @@ class describer {
         const auto& avro = of.avro;
         if (of.registry_urls.empty() && avro == converters::avro_options()) return;
         out_[name] = {
-            fmt::format("{} {} {} {} {} {} {}", static_cast<int>(avro.strategy),
+            fmt::format("{} {} {} {} {} {} {} {}", static_cast<int>(avro.strategy),
                         avro.registers_schemas, avro.normalizes_schemas, avro.writes_metadata,
-                        avro.scrubs_names, of.registry_urls, of.registry_login),
+                        avro.scrubs_names, avro.writes_header, of.registry_urls, of.registry_login),
             "..."};
     }
     // The text is too long for a line of the log, and may hold secrets.

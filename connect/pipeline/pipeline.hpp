@@ -52,7 +52,8 @@ struct converter_config {
     std::string name = "auto";
     std::string decimal_format = "BASE64";
     std::optional<bool> replace_null_with_default;
-    bool passes_bytes = false;   // BinaryDataConverter: `name` converts only the other values
+    bool passes_bytes = false;  // BinaryDataConverter: `name` converts only the other values
+    bool escapes_surrogates = false;
     std::string registry_urls;   // separated by commas; empty means [registry]
     std::string registry_login;  // USER:PASSWORD
     converters::avro_options avro;

@@ -168,6 +168,7 @@ class external_registry final : public data::schema_registry {
         auto out = std::make_shared<data::registered_schema>();
         out->type = (*body)["schemaType"].string();
         out->text = (*body)["schema"].string();
+        out->guid = (*body)["guid"].string();
         if (out->type.empty()) out->type = "AVRO";
         if (out->type != "AVRO") return out;
         if (const auto added = add_references(*body, 0, found); !added)

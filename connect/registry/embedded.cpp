@@ -88,7 +88,7 @@ found_schema schema_in(const core::state& known, std::int32_t id, std::string_vi
     const auto* found = known.find(guid.empty() ? id : known.id_of_guid(guid));
     if (found == nullptr) return {};
     auto texts = known.referenced_texts(*found);
-    data::registered_schema schema{found->type, found->text};
+    data::registered_schema schema{.type = found->type, .text = found->text, .guid = found->guid};
     if (texts) schema.references = std::move(*texts);
     return {std::make_shared<data::registered_schema>(std::move(schema)), texts.has_value()};
 }

@@ -81,9 +81,25 @@ std::span<const kafka::header> record_encoder::with_types(std::span<const kafka:
 std::span<const kafka::header> record_encoder::with_order(std::span<const kafka::header> headers) {
     core::order_buffer buffer;
     const auto order = memory_.copy(core::write_order(cuts_.next_order(), buffer));
+    return with_header(headers, {.key = data::order_header, .value = base::as_bytes(order)});
+}
+
+std::span<const kafka::header> record_encoder::with_schema_ids(
+    std::span<const kafka::header> headers) {
+    for (const bool is_key : {true, false}) {
+        const auto id = (is_key ? tools_.key : tools_.value)->schema_header();
+        if (id.empty()) continue;
+        headers = with_header(
+            headers, {.key = converters::schema_header_name(is_key), .value = base::as_bytes(id)});
+    }
+    return headers;
+}
+
+std::span<const kafka::header> record_encoder::with_header(std::span<const kafka::header> headers,
+                                                           const kafka::header& added) {
     const auto out = memory_.take_array<kafka::header>(headers.size() + 1);
     std::ranges::copy(headers, out.begin());
-    out.back() = {.key = data::order_header, .value = base::as_bytes(order)};
+    out.back() = added;
     return out;
 }
 
@@ -167,7 +183,7 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
         if (auto why = topics_.refusal_of_name(out); !why.empty())
             return failed_at(stage::kafka_produce, connector_type_, std::move(why));
     }
-    out.headers = with_types(*headers, record->value);
+    out.headers = with_types(writes_avro_ ? with_schema_ids(*headers) : *headers, record->value);
     if (cuts_.is_open() && topics_.is_partitioned(out)) out.headers = with_order(out.headers);
     if (record->partition >= 0) out.partition = record->partition;
     if (record->timestamp_ms >= 0) out.timestamp_ms = record->timestamp_ms;

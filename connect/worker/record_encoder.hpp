@@ -67,6 +67,9 @@ class record_encoder {
     std::span<const kafka::header> with_types(std::span<const kafka::header> headers,
                                               const weir_value& value);
     std::span<const kafka::header> with_order(std::span<const kafka::header> headers);
+    std::span<const kafka::header> with_schema_ids(std::span<const kafka::header> headers);
+    std::span<const kafka::header> with_header(std::span<const kafka::header> headers,
+                                               const kafka::header& added);
     // The record of the topic; nothing when the transforms drop it.
     using encoded = std::expected<std::optional<kafka::record>, errors::failure>;
     encoded make(const weir_record& from);

@@ -26,6 +26,7 @@ converters::converter_options converter_options_of(const pipeline::component& co
                                       .replace_null_with_default = config.replace_null_with_default,
                                       .expand_json = !component.smt.empty(),
                                       .keeps_large_integers = true,
+                                      .escapes_surrogates = config.escapes_surrogates,
                                       .is_key = is_key,
                                       .avro = config.avro};
     const bool reads = component.kind != pipeline::component_kind::source;
@@ -54,8 +55,9 @@ std::expected<record_tools, std::string> make_tools(const task_setup& setup) {
         base::log_warn("{}: {}", task, text);
     };
     for (const auto& step : of.smt) {
-        const bool is_router =
-            step.type.ends_with("EventRouter") || step.type.contains("ExtractTopic");
+        const bool is_router = step.type.ends_with("EventRouter") ||
+                               step.type.contains("ExtractTopic") ||
+                               step.type.ends_with("MessageTimestampRouter");
         if (is_router || !kafka::value_of(step.options, "route.by.field").empty())
             out.routes_by_content = true;
     }

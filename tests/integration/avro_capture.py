@@ -40,12 +40,12 @@ class AvroReader(TopicReader):
         self.decode = AvroDeserializer(SchemaRegistryClient({"url": registry.url}))
 
     def keys(self, topic):
-        context = SerializationContext(topic, "key")
-        return [self.decode(each.key(), context) for each in self.of(topic)]
+        return [self.decode(each.key(), SerializationContext(topic, "key", each.headers()))
+                for each in self.of(topic)]
 
     def values(self, topic):
-        context = SerializationContext(topic, "value")
-        return [self.decode(each.value(), context) for each in self.of(topic)]
+        return [self.decode(each.value(), SerializationContext(topic, "value", each.headers()))
+                for each in self.of(topic)]
 
     def await_values(self, topic, count):
         self.until(lambda: len(self.of(topic)) >= count, 60, f"{count} records in {topic}")

@@ -3,9 +3,10 @@ default, for every source. Method: `weir check`; workers whose topics Confluent'
 reads."""
 import contextlib
 import json
+import uuid
 
 from avro_capture import AvroReader
-from connect_configs import AVRO
+from connect_configs import AVRO, JSON
 from cut_proxy import CutProxy
 from node import free_port, write_text
 from pipeline_process import weir
@@ -15,6 +16,9 @@ from workers import Worker, errors_by_key, run_scenarios
 
 PASSWORD = "pass-4711-word"
 FILE_SOURCE = {"connector.class": "FileStreamSource", "topic": "lines"}
+KEYED = {"transforms": "wrap,key", "transforms.wrap.field": "k", "transforms.key.fields": "k",
+         "transforms.wrap.type": "org.apache.kafka.connect.transforms.HoistField$Value",
+         "transforms.key.type": "org.apache.kafka.connect.transforms.ValueToKey"}
 
 
 def of_values(options):
@@ -35,6 +39,7 @@ def rejected_files():
         "Add [registry]": generator("a", {}),
         "use.latest.version: is not supported": generator("a", {"use.latest.version": True}),
         "must be TopicNameStrategy": generator("a", {"value.subject.name.strategy": "my.Class"}),
+        "must be PrefixSchemaId": generator("a", {"value.schema.id.serializer": "my.Class"}),
         "must be USER:PASSWORD": generator("a", {"basic.auth.user.info": PASSWORD}),
         "needs schema.registry.url": generator("a", {"basic.auth.user.info": f"a:{PASSWORD}"}),
         "schema.registry.url: ": generator("a", {"schema.registry.url": "no url"}),
@@ -77,6 +82,32 @@ def other_sources():
         assert reader.await_values("lines", 2)[0] == "text"
 
 
+def written_bytes():
+    """Jackson's escapes in keys, and schema GUIDs in headers."""
+    text = "é€\x1f😀\U0010ffff"
+    header = "io.confluent.kafka.serializers.schema.id.HeaderSchemaIdSerializer"
+    plain = {"key.converter": JSON, "key.converter.schemas.enable": "false"}
+    escapes = {"key.converter": JSON, "key.converter.escape.surrogates": "true"}
+    with RegistryWorker() as worker, AvroReader(worker.address, worker.registry) as reader:
+        avro = {"key.converter": AVRO, "key.converter.key.schema.id.serializer": header,
+                "value.converter": AVRO, "value.converter.value.schema.id.serializer": header,
+                "value.converter.schema.registry.url": worker.registry.url}
+        cases = {"plain": plain, "escaped": plain | escapes, "envelope": escapes, "avro": avro}
+        write_text(f"{worker.files}/in", f"{text}\n" * 2)
+        for name, keys in cases.items():
+            worker.rest.create(name, {**FILE_SOURCE, **KEYED, **keys, "topic": name,
+                                      "file": f"{worker.files}/in"})
+        reader.until(lambda: all(len(reader.of(name)) == 2 for name in cases), 60, "all records")
+        escaped = r'{"k":"é€\u001F\uD83D\uDE00\uDBFF\uDFFF"}'
+        assert reader.of("escaped")[0].key().decode() == escaped
+        assert reader.of("envelope")[0].key().decode().endswith(escaped + "}")
+        assert "😀" in reader.of("plain")[0].key().decode()
+        assert reader.keys("avro") == reader.values("avro") == [{"k": text}] * 2
+        for side in ("key", "value"):
+            guid = uuid.UUID(worker.registry.get(f"/subjects/avro-{side}/versions/1")["guid"])
+            assert dict(reader.of("avro")[1].headers())[f"__{side}_schema_id"] == b"\1" + guid.bytes
+
+
 def external_registry():
     with RegistryWorker() as host, contextlib.closing(CutProxy(host.registry.port)) as proxy:
         keys = {"value.converter": AVRO, **of_values({
@@ -110,4 +141,4 @@ def check_validation(worker, config, keys):
     assert not errors({**keys, "value.converter": "StringConverter"})
 
 
-run_scenarios([rejected_files, other_sources, external_registry])
+run_scenarios([rejected_files, other_sources, written_bytes, external_registry])

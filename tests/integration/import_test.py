@@ -63,6 +63,10 @@ def usual_configurations():
         "publication.autocreate.mode": "all_tables", "include.unknown.datatypes": False,
         "value.converter": names.JSON, "value.converter.replace.null.with.default": True}.items()
     assert tables["source"]["ledger"]["value.converter.replace.null.with.default"] is False
+    escapes = "key.converter.escape.surrogates"
+    assert tables["source"]["library"][escapes] is True
+    assert not any(escapes in each
+                   for each in (tables["source"]["ledger"], *tables["sink"].values()))
     assert tables["source"]["bakery-rows"]["smt"][0]["replace.null.with.default"] == "true"
     for each in ("# dropped: database.server.name", "assumed JsonConverter", "embedded broker",
                  "${env:APP_PASSWORD} has no value", "assumed Debezium before 3.2"):
