@@ -57,9 +57,6 @@ constexpr std::pair<std::string_view, std::string_view> replaced_transforms[] = 
     {"io.debezium.transforms.ContentBasedRouter",
      "Weir runs no scripts; write a [transform.NAME] with format = \"debezium\" and SQL such as "
      "SELECT *, 'orders.' || region AS _topic FROM \"TOPIC\""},
-    {"io.debezium.transforms.TimezoneConverter",
-     "write a [transform.NAME] with SQL such as "
-     "SELECT *, paid_at AT TIME ZONE 'Europe/Paris' AS paid_at FROM \"TOPIC\""},
 };
 
 bool is_below(std::string_view name, std::string_view above) {

@@ -7,6 +7,7 @@
 #include "tests/fuzz/target.hpp"
 #include "transforms/smt/chain.hpp"
 #include "transforms/smt/json_text.hpp"
+#include "transforms/smt/zone_shift.hpp"
 
 namespace weir::fuzz {
 namespace {
@@ -28,6 +29,16 @@ constexpr std::array shapes = {shape{"RegexRouter", "regex", "replacement"},
                                shape{"Flatten$Value", "delimiter", "unknown"}};
 
 // The first text as a pattern, the second as a date of it.
+void check_zoned(const std::string& text) {
+    data::schema_store schemas;
+    data::arena memory;
+    for (const auto* name : {"io.debezium.time.ZonedTimestamp", "io.debezium.time.ZonedTime"}) {
+        auto cell = data::make_string(text, schemas.keep({.type = WEIR_STRING, .name = name}));
+        if (transforms::smt::zone_shift().convert(cell, 0, memory))
+            require(data::text(cell).ends_with('Z') || text.ends_with("infinity"));
+    }
+}
+
 void check_dates(const std::string& pattern, const std::string& text) {
     const auto made = transforms::smt::make_chain(
         {{.type = "TimestampConverter$Value",
@@ -59,6 +70,8 @@ constexpr std::array event_shapes = {
     shape{"ByLogicalTableRouter", "topic.regex", "topic.replacement=t"},
     shape{"PartitionRouting", "partition.payload.fields", "partition.topic.num=3"},
     shape{"ExtractChangedRecordState", "header.changed.name", "header.unchanged.name=u"},
+    shape{"TimezoneConverter", "include.list", "converted.timezone=+05:30"},
+    shape{"MessageTimestampRouter", "message.timestamp.keys", "topic.format=${timestamp}"},
     shape{"ExtractTopic$Value", "field", "skip.missing.or.null=true"}};
 
 void check_schemas(const data::value& value) {
@@ -112,6 +125,7 @@ std::vector<base::bytes> seeds() {
     add(5, "a:b,c:d", "a,c");
     add(6, "1e5", "a,n");
     add(7, "--", "");
+    add(8, "y", "2024-05-06T07:08:09.010+01:00");
     add(8, "yyyyMMddHHmmssSSS Z", "20240506070809010 +0100");
     add(8, "EEE, dd MMM yy hh:mm a z", "Mon, 06 May 24 07:08 PM GMT+02:00");
     add(9, "$.o[?(@['a b'] == 1.5 && !(@.c =~ /x\\d+/i || @.t))]",
@@ -142,6 +156,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
     if (which == fuzz::shapes.size()) {
         fuzz::check_dates(first, second);
+        fuzz::check_zoned(second);
         return 0;
     }
     if (which > fuzz::shapes.size()) {

@@ -9,4 +9,5 @@ weir_library(weir_smt cast.cpp cast_value.cpp chain.cpp condition.cpp date_forma
   # The work per record of these steps is in the line above.
   COLD changed_fields.cpp drop.cpp extract_row.cpp extract_topic.cpp header_to_value.cpp
   json_expander.cpp logical_router.cpp outbox_router.cpp partition_routing.cpp settings.cpp
+  timezone_converter.cpp zone_shift.cpp
   LINK weir_data weir_json weir_regex weir_time)

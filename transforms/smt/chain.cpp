@@ -46,11 +46,15 @@ constexpr vendor_step vendor_steps[] = {
     {"io.confluent.connect.transforms.ExtractTopic$Value", make_extract_topic},
     {"io.confluent.connect.transforms.Filter$Key", make_value_filter},
     {"io.confluent.connect.transforms.Filter$Value", make_value_filter},
+    {"io.confluent.connect.transforms.Flatten$Key", make_flatten},
+    {"io.confluent.connect.transforms.Flatten$Value", make_flatten},
+    {"io.confluent.connect.transforms.MessageTimestampRouter", make_message_time_router},
     {"io.confluent.connect.transforms.TombstoneHandler", make_tombstone_handler},
     {"io.debezium.transforms.ByLogicalTableRouter", make_logical_table_router},
     {"io.debezium.transforms.ExtractChangedRecordState", make_changed_fields},
     {"io.debezium.transforms.ExtractNewRecordState", make_extract_row},
     {"io.debezium.transforms.HeaderToValue", make_header_to_value},
+    {"io.debezium.transforms.TimezoneConverter", make_timezone_converter},
     {"io.debezium.transforms.ToLogicalTopicRouter", make_logical_topic_router},
     {"io.debezium.transforms.UnwrapFromEnvelope", make_extract_row},
     {"io.debezium.transforms.outbox.EventRouter", make_outbox_router},
@@ -105,6 +109,7 @@ routing routing_of(const found_step& found, const data::transform_step& step) {
         return routing::apply;
     if (make == make_outbox_router) return routing::apply;
     if (make == make_extract_topic || make == make_header_topic) return routing::drop_value;
+    if (make == make_message_time_router) return routing::drop_value;
     // A later predicate may test the header.
     if (make == make_insert_header) return routing::apply;
     if (make == make_filter && step.predicate.ends_with("TopicNameMatches")) return routing::apply;

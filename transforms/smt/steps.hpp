@@ -55,8 +55,10 @@ made_step make_header_to_value(const making& from);
 made_step make_header_topic(const making& from);
 made_step make_logical_table_router(const making& from);
 made_step make_logical_topic_router(const making& from);
+made_step make_message_time_router(const making& from);
 made_step make_outbox_router(const making& from);
 made_step make_partition_routing(const making& from);
+made_step make_timezone_converter(const making& from);
 made_step make_tombstone_handler(const making& from);
 
 inline constexpr std::string_view predicate_package =

@@ -155,6 +155,41 @@ def expansion_cases():
             "outbox.EventRouter", table_expand_json_payload="true", **options))
 
 
+def timezone_cases():
+    def timed(*values):
+        columns = [(f"c{index}", schema("STRING" if isinstance(value, str) else "INT64", opt=True,
+                                        name="io.debezium.time." + name))
+                   for index, (name, value) in enumerate(values)]
+        row = [value and {"str" if isinstance(value, str) else "i64": str(value)}
+               for _, value in values]
+        return event("u", row, row, columns)
+
+    def convert(zone="+05:30", **options):
+        return debezium("TimezoneConverter", converted_timezone=zone, **options)
+
+    # Berlin skips the third number's local time and repeats the fourth's.
+    numbers = timed(("MicroTimestamp", -1), ("NanoTimestamp", 10**18 + 1),
+                    ("Timestamp", 1711852200000), ("Timestamp", 1729996200000),
+                    ("Timestamp", None), ("MicroTime", 1))
+    texts = timed(*(("ZonedTimestamp", each) for each in (
+        "2024-12-31T23:00:00.000000Z", "2024-07-01T00:00:00.120-03:00", "2024-03-31T01:30:00Z",
+        "2024-10-27T01:30:00.123456Z", "1800-01-01T00:00:00Z", "9999-12-31T23:59:59Z",
+        "-0043-03-15T12:00:00Z")))
+    connect = event("c", after=[{"ms": "0"}], columns=[("at", TIMESTAMP)])
+    for zone in ("-03:30", "Europe/Berlin", "UTC"):
+        yield from on_each([numbers, texts, connect], convert(zone))
+    yield from on_each([timed(("ZonedTime", "23:00:00.50Z")), timed(("ZonedTimestamp", "x")),
+                        captured(None), HEARTBEAT], convert())
+    pair = timed(("Timestamp", 1), ("Timestamp", 2))
+    for rules in ("source:t", "source:x", "t:c0", "source:t:after.c1", "source:t,t:c0",
+                  "topic:top:c1", "top:c1", "topic:top:c0,source:t:c1", "source:x,t"):
+        for option in ("include_list", "exclude_list"):
+            yield case({**pair, "topic": "top"}, convert(**{option: rules}))
+    for each in (convert("Nowhere"), convert("+5"), convert(include_list="t"),
+                 convert(include_list="t:a", exclude_list="t:b")):
+        yield case(pair, each)
+
+
 def all_cases():
     return [*unwrap_cases(), *header_cases(), *router_cases(), *partition_cases(), *outbox_cases(),
-            *expansion_cases()]
+            *expansion_cases(), *timezone_cases()]

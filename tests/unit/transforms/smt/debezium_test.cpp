@@ -134,6 +134,31 @@ TEST(debezium, a_router_that_matches_nothing_warns) {
     EXPECT_EQ(step.warnings.size(), 1U);
 }
 
+TEST(debezium, a_time_zone_is_not_guessed) {
+    for (const auto* zone : {"local", "UTC+3", "+19:00", ""})
+        EXPECT_FALSE(make_chain({{"TimezoneConverter", {{"converted.timezone", zone}}}})) << zone;
+    json_step step({"TimezoneConverter", {{"converted.timezone", "+01:00"}}});
+    EXPECT_TRUE(step(deletion).contains("no schema"));
+}
+
+TEST(confluent, flatten_joins_names) {
+    json_step step({"io.confluent.connect.transforms.Flatten$Value", {{"delimiter", "_"}}});
+    EXPECT_EQ(step(R"({"a":{"b":1}})"), R"({"a_b":1})");
+}
+
+TEST(confluent, the_time_in_a_field_extends_the_topic) {
+    const auto topic = [](const char* format, std::string_view json) {
+        json_step step({"MessageTimestampRouter",
+                        {{"message.timestamp.keys", "a,b"}, {"message.timestamp.format", format}}});
+        return step(json) == json ? std::string(data::view(step.record.topic)) : "bad";
+    };
+    EXPECT_EQ(topic("yyyy-MM-dd", R"({"a":null,"b":"2019-08-06"})"), "t-2019.08.06");
+    EXPECT_EQ(topic("", R"({"b":0,"a":1700000000000})"), "t-2023.11.14");
+    EXPECT_EQ(topic("", R"({"a":"86400000"})"), "t-1970.01.02");
+    for (const auto* each : {"null", "{}", R"({"a":"2019-08"})", R"({"a":1700000000000000})"})
+        EXPECT_EQ(topic("", each), "bad") << each;
+}
+
 TEST(confluent, tombstones_are_made_and_dropped) {
     EXPECT_EQ(json_step({"io.confluent.connect.transforms.Drop$Value"})("{}"), "null");
     EXPECT_EQ(json_step({"Drop$Key"})("{}"), "{}");
