@@ -1,0 +1,129 @@
+// A component's first tab: charts, tasks, topics, counters, and its slot or its state.
+
+import {chart} from "./chart.js";
+import {task_restart_button} from "./component_actions.js";
+import {snapshot_progress} from "./component_snapshots.js";
+import {h} from "./dom.js";
+import {ago, bytes, compact, count, duration, rate, timestamp} from "./format.js";
+import {edge_id} from "./graph_parts.js";
+import {status_badge} from "./status.js";
+import {data_table, table} from "./table.js";
+import {callout, card, empty, facts, link} from "./widgets.js";
+
+const ROLES =
+  {reads: "input", writes: "output", dead_letters: "dead letters", late: "late records"};
+
+const TOPIC_COLUMNS = [
+  {title: "Topic", value: (edge) => edge.topic, cell: topic_link},
+  {title: "Role", value: (edge) => ROLES[edge.kind], class: "muted nowrap"},
+  {title: "Records", value: (edge) => edge.records, is_number: true, is_minor: true},
+  {title: "Rate", value: (edge) => edge.rate, format: rate, is_number: true},
+  {title: "Lag", value: (edge) => edge.lag, is_number: true},
+];
+
+const OPERATOR_COLUMNS = [
+  {title: "Operator", value: (operator) => operator.name},
+  {title: "Keys", value: (operator) => operator.keys, is_number: true},
+  {title: "Size", value: (operator) => operator.bytes, format: bytes, is_number: true},
+];
+
+// A topic without records may not exist yet, so its link leads to the list.
+function topic_link({topic, kind, records, lag}) {
+  const is_pattern = /[^\w.-]/.test(topic);
+  if (is_pattern) return topic;
+  if (!records && !lag) return link(["topics"], topic, {q: topic});
+  return link([kind === "dead_letters" ? "dead-letters" : "topics", topic]);
+}
+
+function charts({kind, history, ...now}) {
+  return h("div.charts",
+    chart({name: "Records in", value: now.in, format: rate, history, series: "in"}),
+    chart({name: "Records out", value: now.out, format: rate, history, series: "out"}),
+    kind !== "source" &&
+      chart({name: "Lag in records", value: now.lag, format: compact, history, series: "lag"}));
+}
+
+function task_table(subject) {
+  const {figures} = subject;
+  const started = (time_ms) =>
+    h("time.nowrap", {title: timestamp(time_ms)}, ago(time_ms, figures.data.now_ms));
+  return data_table({
+    noun: "task",
+    page_size: 10,
+    key: (task) => task.id,
+    text: (task) => `${task.id} ${task.state} ${task.worker_id}`,
+    columns: [
+      {title: "Task", value: (task) => task.id},
+      {title: "State", value: (task) => task.state.toLowerCase(), format: status_badge},
+      {title: "Node", value: (task) => task.worker_id || null},
+      {title: "Started", value: (task) => task.started_ms, format: started},
+      {title: "In", value: (task) => task.in, format: rate, is_number: true, is_minor: true},
+      {title: "Out", value: (task) => task.out, format: rate, is_number: true, is_minor: true},
+      {title: "Lag", value: (task) => task.lag, is_number: true, is_minor: true},
+      {is_number: true, cell: (task) => task_restart_button(subject, figures.data, task.id)},
+    ],
+  });
+}
+
+function capture_card({name, capture}) {
+  return card({title: "Replication slot", id: "capture"}, facts([
+    ["Behind the database", duration(capture.behind_ms)],
+    ["Slot lag (retained WAL)", bytes(capture.slot_lag_bytes)],
+    capture.safe_wal_bytes != null &&
+      ["WAL until the slot is at risk", bytes(capture.safe_wal_bytes)],
+    Boolean(capture.snapshot_running) && [
+      link(["components", name], "Snapshot", {tab: "snapshots"}),
+      snapshot_progress(capture.snapshot_rows, capture.snapshot_rows_estimated),
+    ],
+  ]));
+}
+
+function view_card({view}) {
+  const has_watermark = view.watermark_seconds != null;
+  return card({title: "State", id: "view"},
+    facts([
+      ["Watermark", has_watermark ? timestamp(view.watermark_seconds * 1000) : "none"],
+      view.watermark_holder && ["Held back by", view.watermark_holder],
+      has_watermark && ["Late records", count(view.late_records)],
+      ["Rebuilds", count(view.rebuilds)],
+    ]),
+    view.operators.length > 0 && table(OPERATOR_COLUMNS, view.operators));
+}
+
+function counters_card(component) {
+  const actions = h("span.muted.small", "since the tasks came to their nodes");
+  return card({title: "Counters", actions}, facts([
+    ["Records in", count(component.records_in)],
+    ["Records out", count(component.records_out)],
+    ["Errors", count(component.errors)],
+    ["Retries", count(component.retries)],
+    ["Skipped records", count(component.skipped)],
+    ["Dead letters", count(component.dead_letters)],
+    ["Average batch", duration(component.batch_ms)],
+  ]));
+}
+
+export function activity_tab(subject) {
+  const tasks = task_table(subject);
+  const topics = data_table({
+    noun: "topic",
+    page_size: 15,
+    columns: TOPIC_COLUMNS,
+    key: edge_id,
+    text: (edge) => edge.topic,
+    empty: empty("No topics yet", "A topic appears here with its first record."),
+  });
+  const graph_link = link([], "Show in the graph", {q: subject.name});
+  return (component) => [
+    component.partial && callout("info", "Some topics and tables are missing here",
+      "The console of the node that runs the task has all of them."),
+    charts(component),
+    card({title: "Tasks", id: "tasks"}, tasks(component.tasks)),
+    h("div.columns",
+      h("div.stack",
+        card({title: "Topics", actions: graph_link}, topics(component.edges)),
+        component.capture && capture_card(component),
+        component.view && view_card(component)),
+      counters_card(component)),
+  ];
+}
