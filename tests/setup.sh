@@ -14,6 +14,7 @@ packages=(
 tests=(
   clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy groff-base zsh iproute2
   python3-confluent-kafka python3-kafka python3-venv python3-psycopg2 python3-yaml python3-h2
+  chromium chromium-driver python3-selenium
 )
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19)

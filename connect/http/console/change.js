@@ -1,0 +1,111 @@
+// Reads a record's value as a change of a row, and shows how the old and the new row differ.
+
+import {h} from "./dom.js";
+import {plural} from "./format.js";
+import {is_object, parse, stringify} from "./json.js";
+import {table} from "./table.js";
+import {badge} from "./widgets.js";
+
+const PARSED_LENGTH_MAX = 2 << 20;
+const DEPTH_MAX = 32;
+const LINE_COLUMNS_MAX = 12;
+const TABLE_COLUMNS_MAX = 200;
+const TOAST_PLACEHOLDER = "__debezium_unavailable_value";
+const OPERATIONS = new Map([
+  ["c", ["insert", "good"]],
+  ["u", ["update", "info"]],
+  ["d", ["delete", "bad"]],
+  ["r", ["snapshot", "muted"]],
+  ["t", ["truncate", "bad"]],
+]);
+
+export function clip(text, length_max) {
+  return text.length > length_max ? `${text.slice(0, length_max)}…` : text;
+}
+
+function is_deeper(value, depth) {
+  if (value === null || typeof value !== "object") return false;
+  return depth === 0 || Object.values(value).some((member) => is_deeper(member, depth - 1));
+}
+
+// Returns null unless the text is a JSON object that is small and flat enough to format.
+export function read_object(text) {
+  if (text == null || text.length > PARSED_LENGTH_MAX) return null;
+  try {
+    const value = parse(text);
+    return is_object(value) && !is_deeper(value, DEPTH_MAX) ? value : null;
+  } catch {
+    return null;
+  }
+}
+
+// The object without Kafka Connect's schema.
+export function read_payload(text) {
+  const value = read_object(text);
+  const has_schema = is_object(value?.payload) && "schema" in value;
+  return has_schema && Object.keys(value).length === 2 ? value.payload : value;
+}
+
+// Returns {op, before, after}. Any other object has only `after`, and text has none of them.
+export function read_change(record) {
+  const value = read_payload(record.value);
+  if (!OPERATIONS.has(value?.op) || !is_object(value.source)) return {after: value};
+  const [before, after] = [value.before, value.after].map((row) => (is_object(row) ? row : null));
+  return before || after || value.op === "t" ? {op: value.op, before, after} : {after: value};
+}
+
+export function operation_badge({op}) {
+  return op && badge(...OPERATIONS.get(op));
+}
+
+// Null for a value that the event does not contain.
+function cell_text(row, name) {
+  const is_sent = row && Object.hasOwn(row, name) && row[name] !== TOAST_PLACEHOLDER;
+  return is_sent ? stringify(row[name]) : null;
+}
+
+function compare(change) {
+  return Object.keys({...change.before, ...change.after}).map((name) => {
+    const [before, after] = [change.before, change.after].map((row) => cell_text(row, name));
+    const differs = before !== null && after !== null && before !== after;
+    return {name: clip(name, 100), before, after, differs};
+  });
+}
+
+// The changed columns, or the row if no difference is known.
+export function change_line(change) {
+  const columns = compare(change);
+  const changed = columns.filter((column) => column.differs);
+  const shown = changed.length > 0 ? changed : columns;
+  return [
+    shown.slice(0, LINE_COLUMNS_MAX).map(({name, before, after, differs}) => h("span.member",
+      h("span.muted", `${name} `),
+      differs ? [h("del", clip(before, 60)), " → ", h("ins", clip(after, 60)), " "]
+              : `${clip(after ?? before ?? "(not sent)", 100)} `)),
+    shown.length > LINE_COLUMNS_MAX && "…",
+  ];
+}
+
+export function change_table(change) {
+  const columns = compare(change);
+  const side = (name, title, tag) => change[name] && {
+    title,
+    class: "mono",
+    cell: (column) => (column[name] === null ? h("span.muted", "not sent")
+      : h(column.differs ? tag : "span", clip(column[name], 1000))),
+  };
+  const origin = change.before_offset == null ? "" : `, from offset ${change.before_offset}`;
+  const shown = columns.filter((column, index) => index < TABLE_COLUMNS_MAX || column.differs)
+    .slice(0, 2 * TABLE_COLUMNS_MAX);
+  return columns.length > 0 && [
+    h("div.card.difference", table([
+      {title: "Column", value: (column) => column.name},
+      side("before", `Old row${origin}`, "del"),
+      side("after", "New row", "ins"),
+    ], shown)),
+    shown.length < columns.length &&
+      h("p.muted", `Not shown: ${plural(columns.length - shown.length, "column")}.`),
+    change.op === "u" && !change.before &&
+      h("p.muted", "This event has no old row. To capture it, set REPLICA IDENTITY FULL."),
+  ];
+}
