@@ -2,11 +2,12 @@
 // is a gap.
 
 import {h} from "./dom.js";
-import {duration, time_of_day} from "./format.js";
+import {time_of_day} from "./format.js";
 
-const POINTS = 60;
+const POINTS_MIN = 12;
 const HEIGHT = 40;
-let pointed = null;  // the point under the mouse, shared so that all charts show the same moment
+// The mouse's position from 0 to 1. It is shared, so that all charts show the same moment.
+let pointer = null;
 
 function outlines(values, peak) {
   let [line, area] = ["", ""];
@@ -23,31 +24,36 @@ function outlines(values, peak) {
 
 function onpointermove(event) {
   const {left, width} = event.currentTarget.getBoundingClientRect();
-  pointed = Math.round(((event.clientX - left) / width) * (POINTS - 1));
+  pointer = Math.max(0, Math.min(1, (event.clientX - left) / width));
 }
 
+// Without this, a view that is left by keyboard would freeze the figures of the next one.
+addEventListener("hashchange", () => (pointer = null));
+
 export function chart({name, value, format, history, series}) {
-  const values = [...Array(POINTS).fill(null), ...(history?.[series] ?? [])].slice(-POINTS);
-  const has_points = values.some((each) => each != null);
-  const peak = Math.max(...values);
-  const is_pointed = has_points && pointed !== null;
-  let note = "no history yet";
-  if (is_pointed) note = time_of_day(history.end_ms - (POINTS - 1 - pointed) * history.step_ms);
-  else if (has_points) note = `${duration(POINTS * history.step_ms)} peak ${format(peak)}`;
+  const points = history?.[series] ?? [];
+  const values = [...Array(Math.max(0, POINTS_MIN - points.length)).fill(null), ...points];
+  const last = values.length - 1;
+  const has_points = points.some((each) => each != null);
+  const peak = Math.max(value, ...values);
+  const pointed = has_points && pointer !== null ? Math.round(pointer * last) : null;
+  const minutes = Math.ceil((values.length * history?.step_ms) / 60_000);
+  let note = has_points ? `${minutes} min peak ${format(peak)}` : "no history yet";
+  if (pointed !== null) note = time_of_day(history.end_ms - (last - pointed) * history.step_ms);
   const attributes = {
-    viewBox: `0 0 ${POINTS - 1} ${HEIGHT}`,
+    viewBox: `0 0 ${last} ${HEIGHT}`,
     preserveAspectRatio: "none",
     "aria-hidden": true,
     onpointermove,
-    onpointerleave: () => (pointed = null),
+    onpointerleave: () => (pointer = null),
   };
   return h("div.stat.chart",
     h("div",
       h("div.stat-name", name),
-      h("div.stat-value", format(is_pointed ? values[pointed] : value)),
+      h("div.stat-value", format(pointed === null ? value : values[pointed])),
       h("div.stat-note", note)),
     h("svg", attributes,
-      h("path.axis", {d: `M0 ${HEIGHT}H${POINTS - 1}`}),
-      is_pointed && h("path.axis", {d: `M${pointed} 0V${HEIGHT}`}),
-      outlines(values, peak)));
+      outlines(values, peak),
+      h("path.axis", {d: `M0 ${HEIGHT}H${last}`}),
+      pointed !== null && h("path.axis", {d: `M${pointed} 0V${HEIGHT}`})));
 }

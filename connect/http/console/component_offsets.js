@@ -101,7 +101,10 @@ export function offsets_tab({page, name, figures}) {
       {cell: change_button, is_number: true},
     ],
   });
+  let {status} = figures.data;
   return (component) => {
+    if (component.status !== status) offsets.refresh();  // A task commits when it stops.
+    status = component.status;
     const actions = [
       h("span.muted.small", obstacle(component)),
       button("Reset…", reset, {kind: "danger", refusal: obstacle(component)}),

@@ -10,6 +10,8 @@ import {status_rank} from "./status.js";
 import {pager} from "./table.js";
 import {card, empty} from "./widgets.js";
 
+const SCROLLBAR_WIDTH_MAX = 20;
+
 // Returns a function that calls `compute` only if `inputs` differ from those of the last call.
 function memo() {
   let last = null;
@@ -51,7 +53,10 @@ export function graph_card(page) {
   const state = {filter: page.query.q ?? "", page: 0, width: 0};
   const [cached_parts, cached_drawing] = [memo(), memo()];
   const observer = new ResizeObserver(([entry]) => {
-    state.width = entry.contentRect.width;
+    // A wider graph is taller, which could bring back the scrollbar that has just gone.
+    const growth = entry.contentRect.width - state.width;
+    if (growth >= 0 && growth <= SCROLLBAR_WIDTH_MAX) return;
+    state.width += growth;
     requestAnimationFrame(redraw);  // An observer must not resize what it observes.
   });
   page.on_close(() => observer.disconnect());

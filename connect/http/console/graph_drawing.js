@@ -103,7 +103,7 @@ function outlet_shape(text, {kind, topic, records}, y) {
   const [section, noun] =
     kind === "late" ? ["topics", "late record"] : ["dead-letters", "dead letter"];
   // The topic may not exist before its first record.
-  const target = href(records > 0 ? [section, topic] : [section]);
+  const target = records > 0 ? href([section, topic]) : href([section]);
   return h("a.outlet", {href: target, class: records > 0 ? "warn" : "muted"},
     h("title", `${topic}: ${plural(records, noun)} since the tasks started`),
     h("path", {d: `M14 ${y - 14}v10h6`}),

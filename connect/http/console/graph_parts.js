@@ -1,7 +1,9 @@
 // Builds the graph of a pipeline, and divides a large one into parts that fit a screen. Pure.
 // A part consists of paths from left to right, and every node and edge is in at least one part.
 
-const PART_SIZE = 32;  // edges, and nodes without any
+// A size is the number of edges or of nodes, whichever is larger.
+const UNDIVIDED_SIZE_MAX = 64;
+const PART_SIZE = 32;
 const PATH_STEPS_MAX = 12;
 
 export function edge_id({kind, component, topic}) {
@@ -71,10 +73,12 @@ function add_path(part, first, missing) {
 // Returns [{nodes, edges}] for the lineage of `chosen`. Its first nodes are in the first parts.
 export function divide(chosen) {
   const missing = lineage(chosen);
+  const is_small = Math.max(missing.size, chosen.length) <= UNDIVIDED_SIZE_MAX;
+  const size_max = is_small ? Infinity : PART_SIZE;
   const parts = [];
   function part_with_room() {
     const last = parts.at(-1);
-    const is_full = !last || Math.max(last.edges.size, last.nodes.size) >= PART_SIZE;
+    const is_full = !last || Math.max(last.edges.size, last.nodes.size) >= size_max;
     if (is_full) parts.push({nodes: new Set(), edges: new Set()});
     return parts.at(-1);
   }

@@ -15,6 +15,7 @@ import {badge, button, callout, empty, link, loaded, tabs} from "./widgets.js";
 
 const RECONNECT_INTERVAL_MS = 3000;
 
+let is_module_missing = false;
 let page = new Page();
 // `number` is the key of <main>, so that no element or typed text passes to the next view.
 let view = {number: 0, section: null, describe: () => loaded(login, () => null)};
@@ -30,6 +31,27 @@ function not_found(opened) {
   return () => empty("No such page", link([], "Go to the overview"));
 }
 
+// Browsers remember a module that failed to load, so only a reload can fetch it again.
+function reload_when_connected(opened) {
+  opened.every(RECONNECT_INTERVAL_MS, () => {
+    if (connection.lost_at !== null) return true;
+    location.reload();
+    return false;
+  });
+  return () => empty("This page opens when Weir answers again");
+}
+
+async function load_view(route) {
+  try {
+    return (await import(route.module)).open;
+  } catch (error) {
+    await login.refresh();
+    is_module_missing ||= connection.lost_at !== null;
+    if (!is_module_missing) throw error;
+    return reload_when_connected;
+  }
+}
+
 function focus_content() {
   document.querySelector("main").focus({preventScroll: true});
 }
@@ -41,7 +63,7 @@ async function open_view() {
   const opened = (page = new Page(route && match(route.pattern, parts), query));
   let describe;
   try {
-    const open = route ? (await import(route.module)).open : not_found;
+    const open = route ? await load_view(route) : not_found;
     if (opened.is_open) describe = open(opened);
   } catch (error) {
     const message = failure(error);

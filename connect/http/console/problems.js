@@ -15,7 +15,7 @@ function problem_row(page, figures, problem) {
   const seconds = Math.max(1, Math.round((figures.data.now_ms - since_ms) / 1000));
   const since = `${timestamp(since_ms).slice(0, 19)} UTC`;
   const details = [
-    task != null && `task ${task}`,
+    task != null && kind !== "paused" && kind !== "stopped" && `task ${task}`,
     since_ms != null && `for ${duration(seconds * 1000)}, since ${since}`,
     backlog,
   ];

@@ -18,6 +18,8 @@ const STATUSES = new Map([
   ["done", "good"],
 ]);
 
+let closed = null;
+
 export function status_tone(status) {
   return STATUSES.get(status) ?? "muted";
 }
@@ -34,8 +36,13 @@ export function is_capture({kind, type}) {
   return kind === "source" && type === "postgres";
 }
 
-// The server asks for longer pauses when the pipeline is large.
+// The server asks for longer pauses when the pipeline is large. A view starts with the figures of
+// the view that has just closed, so that a change of tabs does not blank the page.
 export function poll_figures(page, target) {
   const figures = page.poll(target, () => figures.data?.poll_ms ?? 2000);
+  if (closed?.target === target && Date.now() - closed.at_ms < 1000) figures.data = closed.data;
+  page.on_close(() => {
+    closed = figures.error ? null : {target, data: figures.data, at_ms: Date.now()};
+  });
   return figures;
 }

@@ -86,7 +86,7 @@ export function empty(title, ...children) {
 export function loaded({data, error}, describe) {
   if (error?.status === 404) return empty("Not found", error.message);
   if (error?.status === 403) return empty("Not allowed", error.message);
-  if (data == null && !error) return h("div.empty.loading", "Loading…");
+  if (data == null && !error) return h("div.empty", "Loading…");
   if (data == null) return callout("bad", "Cannot load this", error.message);
   const warning = error?.status > 0 && callout("warn", "This is out of date", error.message);
   return [warning, describe(data)];
