@@ -1,6 +1,8 @@
 weir_library(weir_help COLD help.cpp)
 add_subdirectory(tools)
 add_subdirectory(pipeline_tools)
+add_subdirectory(trace)
+add_subdirectory(console)
 
 weir_library(weir_config_files COLD config_files.cpp LINK weir_config)
 weir_library(weir_broker_verb COLD broker.cpp fetch_url.cpp process.cpp
@@ -19,7 +21,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(weir PRIVATE ${WEIR_COLD_OPTIONS})
 endif()
 target_link_libraries(weir PRIVATE weir_broker_verb
-  weir_tools weir_pipeline_tools weir_pipeline
+  weir_console weir_tools weir_trace weir_pipeline_tools weir_pipeline
   weir_herder weir_rest weir_http weir_smt)
 # The plugins are in a folder beside the program.
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)

@@ -28,6 +28,7 @@ constexpr std::array short_names = {
     short_name{"node", "http_tls.key", "weir.http.tls.key"},
     short_name{"node", "http_tls.key_password", "weir.http.tls.key.password"},
     short_name{"node", "http_hosts", "weir.http.hosts"},
+    short_name{"node", "http_records", "weir.http.records"},
     short_name{"node", "http_allow_remote", "weir.http.allow.remote"},
     short_name{"node", "roles", "process.roles"},
     short_name{"node", "rack", "broker.rack"},

@@ -67,6 +67,7 @@ base::http::policy read_http_policy(settings& from) {
         }
     }
     read_http_guard(values, out);
+    values.flag("weir.http.records", out.shows_records);
     return out;
 }
 

@@ -12,6 +12,10 @@ namespace {
 
 constexpr int failed_login_delay_ms = 100;
 
+bool is_change(access needed) {
+    return needed == access::control || needed == access::change;
+}
+
 // The port does not matter, since tunnels and containers change it.
 std::string_view without_port(std::string_view host) {
     const auto end = host.find_last_not_of("0123456789");
@@ -33,6 +37,8 @@ bool names_this_port(const policy& rules, const caller& from) {
 // A page of another site can make a browser send a request, even with the stored login.
 bool is_cross_origin(const caller& from) {
     if (!from.origin) return false;
+    // Only the browser sets this header. Unlike Host, it passes through a proxy unchanged.
+    if (!from.fetch_site.empty()) return from.fetch_site != "same-origin";
     const std::string host(from.host);
     return *from.origin != "http://" + host && *from.origin != "https://" + host;
 }
@@ -66,8 +72,7 @@ verdict decide_by_login(const policy& rules, access needed, const caller& from) 
     // The name is not logged, since it may be a password in the wrong field.
     if (!is_known) return failed_login("no such user");
     if (!matches) return failed_login("wrong password for " + found->name);
-    const bool changes = needed == access::control || needed == access::change;
-    if (found->may_change || !changes) return {.user = found->name};
+    if (found->may_change || !is_change(needed)) return {.user = found->name};
     return {.status = 403,
             .message = "This user may only look; changes need a user of node.http_users.",
             .detail = "user " + found->name};
@@ -103,15 +108,19 @@ verdict decide(const policy& rules, access needed, const caller& from) {
     }
     const bool is_status = needed == access::probe || needed == access::view;
     if (!is_status && is_cross_origin(from)) {
-        return {.status = 403,
-                .message = needed == access::records
-                               ? "Cross-origin requests cannot read records."
-                               : "Cross-origin requests cannot change connectors.",
-                .detail = "Origin " + std::string(*from.origin)};
+        return {
+            .status = 403,
+            .message = is_change(needed) ? "Cross-origin requests cannot change connectors."
+                                         : "Cross-origin requests cannot read records. A proxy "
+                                           "must keep the Host header.",
+            .detail = "Origin " + std::string(*from.origin) + ", Host " + std::string(from.host)};
     }
-    if (!rules.users.empty()) return decide_by_login(rules, needed, from);
-    if (is_status || needed == access::control) return {};
-    return decide_by_address(rules, from);
+    if (rules.users.empty() && (is_status || needed == access::control)) return {};
+    auto out =
+        rules.users.empty() ? decide_by_address(rules, from) : decide_by_login(rules, needed, from);
+    if (!out.is_allowed() || needed != access::contents || rules.shows_records) return out;
+    return {.status = 403,
+            .message = "This port shows no records, because node.http_records is false."};
 }
 
 }  // namespace weir::base::http

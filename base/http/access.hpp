@@ -18,6 +18,7 @@ enum class access : std::uint8_t {
     records,  // shows records, or values computed from them
     control,  // a change that released versions allow from anywhere; not for further routes
     change,
+    contents,  // like `records`, but reads topics; policy::shows_records can turn it off
 };
 
 struct user {
@@ -31,6 +32,7 @@ struct policy {
     std::vector<user> users;         // empty: no login
     std::vector<std::string> hosts;  // further own host names; "*" stands for all
     bool allows_remote = false;
+    bool shows_records = true;
 };
 
 struct caller {
@@ -41,6 +43,7 @@ struct caller {
     std::string_view host = {};
     std::optional<std::string_view> origin = {};
     std::optional<std::string_view> authorization = {};
+    std::string_view fetch_site = {};  // Sec-Fetch-Site
 };
 
 struct verdict {

@@ -26,6 +26,7 @@ class metadata_loader {
     io::condition& changed() { return quorum_.changed(); }
     // The newest image that the subscriber has applied.
     const metadata_image& image() const { return *published_; }
+    const metadata_snapshot& published() const { return published_; }
     offset end() const { return published_->applied_offset + 1; }
     // The image has all that the current leader has committed.
     bool is_caught_up() const;

@@ -477,6 +477,21 @@ std::int32_t node::replica_count(const std::string& topic) const {
     });
 }
 
+const config::security_config* node::security_settings() const {
+    return parts_->config.security.get();
+}
+
+std::shared_ptr<const security::acl_set> node::acls() const {
+    auto& in = *parts_;
+    if (!in.is_running) return nullptr;
+    controller::metadata_snapshot image;
+    run_here(in.home(), [&in, &image] {
+        image = in.engine->member().loader().published();
+        return true;
+    });
+    return {image, &image->acls()};
+}
+
 job_survey node::survey_jobs(const std::string& marker) const {
     auto& in = *parts_;
     if (!in.is_running) return {};

@@ -21,6 +21,9 @@
 #include "config/broker_config.hpp"
 
 namespace weir::broker {
+namespace security {
+class acl_set;
+}  // namespace security
 
 struct node_options {
     // Called once when clients can connect, from a thread of the node.
@@ -84,6 +87,10 @@ class node {
     job_survey survey_jobs(const std::string& marker) const;
     // Of the topic's first partition; 0 if the topic does not exist.
     std::int32_t replica_count(const std::string& topic) const;
+    // Null if there is no TLS, no SASL and no authorizer.
+    const config::security_config* security_settings() const;
+    // The ACLs that this node knows now; null after stop(). Blocks like metrics().
+    std::shared_ptr<const security::acl_set> acls() const;
     // Hands over its partitions, finishes running requests, syncs and marks a clean shutdown. May
     // be called more than once.
     void stop();

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include "base/log.hpp"
+#include "cli/console/page_files.hpp"
+#include "cli/console/routes.hpp"
 #include "cli/pipeline/worker_setup.hpp"
 #include "config/http_config.hpp"
 #include "connect/herder/topic_access.hpp"
+#include "connect/http/client/get.hpp"
 #include "connect/http/rest/routes.hpp"
 #include "connect/pipeline/difference.hpp"
 
@@ -33,6 +36,13 @@ rest::backend backend_of(connect::herder::herder& herder, connect::herder::membe
         return node->trouble(probe == rest::probe::ready ? ready : cluster);
     };
     return out;
+}
+
+// A browser cannot open a wildcard address.
+std::string browser_address(const connect::http::server& server) {
+    const auto& address = server.address();
+    const bool is_wildcard = address.starts_with("0.0.0.0:") || address.starts_with("[::]:");
+    return is_wildcard ? fmt::format("localhost:{}", server.port()) : address;
 }
 
 void warn_of_previous_results(const connect::herder::component_table& before,
@@ -107,7 +117,21 @@ std::expected<void, std::string> pipeline_service::start_server() {
             each = member_->secrets.remove_from(std::move(each));
         return problems;
     };
+    const auto& worker = member_->options.worker;
+    console_.reset(new console::context{.member = *member_,
+                                        .registry = *registry_,
+                                        .node = node_,
+                                        .settings = current_,
+                                        .cluster = {worker.bootstrap, worker.client_settings},
+                                        .policy = options.security});
+    console_->settings.components.clear();
+    console_->settings.tests.clear();
+    // The server also accepts the host name that it listens on.
+    const auto listen = connect::http::client::parse_address(current_.http);
+    if (listen && listen->host != "*") console_->policy.hosts.push_back(listen->host);
+    console::add_routes(*console_, backend);
     auto routes = rest::routes(std::move(backend));
+    console::add_page_routes(routes);
     for (auto& each : registry_->routes())
         routes.push_back(std::move(each));
     auto made = connect::http::server::start(options, connect::http::router(routes));
@@ -116,8 +140,10 @@ std::expected<void, std::string> pipeline_service::start_server() {
             "{} (set node.http to another address, or to \"\" to disable HTTP)", made.error()));
     }
     server_ = std::move(*made);
-    base::log_info("status pages: {}://{}/metrics, /health and /connectors",
-                   options.security.tls.has_identity() ? "https" : "http", server_->address());
+    const auto* scheme = options.security.tls.has_identity() ? "https" : "http";
+    base::log_info("status pages: {}://{}/metrics, /health and /connectors", scheme,
+                   server_->address());
+    base::log_info("console: {}://{}/console/", scheme, browser_address(*server_));
     return {};
 }
 

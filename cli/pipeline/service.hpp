@@ -11,6 +11,9 @@
 #include "connect/registry/service.hpp"
 
 namespace weir::cli {
+namespace console {
+struct context;
+}
 
 class pipeline_service {
   public:
@@ -37,6 +40,7 @@ class pipeline_service {
     std::unique_ptr<connect::registry::service> registry_;
     std::unique_ptr<connect::herder::member> member_;
     std::unique_ptr<connect::herder::herder> requests_;
+    std::unique_ptr<console::context> console_;
     std::unique_ptr<connect::http::server> server_;
 };
 

@@ -10,8 +10,9 @@
 #include "base/text/numbers.hpp"
 #include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
+#include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/later_records.hpp"
-#include "cli/pipeline_tools/replay_progress.hpp"
+#include "cli/pipeline_tools/replayed_letters.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
 #include "cli/tools/console/stop_signals.hpp"
@@ -68,8 +69,7 @@ struct tally {
 
 class replay {
   public:
-    explicit replay(const replay_options& how)
-        : how_(how), group_("weir-dlq-replay-" + how.topic) {}
+    explicit replay(const replay_options& how) : how_(how), group_(replay_group(how.topic)) {}
 
     // A sentence when it did not get to the end; then what is in counted() was sent all the same.
     text_result<void> run();
@@ -153,24 +153,11 @@ text_result<void> replay::open() {
 
 // Where each partition goes on.
 text_result<void> replay::read_progress() {
-    std::vector<group_offset> asked;
-    for (const auto& [place, part] : reader_->parts())
-        asked.push_back({.topic = place.first, .partition = place.second});
-    const auto known =
-        connect::kafka::committed_offsets(reader_->client(), std::move(asked), broker_timeout);
-    if (!known) return std::unexpected(known.error().text);
-    for (const auto& each : *known) {
-        auto& part = reader_->parts()[{each.topic, each.partition}];
-        auto& of = partitions_[each.partition];
-        if (each.offset >= 0) {
-            const auto parsed = replay_progress::parse(each.offset, each.metadata);
-            if (!parsed) {
-                return std::unexpected(
-                    fmt::format("group {} has an offset that another program committed: '{}'",
-                                group_, each.metadata));
-            }
-            of.done = *parsed;
-        }
+    const auto known = read_replay_progress(*reader_, broker_timeout);
+    if (!known) return std::unexpected(known.error());
+    for (auto& [place, part] : reader_->parts()) {
+        auto& of = partitions_[place.second];
+        of.done = (*known)[static_cast<std::size_t>(place.second)];
         of.done.begins_at(part.begin);
         const auto first = how_.again ? part.begin : of.done.next();
         part.begin = std::max({part.begin, how_.from, first});
@@ -229,6 +216,8 @@ void replay::take(const message& what) {
         ++round_.rows;
         return;
     }
+    if (const auto allowed = how_.cluster.rights.may_write(target); !allowed)
+        return note_failure(allowed.error());
     const bool has_later = later_.exist_for(what, letter);
     const bool is_outdated = has_later && is_row_change(avro_.decode(what));
     if (avro_.has_trouble()) {
@@ -325,6 +314,7 @@ text_result<void> replay::run() {
     if (auto opened = open(); !opened) return opened;
     do {
         if (auto done = one_round(); !done) return done;
+        report_job_progress(static_cast<std::size_t>(counted_.total()), reader_->done());
         if (tools::console::stop_requested()) return std::unexpected("interrupted");
     } while (!reader_->at_end());
     return {};

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "base/text/glob.hpp"
 #include "connect/kafka/offsets.hpp"
@@ -42,6 +43,10 @@ connect::kafka::client_options options_of(const read_plan& plan) {
 
 }  // namespace
 
+std::string missing_topic_text(const std::string& topic, const cluster_access& cluster) {
+    return fmt::format("topic '{}' does not exist at {}", topic, cluster.bootstrap);
+}
+
 std::string unreachable_text(const std::string& bootstrap, const std::string& reason) {
     return fmt::format(
         "no broker answers at {} ({}); check that `weir run` or `weir broker` is running, or give "
@@ -54,6 +59,12 @@ topic_reader::~topic_reader() {
 }
 
 text_result<std::unique_ptr<topic_reader>> topic_reader::open(read_plan plan) {
+    const auto& rights = plan.cluster.rights;
+    if (!rights.problem().empty()) return std::unexpected(std::string(rights.problem()));
+    for (const auto& name : plan.topics) {
+        if (base::is_glob(name)) continue;
+        if (auto allowed = rights.may_read(name); !allowed) return std::unexpected(allowed.error());
+    }
     std::unique_ptr<topic_reader> made(new topic_reader(std::move(plan)));
     auto opened = consumer::create(
         options_of(made->plan_), [self = made.get()](const auto& what) { self->on_problem(what); });
@@ -75,6 +86,15 @@ bool topic_reader::wants(const std::string& topic) const {
     });
 }
 
+// A pattern skips denied topics. The warning names only those that the user may see.
+bool topic_reader::admits(const std::string& topic) {
+    const auto& rights = plan_.cluster.rights;
+    const auto allowed = rights.may_read(topic);
+    if (!allowed && rights.may_describe(topic) && denied_.insert(topic).second)
+        fmt::print(stderr, "weir: skipped a topic: {}\n", allowed.error());
+    return allowed.has_value();
+}
+
 text_result<void> topic_reader::find_topics() {
     next_look_ = clock::now() + look_interval;
     const auto all = consumer_->all_topics(plan_.patience);
@@ -90,12 +110,11 @@ text_result<void> topic_reader::find_topics() {
             if (one && one->error_code == connect::kafka::topic_denied)
                 return std::unexpected(
                     fmt::format("access is denied; the user needs Read on the topic {}", name));
-            return std::unexpected(
-                fmt::format("topic '{}' does not exist at {}", name, plan_.cluster.bootstrap));
+            return std::unexpected(missing_topic_text(name, plan_.cluster));
         }
     }
     for (const auto& each : *all) {
-        if (each.error_code != 0 || !wants(each.name)) continue;
+        if (each.error_code != 0 || !wants(each.name) || !admits(each.name)) continue;
         const bool has_it =
             !plan_.partition || std::ranges::count(each.partitions, *plan_.partition) > 0;
         if (!has_it && !base::is_glob(plan_.topics.front())) {
@@ -182,6 +201,42 @@ text_result<bool> topic_reader::is_compacted(const std::string& topic) {
     return std::unexpected(
         fmt::format("cannot read cleanup.policy of {}, which decides whether it is a table: {}",
                     topic, rules.error().text));
+}
+
+text_result<std::int64_t> topic_reader::skip_to_newest(std::chrono::milliseconds pause,
+                                                       std::int64_t count) {
+    consumer_->unassign();
+    std::this_thread::sleep_for(pause);
+    // Discards the events of the last round.
+    consumer_->poll(0ms, 1000, [](const auto&) {});
+    std::vector<assignment> places;
+    for (auto& [place, part] : parts_) {
+        part.begin = part.end;
+        places.push_back({.topic = place.first, .partition = place.second});
+    }
+    const auto ends = connect::kafka::offsets_at_times(*consumer_, places, answer_timeout);
+    if (!ends) return std::unexpected(ends.error().text);
+    auto end = ends->begin();
+    for (auto& [place, part] : parts_) {
+        part.end = (end++)->offset;
+        // The topic was created again.
+        if (part.end < part.begin) part.begin = 0;
+    }
+    if (clock::now() >= next_look_) (void)find_topics();
+    std::int64_t active = 0;
+    for (const auto& [place, part] : parts_)
+        active += part.end > part.begin ? 1 : 0;
+    // The last offsets may be the markers of transactions.
+    const auto share = std::max<std::int64_t>(4, count / std::max<std::int64_t>(active, 1));
+    std::int64_t skipped = 0;
+    for (auto& [place, part] : parts_) {
+        const auto excess = std::max<std::int64_t>(0, part.end - part.begin - share);
+        part.begin += excess;
+        skipped += excess;
+    }
+    assigned_.clear();
+    last_record_ = clock::now();
+    return skipped;
 }
 
 double topic_reader::done() const {

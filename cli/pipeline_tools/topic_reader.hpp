@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/pipeline_tools/topic_rights.hpp"
 #include "connect/kafka/consumer.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -23,6 +24,7 @@ enum class start_at : std::uint8_t { end, beginning, offset, last };
 struct cluster_access {
     std::string bootstrap;
     std::vector<std::pair<std::string, std::string>> settings = {};  // of [kafka]
+    topic_rights rights = {};
 };
 
 struct read_plan {
@@ -59,6 +61,10 @@ class topic_reader {
     // Whether all partitions are read to their ends; only with to_end.
     bool at_end() const { return plan_.to_end && has_begun_ && open_.empty(); }
 
+    // With to_end, at the end: fetches nothing for `pause`, then continues with about `count` of
+    // the newest offsets. Returns the number of offsets that it skips.
+    text_result<std::int64_t> skip_to_newest(std::chrono::milliseconds pause, std::int64_t count);
+
     // How much of what is to be read is read, from 0 to 1; only with to_end.
     double done() const;
 
@@ -79,6 +85,7 @@ class topic_reader {
     text_result<void> add(const std::string& topic, std::int32_t partition);
     text_result<void> assign();
     bool wants(const std::string& topic) const;
+    bool admits(const std::string& topic);
     void on_problem(const connect::kafka::consumer::problem& what);
     // Whether the record is one of those to be read.
     bool note(const connect::kafka::message& record);
@@ -89,12 +96,15 @@ class topic_reader {
     std::set<std::pair<std::string, std::int32_t>> assigned_;
     std::set<std::pair<std::string, std::int32_t>> open_;  // not yet at their end
     std::map<std::pair<std::string, std::int32_t>, std::int64_t> reached_;
+    std::set<std::string> denied_;  // already reported
     bool has_begun_ = false;
     clock::time_point next_look_;
     clock::time_point last_record_;
     std::optional<std::string> failure_;
 };
 
+// The error of open() for a topic that does not exist.
+std::string missing_topic_text(const std::string& topic, const cluster_access& cluster);
 // Who does not answer, and what to do about it.
 std::string unreachable_text(const std::string& bootstrap, const std::string& reason);
 

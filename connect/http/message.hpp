@@ -7,6 +7,10 @@
 #include <utility>
 #include <vector>
 
+namespace weir::base::http {
+struct caller;
+}
+
 namespace weir::connect::http {
 
 using text_pairs = std::vector<std::pair<std::string, std::string>>;
@@ -20,6 +24,8 @@ struct request {
     std::string body;
     std::vector<std::string> parameters;  // what the {...} of the route's pattern stand for
     std::string user;                     // empty without a login
+    std::string address;                  // of the client
+    std::string local_address;            // that the client connected to
     bool hides_details = false;           // a probe by a client that has not logged in
     bool is_encrypted = false;
 
@@ -27,6 +33,10 @@ struct request {
     bool asks(std::string_view name, std::string_view value) const;
     // The first header of that name (lower case).
     std::optional<std::string_view> header(std::string_view name) const;
+    // The first value of that name in the query.
+    std::optional<std::string_view> query_value(std::string_view name) const;
+    // For base::http::decide(). It points into this request.
+    base::http::caller caller() const;
 };
 
 struct response {

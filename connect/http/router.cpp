@@ -24,6 +24,23 @@ std::optional<std::string_view> request::header(std::string_view name) const {
     return found->second;
 }
 
+std::optional<std::string_view> request::query_value(std::string_view name) const {
+    for (const auto& [key, value] : query) {
+        if (key == name) return value;
+    }
+    return std::nullopt;
+}
+
+base::http::caller request::caller() const {
+    return {.address = address,
+            .local_address = local_address,
+            .is_encrypted = is_encrypted,
+            .host = header("host").value_or(""),
+            .origin = header("origin"),
+            .authorization = header("authorization"),
+            .fetch_site = header("sec-fetch-site").value_or("")};
+}
+
 response error_response(int status, std::string_view message) {
     response out{.status = status, .body = fmt::format(R"({{"error_code":{},"message":)", status)};
     base::json::append_quoted(out.body, message, base::json::escape_style::jackson);

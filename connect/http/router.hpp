@@ -21,6 +21,7 @@ enum class lane : std::uint8_t {
     configure,  // checks a configuration, then writes
     validate,   // waits for a connector's own server
     task,       // waits for a task or its offsets
+    console,    // waits for brokers or a job, for the console
     server,     // the server's own thread; the handler must not wait
 };
 

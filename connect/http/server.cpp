@@ -264,14 +264,9 @@ void server::connection::answer() {
 
 base::http::verdict server::connection::check_access(request& asked) {
     error_code ignored;
-    const auto local_address = stream_.socket().local_endpoint(ignored).address().to_string();
-    return owner_.gate.admit(owner_.routes.needed_by(asked),
-                             {.address = transport_.peer_address(),
-                              .local_address = local_address,
-                              .is_encrypted = asked.is_encrypted,
-                              .host = asked.header("host").value_or(""),
-                              .origin = asked.header("origin"),
-                              .authorization = asked.header("authorization")},
+    asked.address = transport_.peer_address();
+    asked.local_address = stream_.socket().local_endpoint(ignored).address().to_string();
+    return owner_.gate.admit(owner_.routes.needed_by(asked), asked.caller(),
                              asked.method + " " + asked.path);
 }
 
@@ -326,10 +321,11 @@ void server::connection::send(const response& what, bool with_body, bool keep_al
     for (const auto& [name, value] : what.headers)
         head.insert(name, value);
     // What is shown changes, and is not for pages of other sites to guess at.
-    head.set(beast::http::field::cache_control, "no-store");
+    if (head[beast::http::field::cache_control].empty())
+        head.set(beast::http::field::cache_control, "no-store");
     head.set("X-Content-Type-Options", "nosniff");
     head.keep_alive(keep_alive);
-    if (what.status != 204) head.content_length(what.body.size());
+    if (what.status != 204 && what.status != 304) head.content_length(what.body.size());
     stream_.expires_after(owner_.options.write_timeout);
     auto text = head_of(head.base());
     if (with_body) text += what.body;

@@ -5,6 +5,7 @@
 #include "cli/pipeline_tools/record_form.hpp"
 #include "cli/pipeline_tools/replay_progress.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
+#include "cli/pipeline_tools/topic_rights.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
@@ -12,7 +13,7 @@ namespace {
 
 using namespace cli::pipeline_tools;
 
-enum kind : std::uint8_t { metrics, progress, record, cluster, kinds };
+enum kind : std::uint8_t { metrics, progress, record, cluster, rights, kinds };
 
 bool has_control(std::string_view text) {
     return std::ranges::any_of(text, [](char each) {
@@ -50,6 +51,13 @@ void try_progress(std::string_view text) {
     require(back && *back == *parsed);
 }
 
+void try_rights(std::string_view text) {
+    const auto parsed = topic_rights::from_text(text);
+    const auto back = topic_rights::from_text(parsed.to_text());
+    require(!parsed.may_read("__weir-configs"));
+    require(parsed.may_read("shop").has_value() == back.may_read("shop").has_value());
+}
+
 void try_record(std::string_view text) {
     const auto middle = text.size() / 3;
     const shown_record shown{.topic = "t",
@@ -82,6 +90,9 @@ std::vector<base::bytes> seeds() {
         R"({"group":"g","workers":[{"worker_id":"a","live":true}],"connectors":[{"name":"v",)"
         R"("type":"\u001b","tasks":[{"id":0,"worker_id":"a","trace":"a b","figures":{"in":1e300,)"
         R"("samples":[{"name":"weir_transform_watermark_seconds","value":2}]}}]}]})");
+    add(rights,
+        R"({"principal":"User:a","problem":"","allows_if_no_acl":true,"acls":[{"resource":2,)"
+        R"("name":"sh","pattern":4,"applies":true,"operation":3,"permission":3}]})");
     add(progress, "weir:7-9,11-11,20-30");
     add(record, R"(key{"a":[1,{},[]],"b":"x,\"y","c":null})");
     return made;
@@ -98,6 +109,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (which == metrics) try_metrics(view);
     if (which == cluster) try_cluster(view);
     if (which == progress) try_progress(view);
+    if (which == rights) try_rights(view);
     if (which == record) try_record(view);
     return 0;
 }

@@ -28,6 +28,7 @@ function(weir_integration_tests labels)
   endforeach()
 endfunction()
 
+weir_integration_tests(console trace console_figures)
 weir_integration_tests("packaging;full_only" package)
 weir_integration_tests(packaging quickstart install header_upgrade help)
 weir_integration_tests(cluster
@@ -59,6 +60,7 @@ weir_integration_tests(sql sql transform transform_postgres)
 weir_integration_tests("sql;full_only" captured_types)
 weir_integration_tests(pipeline pipeline_loss)
 weir_integration_tests(sql sql_output stateful_tools)
+weir_integration_tests(console console_jobs)
 weir_integration_tests(herder
   herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_tools)
 weir_integration_tests("herder;postgres" herder_classes import migration)
@@ -66,6 +68,8 @@ weir_integration_tests(avro avro_capture avro_options avro_readers avro_transfor
 weir_integration_tests(avro avro_serializer)
 weir_integration_tests(avro registry registry_client)
 weir_integration_tests("avro;full_only" registry_peers)
+weir_integration_tests("console;kafka;security" console_rights)
+weir_integration_tests(console console_browser)
 weir_integration_tests(docs docs examples dashboards restore)
 weir_integration_tests(security security_quotas security_tls security_config security_cluster)
 weir_script_test(security_faults_test "tests/integration/cluster_faults_test.py;2;secure"
@@ -76,6 +80,7 @@ weir_integration_tests("kafka;tools"
   tools dump_log console_tools consumer_groups_tool transaction_tools)
 weir_integration_tests("kafka;tools;security" security_tools)
 weir_integration_tests("kafka;tools;cluster" cluster_tools)
+weir_integration_tests("kafka;console" console_cluster)
 weir_integration_tests("kafka;broker" features)
 weir_integration_tests(security security_client security_http security_sync)
 weir_integration_tests("kafka;security;full_only" security_client_kafka)

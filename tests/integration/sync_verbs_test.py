@@ -74,7 +74,7 @@ def checks_and_stores_requests(sync):
                               ("true; select 1", "not allowed"), ("id", "must be type boolean")):
         assert answer in snapshot(sync, "items", "--where", condition, code=2), condition
     for headers, status in (({"Content-Type": "text/plain"}, 415),
-                            ({"Origin": f"http://127.0.0.1:{sync.weir.http_port}"}, 403)):
+                            ({"Origin": "http://other.test"}, 403)):
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", sync.weir.http_port)) as to:
             to.request("POST", "/connectors/shop/snapshot", '{"tables": ["items"]}', headers)
             assert to.getresponse().status == status

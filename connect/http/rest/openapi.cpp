@@ -52,7 +52,7 @@ constexpr auto schemas = std::to_array<typed_name>({
 });
 
 // In the order of `access`.
-constexpr std::array access_names{"probe", "view", "records", "control", "change"};
+constexpr std::array access_names{"probe", "view", "records", "control", "change", "contents"};
 
 // A login is needed only if the port has users.
 constexpr std::string_view document_head =

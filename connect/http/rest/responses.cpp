@@ -48,6 +48,12 @@ response empty_response(int status) {
     return {.status = status, .content_type = ""};
 }
 
+response console_redirect() {
+    auto out = empty_response(302);
+    out.headers.emplace_back("Location", "console/");
+    return out;
+}
+
 response failure_response(const herder::error& error) {
     auto out = error_response(status_of(error.code), error.message);
     if (error.code == herder::errc::read_only) out.headers.push_back({"Allow", "GET, HEAD"});

@@ -13,6 +13,8 @@ using json = base::json::value;
 response json_response(const json& body, int status = 200);
 response text_response(std::string body, int status = 200);
 response empty_response(int status);
+// For / and /console. The address is relative, so it also works below a proxy's path.
+response console_redirect();
 response failure_response(const herder::error& error);
 // Adds a Warning header, so that the body stays Connect's. Their number and size are limited.
 void add_warning(response& to, std::string_view text);

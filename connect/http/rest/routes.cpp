@@ -102,8 +102,16 @@ constexpr auto operations = std::to_array<operation>({
      "Set a log level; scope is worker or cluster", "200:[string] 204:", "Level", "scope:string"},
 });
 
+std::vector<operation> operations_of(const backend& from) {
+    std::vector out(operations.begin(), operations.end());
+    if (from.further_operations == nullptr) return out;
+    for (const auto& row : from.further_operations())
+        out.push_back(row);
+    return out;
+}
+
 response get_openapi(const backend& from, const request&) {
-    return {.body = openapi_document(operations, from.version)};
+    return {.body = openapi_document(operations_of(from), from.version)};
 }
 
 bool declares_json(const request& asked) {
@@ -113,13 +121,11 @@ bool declares_json(const request& asked) {
 }
 
 response perform(const operation& row, const backend& from, const request& asked) {
-    // Browsers send Origin with every POST, also for a page whose host name was pointed here.
-    if (row.answer == start_snapshot && asked.header("origin"))
-        return error_response(403, "A web page cannot start a snapshot.");
     if (!row.body.empty() && !declares_json(asked))
         return error_response(415, "The Content-Type must be application/json.");
     auto out = row.answer(from, asked);
-    const bool changes = row.method != "GET" && row.runs_in != lane::validate;
+    const bool changes = row.method != "GET" && row.runs_in != lane::validate &&
+                         (row.needs == access::control || row.needs == access::change);
     if (changes && !asked.user.empty())
         base::log_info("HTTP user {}: {} {}: {}", asked.user, asked.method, asked.path, out.status);
     return out;
@@ -130,14 +136,13 @@ response perform(const operation& row, const backend& from, const request& asked
 std::vector<route> routes(backend from) {
     const auto shared = std::make_shared<const backend>(std::move(from));
     std::vector<route> out;
-    out.reserve(operations.size());
-    for (const auto& row : operations) {
-        out.push_back({.method = row.method,
-                       .pattern = row.pattern,
-                       .needs = row.needs,
-                       .answer = [shared, &row](
-                                     const request& asked) { return perform(row, *shared, asked); },
-                       .runs_in = row.runs_in});
+    for (const auto& row : operations_of(*shared)) {
+        out.push_back(
+            {.method = row.method,
+             .pattern = row.pattern,
+             .needs = row.needs,
+             .answer = [shared, row](const request& asked) { return perform(row, *shared, asked); },
+             .runs_in = row.runs_in});
     }
     return out;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,8 @@ namespace weir::connect::http::rest {
 
 enum class probe : std::uint8_t { health, ready, cluster_ready };
 
+struct operation;
+
 // What the routes answer from.
 struct backend {
     herder::herder& connectors;  // must outlive the server
@@ -21,6 +24,9 @@ struct backend {
     std::function<std::vector<base::metric_family>()> broker_metrics = {};
     std::function<std::vector<base::metric_family>()> registry_metrics = {};
     std::function<std::vector<std::string>()> registry_problems = {};
+    // Routes that the program adds, and the state of their handlers.
+    std::span<const operation> (*further_operations)() = nullptr;
+    void* extension = nullptr;
 };
 
 std::vector<route> routes(backend from);

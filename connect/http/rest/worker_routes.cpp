@@ -25,9 +25,17 @@ json member_json(const herder::member_view& member) {
                          {"tasks", member.tasks}});
 }
 
+// Java's HttpURLConnection asks for "text/html, image/gif, ..." by default, but expects JSON.
+bool is_browser(const request& asked) {
+    const auto accepted = asked.header("accept").value_or("");
+    return accepted.starts_with("text/html") && !accepted.contains("image/gif") &&
+           !accepted.contains("json");
+}
+
 }  // namespace
 
-response get_worker(const backend& from, const request&) {
+response get_worker(const backend& from, const request& asked) {
+    if (is_browser(asked)) return console_redirect();
     return json_response(json::object({{"version", connect_version},
                                        {"commit", ""},
                                        {"kafka_cluster_id", from.connectors.cluster_id()},

@@ -45,6 +45,28 @@ TEST(http_access, the_file_allows_names_and_other_machines_separately) {
     EXPECT_EQ(statuses({.allows_remote = true}, from), all_allowed);
 }
 
+TEST(http_access, the_browser_decides_the_origin_behind_a_proxy) {
+    caller from{.address = "::1", .host = "localhost", .origin = "https://sink.test"};
+    for (const auto* site : {"", "same-site", "cross-site", "none"}) {
+        from.fetch_site = site;
+        EXPECT_EQ(statuses({}, from), "200 200 403 403 403") << site;
+    }
+    from.fetch_site = "same-origin";
+    EXPECT_EQ(statuses({}, from), all_allowed);
+    from.host = "sink.test";
+    EXPECT_EQ(statuses({}, from), only_released);
+}
+
+TEST(http_access, contents_are_guarded_and_can_be_turned_off) {
+    const caller local{.address = "::1", .host = "localhost"};
+    const policy off{.shows_records = false};
+    EXPECT_EQ(decide({}, access::contents, local).status, 200);
+    EXPECT_EQ(decide({}, access::contents, {.address = "192.0.2.1", .host = "localhost"}).status,
+              403);
+    EXPECT_EQ(decide(off, access::contents, local).status, 403);
+    EXPECT_EQ(statuses(off, local), all_allowed);
+}
+
 TEST(http_access, a_login_replaces_the_guard_but_not_the_origin_check) {
     const policy rules{.users = {{"admin", "a:b", true}, {"guest", "c"}}};
     const auto log_in = [&rules](const char* login, std::optional<std::string_view> origin = {}) {

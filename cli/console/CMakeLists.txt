@@ -1,0 +1,26 @@
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(archive ${CMAKE_CURRENT_BINARY_DIR}/page_archive.c)
+add_custom_command(OUTPUT ${archive}
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/embed.py
+          ${PROJECT_SOURCE_DIR}/connect/http/console ${archive}
+  DEPENDS embed.py DEPFILE ${archive}.d VERBATIM)
+add_library(weir_console_page STATIC ${archive})
+
+weir_library(weir_console_figures
+  COLD pipeline/component.cpp pipeline/graph.cpp pipeline/history.cpp pipeline/problems.cpp
+       pipeline/reading.cpp
+  LINK weir_pipeline_forms weir_pipeline weir_worker)
+
+weir_library(weir_console_cluster
+  COLD cluster/node_reports.cpp cluster/stop_risks.cpp cluster/survey.cpp cluster/topic_reports.cpp
+  LINK weir_pipeline_forms weir_tools)
+
+weir_library(weir_job_core COLD job_request.cpp job_result.cpp LINK weir_base weir_json)
+
+weir_library(weir_console
+  COLD routes.cpp admin.cpp page_files.cpp rights_source.cpp session.cpp
+       pipeline/handlers.cpp pipeline/monitor.cpp cluster/handlers.cpp
+  job_child.cpp job_process.cpp job_routes.cpp job_table.cpp
+  LINK weir_job_core
+  weir_console_cluster
+       weir_console_page weir_console_figures weir_pipeline_tools weir_rest weir_server)

@@ -1,0 +1,63 @@
+// context: what the console's handlers answer from. They run on several threads at once.
+#pragma once
+
+#include <memory>
+
+#include "cli/pipeline_tools/topic_reader.hpp"
+#include "connect/http/rest/handlers.hpp"
+#include "connect/http/rest/responses.hpp"
+#include "connect/pipeline/pipeline.hpp"
+
+namespace weir::broker {
+class node;
+}
+namespace weir::connect::herder {
+class member;
+}
+namespace weir::connect::registry {
+class service;
+}
+
+namespace weir::cli::console {
+
+namespace rest = connect::http::rest;
+using connect::http::error_response;
+using connect::http::request;
+using connect::http::response;
+using pipeline_tools::topic_rights;
+using rest::backend;
+using rest::json;
+using rest::json_response;
+using rest::route_handler;
+
+class pipeline_monitor;
+class job_table;
+class rights_source;
+namespace cluster {
+class survey_cache;
+}
+
+struct context {
+    connect::herder::member& member;
+    connect::registry::service& registry;
+    broker::node* node;                      // null with [kafka]
+    connect::pipeline::pipeline settings;    // as at the start, without components and tests
+    pipeline_tools::cluster_access cluster;  // with the worker's login
+    base::http::policy policy;               // of the HTTP port
+
+    // add_routes() creates these.
+    std::shared_ptr<rights_source> rights = {};
+    std::shared_ptr<job_table> jobs = {};
+    std::shared_ptr<console::cluster::survey_cache> surveys = {};
+    std::shared_ptr<pipeline_monitor> monitor = {};
+};
+
+inline context& context_of(const backend& from) {
+    return *static_cast<context*>(from.extension);
+}
+
+// What the ACLs allow the request's user. With [kafka] it may wait, so do not call it in
+// lane::server.
+topic_rights rights_of(const backend& from, const request& asked);
+
+}  // namespace weir::cli::console
