@@ -7,8 +7,10 @@
 #include <string_view>
 
 #include "base/text/nearest_name.hpp"
+#include "cli/console/job_child.hpp"
 #include "cli/help.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
+#include "cli/trace/verb.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"
 #include "connect/plugin/library.hpp"
@@ -101,6 +103,7 @@ constexpr verb verbs[] = {
     {"tap", "Print the records of topics", pipeline_tools::run_tap},
     {"sql", "Query a topic with SQL", pipeline_tools::run_sql},
     {"top", "Show the state, rates and lag of a running pipeline", pipeline_tools::run_top},
+    {"trace", "Follow one row from its topic to the sinks", trace::run_trace},
     {"dlq", "List, show and replay dead letters", pipeline_tools::run_dlq},
     {"snapshot", "Read tables of a running source again", pipeline_tools::run_snapshot},
     {"verify", "Compare a sink's copy with the source's tables", pipeline_tools::run_verify},
@@ -163,6 +166,7 @@ int run(const arguments& given) {
     if (given[0] == connect::plugin::probe_verb && given.size() == 2) {
         connect::plugin::run_probe(given[1]);
     }
+    if (given[0] == console::job_verb) return run_verb(console::enter_job());
     return run_verb(given);
 }
 

@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "cli/pipeline/loading.hpp"
+#include "cli/pipeline_tools/job_access.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/tools/client_properties.hpp"
 #include "cli/tools/connection.hpp"
@@ -16,6 +17,7 @@ namespace {
 constexpr std::string_view default_bootstrap = "127.0.0.1:9092";
 
 std::optional<cluster_access> locate_cluster(const broker_choice& choice) {
+    if (is_job()) return job_cluster();
     if (!choice.bootstrap.empty()) return cluster_access{choice.bootstrap};
     if (choice.file.empty()) return cluster_access{std::string(default_bootstrap)};
     auto read = pipeline_loader(choice.file).load(false);
@@ -84,7 +86,8 @@ bool has_valid(const connect::pipeline::reading& read, const std::vector<std::st
 }
 
 int fail(std::string_view verb, std::string_view problem) {
-    fmt::print(stderr, "weir {}: {}\n", verb, escaped_lines(problem));
+    report_to_job("error", problem);
+    if (!is_job()) fmt::print(stderr, "weir {}: {}\n", verb, escaped_lines(problem));
     return exit_failed;
 }
 

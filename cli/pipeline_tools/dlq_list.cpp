@@ -7,6 +7,8 @@
 
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
+#include "cli/pipeline_tools/job_mode.hpp"
+#include "cli/pipeline_tools/replayed_letters.hpp"
 #include "cli/pipeline_tools/stored_connectors.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
@@ -28,18 +30,20 @@ struct reason {
 };
 struct count {
     std::int64_t records = 0;
+    std::int64_t replayed = 0;  // counted only in a job
     std::int64_t earliest_ms = -1;
     std::int64_t latest_ms = -1;
 };
 using counts = std::map<reason, count>;
 
-void count_letter(counts& into, const message& record) {
+void count_letter(counts& into, const message& record, replayed_letters& replayed) {
     const auto letter = letter_of(record);
     auto& of = into[{.topic = std::string(record.topic),
                      .connector = std::string(letter.field("connector.name")),
                      .stage = std::string(letter.field("stage")),
                      .exception = std::string(letter.exception())}];
     ++of.records;
+    if (is_job() && replayed.has(record)) ++of.replayed;
     if (of.records == 1 || record.timestamp_ms < of.earliest_ms) {
         of.earliest_ms = record.timestamp_ms;
     }
@@ -68,7 +72,9 @@ void print_table(const counts& all, const topic_reader::ranges& parts, tools::ou
     }
 }
 
-void print_counts_json(const counts& all, const topic_reader::ranges& parts, tools::output& to) {
+void print_counts_json(const counts& all, const topic_reader::ranges& parts, bool knows_replays,
+                       tools::output& to) {
+    std::map<std::string, std::int64_t> replayed;
     std::map<std::string, std::string> topics;
     std::map<std::string, std::int64_t> totals;
     for (const auto& [place, part] : parts)
@@ -77,6 +83,7 @@ void print_counts_json(const counts& all, const topic_reader::ranges& parts, too
         auto& text = topics[why.topic];
         if (!text.empty()) text += ',';
         totals[why.topic] += of.records;
+        replayed[why.topic] += of.replayed;
         text += fmt::format(
             R"({{"connector":{},"stage":{},"exception":{},"records":{},"first":{},"last":{}}})",
             json_string(why.connector), json_string(why.stage), json_string(why.exception),
@@ -85,8 +92,11 @@ void print_counts_json(const counts& all, const topic_reader::ranges& parts, too
     to.put("{\"topics\":[");
     bool first = true;
     for (const auto& [topic, reasons] : topics) {
-        to.print(R"({}{{"topic":{},"records":{},"reasons":[{}]}})", first ? "" : ",",
+        to.print(R"({}{{"topic":{},"records":{},"reasons":[{}])", first ? "" : ",",
                  json_string(topic), totals[topic], reasons);
+        if (is_job())
+            to.print(R"(,"replayed":{})", knows_replays ? std::to_string(replayed[topic]) : "null");
+        to.put("}");
         first = false;
     }
     to.put("]}\n");
@@ -130,6 +140,9 @@ int dlq_list(const arguments& given) {
     std::vector<std::string> configured;
     if (topics.empty() && !broker.file.empty())
         configured = configured_topics(broker.file, *cluster);
+    for (const auto& each : job_setting("dead_letter_topics").items())
+        configured.emplace_back(each.string());
+    replayed_letters replayed(*cluster);
     if (topics.empty()) topics.emplace_back("*.dlq");
     auto reader = topic_reader::open({.cluster = std::move(*cluster),
                                       .topics = std::move(topics),
@@ -138,16 +151,19 @@ int dlq_list(const arguments& given) {
                                       .optional_topics = std::move(configured)});
     if (!reader) return fail("dlq list", reader.error());
     counts all;
+    std::size_t records = 0;
     do {
         constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
         const auto came = (*reader)->poll(
-            interval, 10'000, [&](const message& record) { count_letter(all, record); });
+            interval, 10'000, [&](const message& record) { count_letter(all, record, replayed); });
         if (!came) return fail("dlq list", came.error());
+        records += *came;
+        report_job_progress(records, (*reader)->done());
         if (tools::console::stop_requested()) return exit_failed;
     } while (!(*reader)->at_end());
     tools::output to(STDOUT_FILENO);
     if (json) {
-        print_counts_json(all, (*reader)->parts(), to);
+        print_counts_json(all, (*reader)->parts(), !replayed.has_failed(), to);
     } else if ((*reader)->parts().empty()) {
         to.put("no dead letter topics\n");
     } else {

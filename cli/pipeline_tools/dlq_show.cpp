@@ -8,10 +8,14 @@
 #include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
+#include "cli/pipeline_tools/job_mode.hpp"
+#include "cli/pipeline_tools/last_records.hpp"
+#include "cli/pipeline_tools/replayed_letters.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
+#include "connect/kafka/record_views.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -23,6 +27,7 @@ struct show_options {
     std::string topic;
     std::optional<std::int32_t> partition;
     std::optional<std::int64_t> from;
+    std::optional<std::int64_t> last;
     std::int64_t count = -1;
     std::vector<std::string> filters;
     bool trace = false;
@@ -58,10 +63,12 @@ void show(const message& record, const dead_letter& letter, const show_options& 
 }
 
 std::string json_bytes(std::string_view name, const std::optional<base::bytes_view>& bytes) {
-    return bytes ? json_member(name, base::as_text(*bytes)) : fmt::format("\"{}\":null", name);
+    return json_member(name, connect::kafka::optional_text(bytes),
+                       is_job() ? job_data_bytes_max : std::string_view::npos);
 }
 
-void show_json(const message& record, const dead_letter& letter, tools::output& to) {
+void show_json(const message& record, const dead_letter& letter, replayed_letters& replayed,
+               tools::output& to) {
     to.print(R"({{"topic":{},"partition":{},"offset":{},"timestamp":{},"errors":{{)",
              json_string(record.topic), record.partition, record.offset, record.timestamp_ms);
     bool first = true;
@@ -78,13 +85,15 @@ void show_json(const message& record, const dead_letter& letter, tools::output& 
                  json_bytes("value", each.value));
         first = false;
     }
-    to.put("]}\n");
+    to.put("]");
+    if (is_job()) {
+        const auto* truth = replayed.has(record) ? "true" : "false";
+        to.print(R"(,"replayed":{})", replayed.has_failed() ? "null" : truth);
+    }
+    to.put("}\n");
 }
 
-}  // namespace
-
-int dlq_show(const arguments& given) {
-    show_options how;
+std::optional<int> parse_show(const arguments& given, show_options& how) {
     const verb_title title{
         "weir dlq show",
         "Prints each dead letter of a topic with its origin, error, key and value."};
@@ -97,6 +106,7 @@ int dlq_show(const arguments& given) {
         {"--count", &how.count, "Exit after N records", "N", "no limit"},
         {"--partition", &how.partition, "Read only this partition", "N", "all"},
         {"--from", &how.from, "Start at this offset", "OFFSET", "the oldest"},
+        {"--last", &how.last, "Read only the last N records of each partition", "N", "all"},
         {"--filter", &how.filters,
          "Select records by an error header, as in connector.name=hook. * and ? are "
          "wildcards. If repeated, all filters must match",
@@ -104,7 +114,14 @@ int dlq_show(const arguments& given) {
         {"--trace", &how.trace, "Also print the stack trace"},
         {"--json", &how.json, "Print one JSON object per record"},
     };
-    if (const auto ended = parse_options(given, title, table)) return *ended;
+    return parse_options(given, title, table);
+}
+
+}  // namespace
+
+int dlq_show(const arguments& given) {
+    show_options how;
+    if (const auto ended = parse_show(given, how)) return *ended;
     std::vector<letter_filter> filters;
     for (const auto& each : how.filters) {
         const auto parsed = parse_filter(each);
@@ -117,13 +134,24 @@ int dlq_show(const arguments& given) {
     auto cluster = cluster_of(how.broker);
     if (!cluster) return exit_usage;
     avro_text avro(how.broker, *cluster);
-    auto reader = topic_reader::open({.cluster = std::move(*cluster),
-                                      .topics = {how.topic},
-                                      .partition = how.partition,
-                                      .start = how.from ? start_at::offset : start_at::beginning,
-                                      .number = how.from.value_or(0),
-                                      .to_end = true});
+    replayed_letters replayed(*cluster);
+    read_plan plan{.cluster = std::move(*cluster),
+                   .topics = {how.topic},
+                   .partition = how.partition,
+                   .start = how.from ? start_at::offset : start_at::beginning,
+                   .number = how.from.value_or(0),
+                   .to_end = true};
+    // The console also lists configured topics, which the first dead letter creates.
+    if (is_job() && !how.partition && plan.cluster.rights.may_read(how.topic))
+        plan.topics.swap(plan.optional_topics);
+    auto reader = topic_reader::open(plan);
     if (!reader) return fail("dlq show", reader.error());
+    if (is_job() && (*reader)->parts().empty())
+        fmt::print(stderr, "this topic does not exist; the first dead letter creates it\n");
+    if (how.last) {
+        const auto found = keep_last_records(plan, *how.last, (*reader)->parts());
+        if (!found) return fail("dlq show", found.error());
+    }
     tools::output to(STDOUT_FILENO);
     std::int64_t shown = 0;
     const auto has_enough = [&] { return how.count >= 0 && shown >= how.count; };
@@ -135,7 +163,7 @@ int dlq_show(const arguments& given) {
             if (has_enough() || !matches(filters, letter)) return;
             ++shown;
             const auto plain = avro.decode(record);
-            how.json ? show_json(plain, letter, to) : show(plain, letter, how, to);
+            how.json ? show_json(plain, letter, replayed, to) : show(plain, letter, how, to);
         });
         if (!to.flush()) return exit_ok;
         if (!came) return fail("dlq show", came.error());

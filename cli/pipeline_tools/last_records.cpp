@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -40,6 +41,8 @@ text_result<void> read_windows(const read_plan& plan, searches& open) {
 text_result<void> keep_last_records(read_plan plan, std::int64_t count,
                                     topic_reader::ranges& parts) {
     plan.to_end = true;
+    // Otherwise the first partitions would use up the job's output.
+    if (is_job() && !parts.empty()) count = std::min(count, 1 + 1000 / std::ssize(parts));
     searches open;
     for (auto& [place, part] : parts) {
         if (count == 0) part.begin = part.end;

@@ -6,6 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "cli/pipeline_tools/command.hpp"
+#include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "transforms/sql/characters.hpp"
 
@@ -40,7 +41,10 @@ std::string shown_problem(const std::string& text, const transforms::sql::proble
 }  // namespace
 
 int refuse_query(const std::string& text, const transforms::sql::problem& what) {
-    fmt::print(stderr, "weir sql: {}\n", escaped_lines(shown_problem(text, what)));
+    if (what.at >= 0)
+        report_to_job("position",
+                      count_characters(text.substr(0, static_cast<std::size_t>(what.at))));
+    fail("sql", is_job() ? what.text : shown_problem(text, what));
     return exit_usage;
 }
 
@@ -78,6 +82,8 @@ void query_printer::print(std::string_view text) {
 
 void query_printer::print_rows(bool all) {
     const auto rows = rows_.take(all);
+    if (options_.style.format == rows_format::cells && (all || !rows.empty()))
+        report_to_job("columns", rows_.columns_json());
     if (!options_.style.defers_heading) return print(rows);
     if (auto kept = spool_.add(rows); !kept) fail_with(kept.error());
 }
@@ -97,6 +103,7 @@ bool query_printer::flush() {
 
 void query_printer::show_progress(std::size_t records, double done) {
     records_ += records;
+    report_job_progress(records_, done);
     const auto now = clock::now();
     if (options_.is_quiet || options_.follows || now - shown_at_ < std::chrono::seconds(1)) return;
     if (::isatty(STDERR_FILENO) != 1) return;

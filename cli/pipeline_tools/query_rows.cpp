@@ -6,6 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/csv.hpp"
+#include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "transforms/sql/characters.hpp"
 #include "transforms/sql/function_table.hpp"
@@ -48,6 +49,22 @@ std::string padded(const std::string& text, std::size_t width, bool to_the_right
     const auto size = count_characters(text);
     const std::string blanks(width > size ? width - size : 0, ' ');
     return to_the_right ? blanks + text : text + blanks;
+}
+
+std::string cells_line(std::span<const std::optional<std::string>> row) {
+    constexpr std::size_t cell_bytes_max = 4096;
+    std::string out = "[";
+    for (const auto& text : row) {
+        if (out.size() > 1) out += ',';
+        if (text && text->size() > cell_bytes_max) {
+            out += fmt::format(R"({{"text":{},"size":{}}})",
+                               json_string(base::first_characters(*text, cell_bytes_max)),
+                               text->size());
+        } else {
+            out += text ? json_string(*text) : "null";
+        }
+    }
+    return out + "]\n";
 }
 
 }  // namespace
@@ -123,6 +140,10 @@ std::expected<void, std::string> query_rows::add(std::span<const datum> row,
         return std::unexpected(
             fmt::format("* has more than {} different members; use --json", shown_columns_max));
     }
+    if (style_.format == rows_format::cells) {
+        out_ += cells_line(placed);
+        return {};
+    }
     if (!has_begun_) {
         waiting_.push_back(std::move(placed));
         if (waiting_.size() >= first_rows) begin();
@@ -172,10 +193,18 @@ void query_rows::begin() {
             names.push_back({.column = names.size(), .name = each.name});
         place(std::move(names));
     }
-    if (!style_.defers_heading) out_ += heading();
+    if (!style_.defers_heading && style_.format != rows_format::cells) out_ += heading();
     for (const auto& row : waiting_)
         out_ += line_of(row);
     waiting_.clear();
+}
+
+base::json::value query_rows::columns_json() const {
+    auto out = base::json::value::array();
+    for (const auto& each : shown_)
+        out.push_back(
+            base::json::value::object({{"name", each.name}, {"is_number", each.is_number}}));
+    return out;
 }
 
 std::string query_rows::heading() const {

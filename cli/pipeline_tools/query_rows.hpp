@@ -9,11 +9,13 @@
 #include <string>
 #include <vector>
 
+#include "base/json/value.hpp"
 #include "transforms/sql/query.hpp"
 
 namespace weir::cli::pipeline_tools {
 
-enum class rows_format : std::uint8_t { table, csv, json };
+// `cells` is for the console: a JSON array of texts for each row, without a heading.
+enum class rows_format : std::uint8_t { table, csv, json, cells };
 
 struct rows_style {
     rows_format format = rows_format::table;
@@ -31,6 +33,7 @@ class query_rows {
     // The text that is ready. The first rows wait for each other, unless `all` is set.
     std::string take(bool all);
     std::string heading() const;
+    base::json::value columns_json() const;
     std::size_t column_count() const { return shown_.size(); }
     std::int64_t count() const { return count_; }
 

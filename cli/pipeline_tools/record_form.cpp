@@ -21,21 +21,21 @@ std::string headers_form(const shown_record& record, bool escapes) {
     return fmt::format("[{}]", out);
 }
 
-std::string json_or_null(std::string_view name, const std::optional<std::string_view>& data) {
-    return data ? json_member(name, *data) : fmt::format("\"{}\":null", name);
-}
-
-std::string json_form(const shown_record& record) {
+std::string json_form(const shown_record& record, std::size_t bytes_max) {
     auto out = fmt::format(R"({{"topic":{},"partition":{},"offset":{},"timestamp":{},"time":{},)",
                            json_string(record.topic), record.partition, record.offset,
                            record.timestamp_ms, json_string(utc_text(record.timestamp_ms)));
-    out += json_or_null("key", record.key) + ',' + json_or_null("value", record.value);
+    out += json_member("key", record.key, bytes_max) + ',' +
+           json_member("value", record.value, bytes_max);
+    if (!record.row.empty()) out += ',' + json_member("row", record.row);
+    if (!record.previous_row.empty()) out += ',' + json_member("previous_row", record.previous_row);
     out += ",\"headers\":[";
     bool first = true;
     for (const auto& each : record.headers) {
         if (!first) out += ',';
         first = false;
-        out += '{' + json_member("key", each.key) + ',' + json_or_null("value", each.value) + '}';
+        out += '{' + json_member("key", each.key) + ',' +
+               json_member("value", each.value, bytes_max) + '}';
     }
     return out + "]}\n";
 }
@@ -63,7 +63,7 @@ std::string value_form(const std::optional<std::string_view>& value, bool escape
 }
 
 std::string form_of(const shown_record& record, const shown_as& how) {
-    if (how.format == record_format::json) return json_form(record);
+    if (how.format == record_format::json) return json_form(record, how.bytes_max);
     if (how.format == record_format::pretty) return pretty_form(record, how);
     auto out = fmt::format("{} {}", utc_text(record.timestamp_ms), place_of(record));
     if (how.key && record.key) out += ' ' + value_form(record.key, how.escapes);

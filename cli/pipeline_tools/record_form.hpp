@@ -24,13 +24,17 @@ struct shown_record {
     std::optional<std::string_view> key;
     std::optional<std::string_view> value;
     std::vector<shown_header> headers;
+    // See typed_rows.hpp; only in JSON.
+    std::string row = {};
+    std::string previous_row = {};
 };
 
 struct shown_as {
     record_format format = record_format::line;
     bool key = true;
     bool headers = false;
-    bool escapes = true;  // for a terminal; else bytes as they are
+    bool escapes = true;                             // for a terminal; else bytes as they are
+    std::size_t bytes_max = std::string_view::npos;  // in JSON, of each key and value
 };
 
 // The lines of one record, with the line break at the end. line: time, topic-partition@offset, key

@@ -6,6 +6,7 @@
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline/registry_setup.hpp"
 #include "cli/pipeline_tools/http_port.hpp"
+#include "cli/pipeline_tools/job_access.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -23,7 +24,8 @@ class searched_registry final : public schema_registry {
   public:
     searched_registry(broker_choice choice, const cluster_access& cluster)
         : choice_(std::move(choice)),
-          plan_{.cluster = cluster,
+          // Decoding needs no ACL on the schemas, so the rights of a job are left out.
+          plan_{.cluster = {cluster.bootstrap, cluster.settings},
                 .start = start_at::offset,
                 .to_end = true,
                 .optional_topics = {std::string(connect::pipeline::schemas_topic)}} {}
@@ -54,6 +56,7 @@ class searched_registry final : public schema_registry {
     }
 
     std::shared_ptr<schema_registry> search() const {
+        if (is_job()) return job_registry();
         auto url = choice_.registry;
         if (url.empty() && !choice_.file.empty())
             return registries_of(pipeline_loader(choice_.file).load(false).result)->find({});

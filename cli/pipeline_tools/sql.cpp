@@ -10,6 +10,7 @@
 
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
+#include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/operator_query.hpp"
 #include "cli/pipeline_tools/registry_search.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
@@ -73,6 +74,7 @@ printer_options printing_of(const sql_options& options) {
                         .follows = options.follow,
                         .skips_errors = options.skip_errors,
                         .is_quiet = options.quiet};
+    if (is_job()) out.style.format = rows_format::cells;
     if (options.csv || options.format == "csv") out.style.format = rows_format::csv;
     if (options.json || options.format == "json") out.style.format = rows_format::json;
     return out;

@@ -8,19 +8,23 @@
 
 #include "base/text/regex.hpp"
 #include "cli/pipeline_tools/avro_text.hpp"
+#include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/last_records.hpp"
 #include "cli/pipeline_tools/record_form.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
+#include "cli/pipeline_tools/typed_rows.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/kafka/record_views.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
 
 using connect::kafka::message;
+using connect::kafka::optional_text;
 using std::chrono::steady_clock;
 using tools::output;
 
@@ -40,6 +44,9 @@ struct tap_options {
     bool rate = false;
     bool to_end = false;
     bool uncommitted = false;
+    // Only for jobs.
+    bool samples = job_setting("request")["follow"].is_true();
+    bool is_one_record = !job_setting("request")["offset"].is_null();
 };
 
 std::optional<int> parse_tap(const arguments& given, tap_options& into) {
@@ -98,12 +105,8 @@ shown_as shown_as_of(const tap_options& options) {
     shown_as how{.headers = options.headers, .escapes = ::isatty(STDOUT_FILENO) == 1};
     if (options.format == "pretty") how.format = record_format::pretty;
     if (options.format == "json" || options.json) how.format = record_format::json;
+    if (is_job() && !options.is_one_record) how.bytes_max = job_data_bytes_max;
     return how;
-}
-
-std::optional<std::string_view> optional_text(const std::optional<base::bytes_view>& bytes) {
-    if (!bytes) return std::nullopt;
-    return base::as_text(*bytes);
 }
 
 // Prints what is read: records, or once a second how many there were.
@@ -114,7 +117,9 @@ class tap {
         : options_(options),
           how_(shown_as_of(options)),
           filter_(std::move(filter)),
-          avro_(options.broker, cluster) {}
+          avro_(options.broker, cluster) {
+        if (is_job()) decoder_.set_input({}, find_registries(options.broker, cluster));
+    }
 
     int run(topic_reader& reader);
 
@@ -122,15 +127,19 @@ class tap {
     void show(const message& stored);
     bool is_wanted(const message& record) const;
     void show_rate();
+    void start_sample(topic_reader& reader);
     std::size_t room() const;
 
     const tap_options& options_;
     shown_as how_;
     std::optional<base::regex> filter_;
     avro_text avro_;
+    connect::converters::value_decoder decoder_;
+    connect::data::arena memory_;
     output to_{STDOUT_FILENO};
     std::int64_t shown_ = 0;
     std::int64_t shown_before_ = 0;
+    std::int64_t skipped_ = 0;
     std::size_t bytes_ = 0;
     steady_clock::time_point since_ = steady_clock::now();
 };
@@ -167,6 +176,13 @@ void tap::show(const message& stored) {
         to_.put(value_form(shown.key, how_.escapes) + '\n');
         return;
     }
+    if (is_job() && !avro_.has_trouble() && shown.value.value_or("").size() <= how_.bytes_max) {
+        memory_.clear();
+        const auto source = connect::kafka::topic_record_of(stored, memory_);
+        const auto& read = decoder_.decode(source, memory_);
+        shown.row = typed_row_text(read, read.row, memory_);
+        shown.previous_row = typed_row_text(read, read.before, memory_);
+    }
     to_.put(form_of(shown, how_));
 }
 
@@ -195,10 +211,19 @@ std::size_t tap::room() const {
     return static_cast<std::size_t>(std::min(batch, *options_.count - shown_));
 }
 
+// A sample costs the same at any rate of the topic.
+void tap::start_sample(topic_reader& reader) {
+    const auto skipped = reader.skip_to_newest(std::chrono::seconds(1), 100);
+    skipped_ += skipped.value_or(0);
+    report_to_job("skipped", skipped_);
+    report_to_job("waiting", skipped ? base::json::value() : skipped.error());
+}
+
 int tap::run(topic_reader& reader) {
     constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
     while (!tools::console::stop_requested() && (!options_.count || shown_ < *options_.count)) {
         avro_.start_batch();
+        decoder_.start_batch();
         const auto came =
             reader.poll(interval, room(), [this](const auto& record) { show(record); });
         if (!came) {
@@ -208,7 +233,10 @@ int tap::run(topic_reader& reader) {
         if (options_.rate) show_rate();
         // Whoever read this has enough.
         if (!to_.flush()) return exit_ok;
-        if (reader.at_end()) break;
+        if (!reader.at_end()) continue;
+        report_job_progress(static_cast<std::size_t>(shown_), 1);
+        if (!options_.samples) break;
+        start_sample(reader);
     }
     return exit_ok;
 }
@@ -238,6 +266,9 @@ int run_tap(const arguments& given) {
     if (options.last) {
         const auto found = keep_last_records(plan, *options.last, (*reader)->parts());
         if (!found) return fail("tap", found.error());
+    }
+    for (auto& [place, part] : (*reader)->parts()) {
+        if (options.is_one_record && part.end > plan.number) part.end = plan.number + 1;
     }
     return tap(options, std::move(filter), plan.cluster).run(**reader);
 }

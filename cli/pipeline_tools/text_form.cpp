@@ -58,9 +58,16 @@ std::string json_string(std::string_view text) {
     return '"' + terminal_json(base::log_line_of(text, base::log_format::json)) + '"';
 }
 
-std::string json_member(std::string_view name, std::string_view data) {
-    if (base::is_utf8(data)) return fmt::format("\"{}\":{}", name, json_string(data));
-    return fmt::format("\"{}_hex\":\"{}\"", name, base::to_hex(data));
+std::string json_member(std::string_view name, std::optional<std::string_view> data,
+                        std::size_t bytes_max) {
+    if (!data) return fmt::format("\"{}\":null", name);
+    if (data->size() > bytes_max) {
+        return fmt::format("{},\"{}_size\":{}",
+                           json_member(name, base::first_characters(*data, bytes_max)), name,
+                           data->size());
+    }
+    if (base::is_utf8(*data)) return fmt::format("\"{}\":{}", name, json_string(*data));
+    return fmt::format("\"{}_hex\":\"{}\"", name, base::to_hex(*data));
 }
 
 std::string utc_text(std::int64_t milliseconds) {

@@ -144,11 +144,16 @@ struct consumer::state {
     std::vector<std::pair<rd_kafka_topic_t*, std::int32_t>> started;
 
     ~state() {
+        stop();
+        if (queue != nullptr) rd_kafka_queue_destroy(queue);
+    }
+
+    void stop() {
         for (const auto& [topic, partition] : started) {
             (void)rd_kafka_consume_stop(topic, partition);
             rd_kafka_topic_destroy(topic);
         }
-        if (queue != nullptr) rd_kafka_queue_destroy(queue);
+        started.clear();
     }
 
     // Where a partition begins is committed even if it has no record, as by Kafka's consumer: the
@@ -219,6 +224,12 @@ client_result<void> consumer::assign(const std::vector<assignment>& partitions) 
     const auto error = rd_kafka_assign(client, list.get());
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return std::unexpected(error_of(error));
     return {};
+}
+
+void consumer::unassign() {
+    state_->stop();
+    if (std::exchange(state_->assigned, false))
+        (void)rd_kafka_assign(state_->client->get(), nullptr);
 }
 
 client_result<void> consumer::subscribe(const std::vector<std::string>& topics) {

@@ -66,6 +66,8 @@ class consumer {
 
     // These partitions in addition to those that are assigned.
     client_result<void> assign(const std::vector<assignment>& partitions);
+    // Stops fetching all partitions, and drops their queued records.
+    void unassign();
     // The partitions that the group gives for these topics; again with other topics changes them.
     client_result<void> subscribe(const std::vector<std::string>& topics);
 

@@ -33,7 +33,10 @@ weir_fuzz(transaction_records_fuzz transaction_records_fuzz.cpp LINK weir_transa
 weir_fuzz(metadata_records_fuzz metadata_records_fuzz.cpp memory.cpp LINK weir_controller)
 weir_fuzz(http_target_fuzz http_target_fuzz.cpp LINK weir_http)
 weir_fuzz(rest_body_fuzz rest_body_fuzz.cpp LINK weir_rest weir_offsets)
+weir_fuzz(job_fuzz job_fuzz.cpp LINK weir_job_core)
 weir_fuzz(pipeline_tools_fuzz pipeline_tools_fuzz.cpp LINK weir_pipeline_forms)
+weir_fuzz(task_figures_fuzz task_figures_fuzz.cpp LINK weir_console_figures)
+weir_fuzz(trace_fuzz trace_fuzz.cpp LINK weir_trace)
 weir_fuzz(requests_fuzz requests_fuzz.cpp LINK weir_server)
 weir_fuzz(file_sink_fuzz file_sink_fuzz.cpp
   LINK weir_base weir_connector_file weir_connector_generator)
