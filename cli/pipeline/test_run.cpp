@@ -9,12 +9,10 @@
 #include "base/text/numbers.hpp"
 #include "base/time/clock.hpp"
 #include "cli/pipeline/test_view.hpp"
+#include "cli/pipeline_tools/local_steps.hpp"
 #include "connect/data/column_types.hpp"
-#include "connect/kafka/record_views.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
-#include "connect/worker/record_decoder.hpp"
-#include "transforms/smt/chain.hpp"
 #include "transforms/sql/column_decoder.hpp"
 #include "transforms/views/view_transform.hpp"
 
@@ -22,7 +20,6 @@ namespace weir::cli {
 namespace {
 
 namespace data = connect::data;
-namespace kafka = connect::kafka;
 using connect::pipeline::component;
 using connect::pipeline::component_kind;
 using connect::pipeline::test_record;
@@ -36,21 +33,6 @@ constexpr std::int64_t distant_time_us = 253'402'300'800'000'000;
 bool reads(const component& of, std::string_view topic) {
     return std::ranges::any_of(of.from,
                                [&](const auto& each) { return base::glob_matches(each, topic); });
-}
-
-kafka::message message_of(const topic_record& from, data::arena& memory) {
-    const auto sent = kafka::record_to_send(from, memory);
-    const auto copy_headers = [](const kafka::message::native_headers& of) {
-        const auto* first = static_cast<const kafka::header*>(of.data);
-        return std::vector(first, first + of.size);
-    };
-    return {.topic = from.topic,
-            .offset = from.offset,
-            .key = sent.key,
-            .value = sent.value,
-            .timestamp_ms = from.timestamp_ms,
-            .native = {
-                .data = sent.headers.data(), .size = sent.headers.size(), .parse = copy_headers}};
 }
 
 // The transforms, each after those that write its input. In a cycle, the file's order decides.
@@ -259,33 +241,14 @@ class case_run {
         return {};
     }
 
-    std::optional<std::string_view> text_of(const data::value& of) {
-        if (of.kind == WEIR_NULL) return std::nullopt;
-        if (of.kind == WEIR_STRING || of.kind == WEIR_BYTES) return data::text(of);
-        return data::text(
-            connect::converters::to_json(of, memory_).value_or(data::make_string("")));
-    }
-
-    // Input and output are in the form of the component's converters.
     step_result run_steps(const component& of, const topic_record& record) {
-        const auto options = std::make_shared<connect::worker::worker_options>();
-        options->transforms = transforms::smt::make_chain;
-        const connect::worker::task_setup setup{.options = options,
-                                                .component = std::make_shared<component>(of)};
-        auto tools = connect::worker::make_tools(setup);
-        if (!tools) return std::unexpected(tools.error());
-        connect::worker::record_decoder decoder(setup, std::move(*tools));
-        decoder.set_forms({.key_form = WEIR_FORM_BYTES, .value_form = WEIR_FORM_BYTES});
-        const auto made = decoder.decode(message_of(record, memory_));
-        if (!made) note_error(of, record, made.error().reason);
-        if (!made || !*made) return {};
-        const auto& result = **made;
-        auto& added = note({.topic = data::view(result.topic),
-                            .timestamp_ms = result.timestamp_ms,
-                            .key = text_of(result.key),
-                            .value = text_of(result.value)});
-        for (const auto& each : std::span(result.headers, result.header_count))
-            added.headers.emplace_back(data::view(each.key), text_of(each.value).value_or(""));
+        const auto made = pipeline_tools::run_smt(of, record, nullptr, memory_);
+        if (made.is_bad_record) {
+            note_error(of, record, made.error);
+        } else if (!made.error.empty()) {
+            return std::unexpected(made.error);
+        }
+        if (made.record) note(*made.record);
         return {};
     }
 

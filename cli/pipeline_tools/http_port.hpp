@@ -23,6 +23,7 @@ class http_port {
         std::string path, std::string json = {},
         std::chrono::seconds timeout = std::chrono::seconds(5)) const;
     const std::string& address() const { return options_.address; }
+    const std::string& file() const { return file_; }
 
   private:
     bool read_file();

@@ -252,6 +252,7 @@ record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
 
 [[gnu::cold]] record_decoder::decoded record_decoder::retry(const kafka::message& from,
                                                             decoded failed) {
+    if (!setup_.control) return failed;  // a command runs the steps outside a task
     registry_wait wait(setup_);
     while (!failed && failed.error().is_of_registry && wait.may_retry(failed.error().reason))
         failed = attempt(from);

@@ -1,0 +1,81 @@
+// Searches the first topic for the key.
+#include <algorithm>
+
+#include "cli/trace/key_query.hpp"
+#include "cli/trace/steps.hpp"
+#include "connect/data/column_types.hpp"
+#include "connect/data/generated_key.hpp"
+
+namespace weir::cli::trace {
+namespace {
+
+constexpr std::size_t change_bytes_max = std::size_t{32} << 20;
+constexpr std::size_t example_bytes_max = 200;
+
+// Partitions are merged by time, but each keeps the order of its offsets.
+void insert_in_order(record_list& changes, std::unique_ptr<traced_record> added) {
+    for (const auto& each : changes) {
+        if (each->stored.partition == added->stored.partition)
+            added->order_ms = std::max(added->order_ms, each->order_ms);
+    }
+    changes.push_back(std::move(added));
+    for (auto at = changes.size() - 1; at > 0; --at) {
+        if (changes[at - 1]->order_ms <= changes[at]->order_ms) break;
+        changes[at - 1].swap(changes[at]);
+    }
+}
+
+void add_notes(trace_result& out, const scan_result& scanned, const std::string& example) {
+    auto& notes = out.notes;
+    if (!scanned.problem.empty()) notes.push_back("Changes may be missing: " + scanned.problem);
+    if (scanned.has_lost_records)
+        notes.emplace_back("The oldest records of the topic have been deleted.");
+    if (scanned.is_compacted)
+        notes.emplace_back("The topic is compacted, so earlier changes may have been removed.");
+    if (out.found == 0 && out.searched > 0) {
+        notes.push_back(example.empty() ? "The records of this topic have no keys."
+                                        : "The keys of this topic look like " + example);
+    }
+    const auto has_other_key = [&](const auto& each) {
+        return without_schema(*each->key) != without_schema(*out.changes.front()->key);
+    };
+    if (std::ranges::any_of(out.changes, has_other_key))
+        notes.emplace_back("Several keys match. Name all columns to select one row.");
+}
+
+}  // namespace
+
+trace_result find_changes(trace_context& context) {
+    trace_result out;
+    auto& changes = out.changes;
+    key_query query(context.request.key);
+    std::string example;
+    std::size_t bytes = 0;
+    const auto scanned = context.source.scan(context.request.topic, 0, [&](const message& record) {
+        ++out.searched;
+        auto only_key = record;
+        only_key.value.reset();
+        const auto decoded = context.source.decode(only_key).key;
+        if (!decoded) return;
+        const auto key = base::as_text(*decoded);
+        if (key.starts_with(connect::data::definition_key_prefix)) return;
+        if (key.starts_with(connect::data::generated_key_prefix)) return;
+        if (example.empty()) example = without_schema(key).substr(0, example_bytes_max);
+        if (!query.matches(key)) return;
+        ++out.found;
+        auto added = std::make_unique<traced_record>(record, context.source);
+        bytes += added->bytes.size();
+        insert_in_order(changes, std::move(added));
+        while (changes.size() > 1 &&
+               (std::ssize(changes) > context.request.last || bytes > change_bytes_max)) {
+            bytes -= changes.front()->bytes.size();
+            changes.erase(changes.begin());
+        }
+    });
+    if (!scanned.is_opened) out.error = scanned.problem;
+    out.offsets = scanned.offsets;
+    add_notes(out, scanned, example);
+    return out;
+}
+
+}  // namespace weir::cli::trace

@@ -1,0 +1,47 @@
+// Works out what a sink did with a record.
+#include "cli/pipeline_tools/local_steps.hpp"
+#include "cli/trace/key_query.hpp"
+#include "cli/trace/steps.hpp"
+
+namespace weir::cli::trace {
+namespace {
+
+void set_delivery(step& current, bool is_tombstone) {
+    const auto& errors = current.reader->component.errors;
+    if (may_start_late(*current.reader)) {
+        current.set(step_status::passed,
+                    "it may have started after this record, because of start or start_offsets");
+    } else if (errors.tolerated == connect::pipeline::tolerance::all &&
+               errors.dead_letter_topic.empty()) {
+        current.set(step_status::passed,
+                    "it skips bad records and has no dlq, so delivery cannot be confirmed");
+    } else {
+        current.set(step_status::delivered, is_tombstone ? "a sink may ignore tombstones" : "");
+    }
+}
+
+}  // namespace
+
+void follow_sink(trace_context& context, const stage& reader, const record_batch& records) {
+    for (auto* each : records) {
+        auto& current = each->steps.back();
+        if (current.is_past) set_delivery(current, !each->value);
+        if (reader.component.smt.empty()) continue;
+        connect::data::arena memory;
+        const auto made = pipeline_tools::run_smt(reader.component, each->stored,
+                                                  context.source.registries.value, memory);
+        if (!made.error.empty()) {
+            set_failure(current, made.error);
+            if (current.is_past && !made.is_bad_record) current.status = step_status::unknown;
+        } else if (current.is_past && !made.record) {
+            current.set(step_status::dropped, "its current smt drops this record");
+        } else if (current.is_past && !reader.has_secrets && !context.left.is_spent()) {
+            current.result = without_schema(made.record->value.value_or("null"));
+            context.left.spend(current.result.size());
+            if (made.record->topic != each->stored.topic && current.detail.empty())
+                current.detail.append("its smt sets the topic ").append(made.record->topic);
+        }
+    }
+}
+
+}  // namespace weir::cli::trace

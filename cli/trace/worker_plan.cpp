@@ -1,0 +1,32 @@
+#include "cli/trace/worker_plan.hpp"
+
+#include "base/log_hiding.hpp"
+#include "cli/trace/plan.hpp"
+#include "connect/herder/member.hpp"
+
+namespace weir::cli::trace {
+
+json plan_of(const connect::herder::member& worker,
+             const std::vector<connect::herder::connector_view>& connectors) {
+    auto out = json::array();
+    for (const auto& view : connectors) {
+        stage next{.is_defined = false};
+        next.component.name = view.name;
+        next.component.kind = connect::herder::kind_of(view.type);
+        const auto local = worker.components.find(view.name);
+        if (local && local->failure.empty()) {
+            next.component = *local->component;
+            next.is_defined = true;
+            const auto text = next.program_text();
+            next.has_secrets =
+                base::without_texts(worker.secrets.remove_from(text), local->hidden) != text;
+        }
+        next.add_status(view.state, view.trace);
+        for (const auto& task : view.tasks)
+            next.add_status(task.state, task.trace);
+        out.push_back(describe_stage(next));
+    }
+    return out;
+}
+
+}  // namespace weir::cli::trace
