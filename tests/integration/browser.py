@@ -110,6 +110,8 @@ class Browser:
         def clicked():
             for each in self.all(selector, text):
                 if each.is_enabled() and each.get_dom_attribute("aria-disabled") != "true":
+                    # Selenium may scroll an element under the sticky top bar.
+                    self.script("arguments[0].scrollIntoView({block: 'nearest'})", each)
                     each.click()
                     return True
             return False

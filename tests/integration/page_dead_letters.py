@@ -56,7 +56,7 @@ def replay_choices(page, shop):
     for name in ("first", MARKUP):
         shop.produce("mail.dlq", str(len(name)), headers={
             "__connect.errors.topic": "mail", "__connect.errors.connector.name": name})
-    shop.produce("mail.dlq", "stray")
+    shop.produce("mail.dlq", *["stray"] * 150)
     page.open("#/dead-letters")
     page.click("main a", MARKUP)
     page.find(".toolbar", f"1 letter of {MARKUP}")
@@ -73,9 +73,12 @@ def replay_choices(page, shop):
     page.click("a", "Show all components")
     page.find(".letter", "stray")
     page.click("button", "Replay all")
-    page.find("dialog", "1 skipped: no header names the original topic")
+    page.find("dialog", "150 skipped: no header names the original topic")
     page.type("dialog input", "mail.other", Keys.ENTER)
-    page.find(".callout.good", "2 records to mail.other")
+    page.find(".callout.good", "151 records to mail.other")
+    page.click("a", "Search all with SQL")
+    page.click("button", "Run")
+    page.find("h2", "152 rows")
 
 
 def records_turned_off(page, _shop):

@@ -5,6 +5,9 @@ import confluent_kafka
 from selenium.webdriver.common.keys import Keys
 
 from console_shop import MARKUP
+from path_proxy import PathProxy
+from sync_pair import LARGE, Database
+from workers import Worker
 
 ROW = "button.record-line"
 LARGEST = 2**63 - 1
@@ -85,6 +88,29 @@ def update_without_old_row(page, shop):
     page.find("th", "Old row, from offset")
     page.click("a", "Link to this record")
     page.find("p", "REPLICA IDENTITY FULL")
+    page.click("a", "Open in SQL")
+    page.click("button", "Run")
+    page.find(".sql-result td", "Bergen")
+
+
+def encoded_columns(page, shop):
+    """Debezium's decimals and dates are decoded, and an unchanged TOAST value is no difference."""
+    database = Database(shop.source.server, "encoded")
+    database(LARGE + """create table fees (id int primary key, fee numeric(6, 2), due date, t text);
+        insert into fees values (1, 29.90, '2026-03-02', large(1))""")
+    body = f'[source.bank]\ntype = "postgres"\ndsn = "{database.dsn}"\n'
+    route = "/topics/bank.public.fees"
+    with Worker(body) as worker, PathProxy(worker.http_port) as proxy:
+        page.until(lambda: worker.rest.call("GET", route).status == 200, "the topic exists")
+        page.open("#" + route, proxy.url)
+        page.find(ROW, 'fee 29.90 due "2026-03-02"')
+        database("update fees set fee = 30")
+        database("alter table fees replica identity full; update fees set fee = 31")
+        for difference in ("fee 29.90 → 30.00", "fee 30.00 → 31.00"):
+            assert page.find(ROW, difference).text.count("→") == 1
+        database("update fees set t = t || 'appended'")
+        page.find(f"{ROW} ins", "appended")
+        page.leave()
 
 
 def running_jobs(shop):
@@ -143,4 +169,4 @@ def narrow_record_views(page, shop):
 
 
 SCENARIOS = [live_changes, unusual_records, groups_and_partitions]
-FULL_SCENARIOS = [update_without_old_row, live_controls, narrow_record_views]
+FULL_SCENARIOS = [update_without_old_row, encoded_columns, live_controls, narrow_record_views]

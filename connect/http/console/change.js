@@ -8,6 +8,7 @@ import {badge} from "./widgets.js";
 
 const PARSED_LENGTH_MAX = 2 << 20;
 const DEPTH_MAX = 32;
+const CONTEXT_LENGTH = 12;
 const LINE_COLUMNS_MAX = 12;
 const TABLE_COLUMNS_MAX = 200;
 const TOAST_PLACEHOLDER = "__debezium_unavailable_value";
@@ -46,11 +47,22 @@ export function read_payload(text) {
   return has_schema && Object.keys(value).length === 2 ? value.payload : value;
 }
 
+// Replaces encoded values, such as base64 decimals, by those that the server has decoded.
+function decoded(row, typed_text) {
+  if (!is_object(row)) return null;
+  const typed = read_object(typed_text);
+  if (!typed) return row;
+  return Object.fromEntries(Object.entries(row).map(([name, stored]) =>
+    [name, stored !== TOAST_PLACEHOLDER && Object.hasOwn(typed, name) ? typed[name] : stored]));
+}
+
 // Returns {op, before, after}. Any other object has only `after`, and text has none of them.
 export function read_change(record) {
   const value = read_payload(record.value);
-  if (!OPERATIONS.has(value?.op) || !is_object(value.source)) return {after: value};
-  const [before, after] = [value.before, value.after].map((row) => (is_object(row) ? row : null));
+  const is_event = OPERATIONS.has(value?.op) && is_object(value.source);
+  if (!is_event) return {after: decoded(value, record.row)};
+  const before = decoded(value.before, value.op === "d" ? record.row : record.previous_row);
+  const after = decoded(value.after, record.row);
   return before || after || value.op === "t" ? {op: value.op, before, after} : {after: value};
 }
 
@@ -72,18 +84,27 @@ function compare(change) {
   });
 }
 
+// The column's texts, without a common beginning that would push the difference out of view.
+function excerpts({before, after, differs}, length_max) {
+  let common = 0;
+  while (differs && before[common] === after[common]) common++;
+  const start = common < length_max - CONTEXT_LENGTH ? 0 : common - CONTEXT_LENGTH;
+  const excerpt = (text) => text && (start > 0 ? "…" : "") + clip(text.slice(start), length_max);
+  return {before: excerpt(before), after: excerpt(after)};
+}
+
+function member(column) {
+  const {before, after} = excerpts(column, column.differs ? 50 : 100);
+  return h("span.member", h("span.muted", `${column.name} `), column.differs
+    ? [h("del", before), " → ", h("ins", after), " "] : `${after ?? before ?? "(not sent)"} `);
+}
+
 // The changed columns, or the row if no difference is known.
 export function change_line(change) {
   const columns = compare(change);
   const changed = columns.filter((column) => column.differs);
   const shown = changed.length > 0 ? changed : columns;
-  return [
-    shown.slice(0, LINE_COLUMNS_MAX).map(({name, before, after, differs}) => h("span.member",
-      h("span.muted", `${name} `),
-      differs ? [h("del", clip(before, 60)), " → ", h("ins", clip(after, 60)), " "]
-              : `${clip(after ?? before ?? "(not sent)", 100)} `)),
-    shown.length > LINE_COLUMNS_MAX && "…",
-  ];
+  return [shown.slice(0, LINE_COLUMNS_MAX).map(member), shown.length > LINE_COLUMNS_MAX && "…"];
 }
 
 export function change_table(change) {
@@ -92,7 +113,7 @@ export function change_table(change) {
     title,
     class: "mono",
     cell: (column) => (column[name] === null ? h("span.muted", "not sent")
-      : h(column.differs ? tag : "span", clip(column[name], 1000))),
+      : h(column.differs ? tag : "span", excerpts(column, 1000)[name])),
   };
   const origin = change.before_offset == null ? "" : `, from offset ${change.before_offset}`;
   const shown = columns.filter((column, index) => index < TABLE_COLUMNS_MAX || column.differs)

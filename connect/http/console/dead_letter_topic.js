@@ -53,7 +53,7 @@ function scope_note(topic, component, letters) {
   return h("div.toolbar",
     h("strong", plural(letters, "letter"), component && ` of ${component}`),
     component && link(["dead-letters", topic], "Show all components"),
-    h("span.muted.actions", `From the last ${LETTERS_PER_PARTITION} of each partition`),
+    h("span.muted.actions", `The newest, up to ${LETTERS_PER_PARTITION} per partition`),
     h("a.button.small", {href: href(["sql"], {q})}, "Search all with SQL"));
 }
 

@@ -4,7 +4,7 @@
 import {clip} from "./change.js";
 import {h} from "./dom.js";
 import {UNKNOWN, count} from "./format.js";
-import {number_column} from "./inventory.js";
+import {acl_note, number_column} from "./inventory.js";
 import {job_status, start_job} from "./job.js";
 import {refusal} from "./session.js";
 import {data_table} from "./table.js";
@@ -20,7 +20,8 @@ function reason_list({topic, reasons}) {
       connector &&
         [" in ", link(["dead-letters", topic], clip(connector, 100), {component: connector})],
       h("span.muted.small", ` ${clip(stage, 40)}`))),
-    reasons.length > REASONS_MAX && h("div.muted", `and ${count(reasons.length - REASONS_MAX)} more`),
+    reasons.length > REASONS_MAX &&
+      h("div.muted", `and ${count(reasons.length - REASONS_MAX)} more`),
   ];
 }
 
@@ -67,5 +68,6 @@ export function open(page) {
     heading("Dead letters", {actions: button("Refresh", refresh)}),
     job_status(job),
     job.items.map(({topics}) => card({}, list(topics.toSorted((a, b) => waiting(b) - waiting(a))))),
+    acl_note(),
   ];
 }

@@ -1,6 +1,6 @@
 // The list of consumer groups.
 
-import {INVENTORY_INTERVAL_MS, group_table, missing_figures} from "./inventory.js";
+import {INVENTORY_INTERVAL_MS, acl_note, group_table, missing_figures} from "./inventory.js";
 import {card, empty, heading, loaded} from "./widgets.js";
 
 export function open(page) {
@@ -12,6 +12,6 @@ export function open(page) {
   });
   return () => [
     heading("Consumer groups"),
-    loaded(groups, (data) => [missing_figures(data), card({}, list(data.groups))]),
+    loaded(groups, (data) => [missing_figures(data), card({}, list(data.groups)), acl_note()]),
   ];
 }

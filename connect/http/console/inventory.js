@@ -1,7 +1,8 @@
-// What the views of topics and consumer groups share.
+// What the views of topics, consumer groups and dead letters share.
 
 import {h} from "./dom.js";
 import {count} from "./format.js";
+import {session} from "./session.js";
 import {data_table} from "./table.js";
 import {badge, callout, link} from "./widgets.js";
 
@@ -17,11 +18,17 @@ export function missing_figures({problems}) {
     callout("warn", "Some figures are missing", problems.map((problem) => h("p", problem)));
 }
 
+export function acl_note() {
+  return session.principal &&
+    h("p.muted", `This list has only what the ACLs of ${session.principal} allow.`);
+}
+
 export function topic_badges(topic) {
   return [
     topic.internal && badge("internal"),
     topic.offline > 0 && badge(`${count(topic.offline)} offline`, "bad"),
-    topic.under_replicated > 0 && badge(`${count(topic.under_replicated)} under-replicated`, "warn"),
+    topic.under_replicated > 0 &&
+      badge(`${count(topic.under_replicated)} under-replicated`, "warn"),
   ];
 }
 

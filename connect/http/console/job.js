@@ -40,7 +40,8 @@ class Job {
       this.id = status.id;
       while (this.is_running) {
         const {items = [], ...fields} = status;
-        Object.assign(this, fields, {elapsed_ms: performance.now() - this.#started_ms});
+        const elapsed_ms = performance.now() - this.#started_ms;
+        Object.assign(this, {waiting: null, elapsed_ms}, fields);
         if (items.length > 0) on_items(items, this);
         redraw();
         if (this.is_running) status = await this.#poll();
@@ -64,7 +65,8 @@ class Job {
     try {
       return await send("GET", path`jobs/${this.id}?cursor=${this.cursor}`);
     } catch (error) {
-      if (error.status === 0) return {more: false};  // The job survives a short outage.
+      // The job survives a short outage.
+      if (error.status === 0) return {more: false, waiting: error.message};
       throw error;
     }
   }

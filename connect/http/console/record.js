@@ -48,7 +48,8 @@ export function value_line(record, change = read_change(record)) {
   if (text === "") return badge("empty");
   const has_columns = change.op || Object.keys(change.after ?? {}).length > 0;
   if (has_columns) return [operation_badge(change), change_line(change)];
-  return [record.value_size && badge(bytes(record.value_size), "warn"), clip(text, LINE_LENGTH_MAX)];
+  const size = record.value_size;
+  return [size && badge(bytes(size), "warn"), clip(text, LINE_LENGTH_MAX)];
 }
 
 function part_block(page, record, part) {

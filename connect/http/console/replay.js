@@ -25,19 +25,25 @@ function counts(result) {
       result[field] > 0 && h("li", `${count(result[field])} ${remark}`)));
 }
 
+function preview({error, items: [result]}) {
+  if (error) return callout("bad", "Cannot replay to the original topics", error);
+  return [result.replayed === 0 && h("p", "No record would be sent."), counts(result)];
+}
+
 // Resolves to further fields of the request, or to null if the user declines.
-async function ask(plan) {
+async function ask(topic, dry_run) {
   let to;
   const is_agreed = await confirm({
-    title: `Replay dead letters of ${plan.topic}?`,
+    title: `Replay dead letters of ${topic}?`,
     action: "Replay",
     body: () => [
       to ? h("p", "The letters go to ", h("strong", to), " and count as replayed.")
-         : [plan.replayed === 0 && h("p", "No record would be sent."), counts(plan)],
+         : preview(dry_run),
       h("p.muted", "Every reader of the target topic receives the records. Fix the cause first, " +
         "or they become dead letters again."),
-      h("label.field", "Send to another topic (optional)", h("input", {
+      h("label.field", "Send to another topic instead", h("input", {
         name: "to", pattern: "[\\w.\\-]{1,249}", title: "A topic name", autocomplete: "off",
+        required: Boolean(dry_run.error),
         oninput: (event) => (to = event.target.value || undefined),
       })),
     ],
@@ -47,6 +53,14 @@ async function ask(plan) {
 
 function outcome({items: [result]}) {
   return `Replayed ${plural(result.replayed, "record")}`;
+}
+
+function notify_end(topic, job) {
+  if (job.state === "done") {
+    notify(`${outcome(job)} of ${topic}.`, job.items[0].replayed > 0 ? "good" : "warn");
+  } else {
+    notify(job.error ?? "The replay was cancelled. Some records may have been sent.", "bad");
+  }
 }
 
 export class Replay {
@@ -68,16 +82,14 @@ export class Replay {
   async run(selection) {
     this.#is_dry_run = true;
     this.#job = start_job(this.#page, "replay", {...selection, dry_run: true});
-    const plan = await this.#job.finished;
-    if (plan.error) notify(plan.error, "bad");
-    const choice = plan.state === "done" && await ask({...selection, ...plan.items[0]});
+    const dry_run = await this.#job.finished;
+    const choice = dry_run.state !== "cancelled" && await ask(selection.topic, dry_run);
     if (!choice) return;
     this.#is_dry_run = false;
     // The replay continues when the user opens another view.
     this.#job = start_job(new Page(), "replay", {...selection, ...choice});
     const job = await this.#job.finished;
-    if (job.state === "done") notify(`${outcome(job)} of ${selection.topic}.`);
-    else notify(job.error ?? "The replay was cancelled. Some records may have been sent.", "bad");
+    notify_end(selection.topic, job);
     if (this.#page.is_open) this.#on_end();
   }
 

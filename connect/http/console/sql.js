@@ -79,7 +79,8 @@ function query_box(page) {
           h("label.row", h("input", {type: "checkbox", checked: skip_errors, onchange}),
             "Skip bad records"),
           h("div.row",
-            button("Download CSV", () => run("csv")), button("Download JSON", () => run("json"))))))),
+            button("Download CSV", () => run("csv")),
+            button("Download JSON", () => run("json"))))))),
     job_problems(job, "The query failed"),
     result ? result() : examples(topics),
   ];

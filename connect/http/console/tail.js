@@ -34,7 +34,8 @@ export class Tail {
     const {topic, partition, partitions} = this.#source();
     const share = Math.ceil(INITIAL_RECORDS_MAX / (partition == null ? partitions.length : 1));
     const body = {topic, partition, last: Math.min(share, ENTRIES_MAX), follow: true};
-    this.#partitions = new Map(partitions.map((each) => [each.partition, {end: each.end, rank: 0}]));
+    this.#partitions =
+      new Map(partitions.map((each) => [each.partition, {end: each.end, rank: 0}]));
     this.#arrivals = 0;
     this.job = start_job(this.#page, "records", body, {on_items: this.#add});
   };

@@ -27,7 +27,8 @@ function records_tab(page, topic) {
 function sync_state({leader, replicas, in_sync}) {
   if (leader === null) return badge("offline", "bad");
   const behind = replicas.filter((node) => !in_sync.includes(node));
-  return behind.length ? badge(`out of sync: ${behind.join(", ")}`, "warn") : badge("in sync", "good");
+  if (behind.length === 0) return badge("in sync", "good");
+  return badge(`out of sync: ${behind.join(", ")}`, "warn");
 }
 
 function partitions_tab(page, topic) {
@@ -79,7 +80,7 @@ function figures(topic) {
   return stats([
     {name: "Offsets", value: count(topic.records)},
     {name: "Size", value: bytes(topic.bytes)},
-    {name: "Partitions × replicas", value: `${count(topic.partition_count)} × ${topic.replication}`},
+    {name: "Partitions × replicas", value: `${topic.partition_count} × ${topic.replication}`},
     {name: "Largest lag", value: count(lags.toSorted((a, b) => b - a)[0])},
   ]);
 }

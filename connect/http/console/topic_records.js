@@ -49,7 +49,7 @@ function offset_form(topic, partition) {
 
 function tail_state({job, is_paused}, is_held) {
   if (is_paused) return [badge("Paused")];
-  if (is_held) return [badge("Paused"), "Close the open record to continue."];
+  if (is_held) return [badge("Paused"), "A record is open or has the focus."];
   if (!job?.is_running) return [badge("Retrying", "warn")];
   if (job.waiting) return [badge("Waiting", "warn")];
   if (!job.skipped) return [badge("Live", "good"), `Up to ${ENTRIES_MAX} records, newest first`];
@@ -84,7 +84,9 @@ export function live_records(page, topic) {
   }
 
   return () => {
-    const is_held = shown.some((entry) => entry.details);
+    // The list must not move under a reader, or remove the row that has the keyboard's focus.
+    const is_held = shown.some((entry) => entry.details) ||
+      document.activeElement.matches(".record-line:focus-visible");
     if (!is_held) shown = tail.entries;
     const is_still = is_held || tail.is_paused;
     const [state, note] = tail_state(tail, is_held);

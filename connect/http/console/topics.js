@@ -2,7 +2,9 @@
 
 import {h} from "./dom.js";
 import {bytes} from "./format.js";
-import {INVENTORY_INTERVAL_MS, missing_figures, number_column, topic_badges} from "./inventory.js";
+import {
+  INVENTORY_INTERVAL_MS, acl_note, missing_figures, number_column, topic_badges,
+} from "./inventory.js";
 import {replace_query} from "./router.js";
 import {data_table} from "./table.js";
 import {card, empty, heading, link, loaded} from "./widgets.js";
@@ -43,5 +45,6 @@ export function open(page) {
     missing_figures(data),
     card({}, list(data.topics.filter(is_shown), h("label.row",
       h("input", {type: "checkbox", checked: shows_internal, onchange}), "Show internal topics"))),
+    acl_note(),
   ])];
 }
