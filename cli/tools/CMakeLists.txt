@@ -24,7 +24,8 @@ weir_library(weir_tools
   COLD registry.cpp broker_api_versions.cpp cluster.cpp delete_records.cpp entities/changes.cpp
   entities/configs.cpp entities/entity.cpp entities/quotas.cpp entities/resources.cpp
   entities/scram.cpp features.cpp get_offsets.cpp groups.cpp leader_election.cpp log_dirs.cpp
-  metadata_quorum.cpp reassignment/reassign_partitions.cpp reassignment/reassignment_calls.cpp
+  metadata_quorum.cpp node_queries.cpp
+  reassignment/reassign_partitions.cpp reassignment/reassignment_calls.cpp
   topics.cpp topics_describe.cpp transaction_admin/hanging.cpp
   transaction_admin/transaction_calls.cpp transaction_admin/transactions.cpp
   group_admin/consumer_groups.cpp group_admin/group_queries.cpp group_admin/group_reports.cpp

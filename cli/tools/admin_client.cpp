@@ -69,8 +69,33 @@ void admin_client::pause(std::chrono::milliseconds time) {
     wait(sleep(time));
 }
 
+void admin_client::start_round(std::chrono::milliseconds time_max) {
+    wait(reset(time_max));
+}
+
+task<bool> admin_client::reset(std::chrono::milliseconds time_max) {
+    for (auto& each : closed_)
+        co_await each->stop();
+    closed_.clear();
+    cluster_.reset();
+    silent_.clear();
+    round_end_ = shard_.now() + time_max;
+    co_return true;
+}
+
+bool admin_client::is_silent(node_id node) const {
+    return std::ranges::count(silent_, node) > 0;
+}
+
 tool_result<void> admin_client::exchange(destination to, question ask) {
-    return wait(attempt(to, std::move(ask)));
+    if (to.node && is_silent(*to.node))
+        return std::unexpected(error_of(error_code::broker_not_available));
+    const bool is_late = round_end_ && shard_.now() >= *round_end_;
+    if (is_late) return std::unexpected(error_of(error_code::request_timed_out));
+    auto done = wait(attempt(to, std::move(ask)));
+    if (round_end_ && to.node && !done && !is_unsupported_version(done.error()))
+        silent_.push_back(*to.node);
+    return done;
 }
 
 task<tool_result<void>> admin_client::attempt(destination to, question ask) {
@@ -87,7 +112,8 @@ task<tool_result<void>> admin_client::attempt(destination to, question ask) {
             co_return std::unexpected(error_of(done.error()));
         }
         // A SASL listener answers ApiVersions, and closes the connection at the next request.
-        if (pause == first_pause && done.error().code == rpc_errc::closed)
+        const bool warns = pause == first_pause && !options_.log_name.empty();
+        if (warns && done.error().code == rpc_errc::closed)
             log_line("WARN", done.error().message + security_hint, network_client);
         co_await broker::io::sleep_until(shard_, shard_.now() + pause);
     }
@@ -117,6 +143,9 @@ task<tool_result<std::vector<admin_client::candidate>>> admin_client::candidates
         int number = 0;
         for (const auto& server : options_.bootstrap) {
             --number;
+            // A round has no time to try an earlier address that hangs before each call.
+            const auto& known = channels_[number];
+            if (round_end_ && known && !known->is_closed()) found.clear();
             for (const auto& address : server.addresses)
                 found.push_back({number, server.name, {.host = address, .port = server.port}});
         }
@@ -147,6 +176,7 @@ task<tool_result<channel*>> admin_client::reach(destination to, time_point deadl
             const auto limit = std::min(deadline, shard_.now() + std::chrono::milliseconds(share));
             auto opened = co_await connect_to(place, limit);
             if (opened || was_refused_ || shard_.now() >= deadline) co_return opened;
+            if (round_end_ && places_left == 0) co_return opened;
         }
         setup = base::next_backoff(setup, 0ms, options_.request_timeout);
         if (!options_.patient) break;

@@ -37,7 +37,7 @@ struct admin_options {
     std::vector<bootstrap_server> bootstrap;
     bool to_controllers = false;  // --bootstrap-controller: the addresses are those of controllers
     bool patient = true;          // or every address is tried once only
-    std::string log_name = "AdminClient";
+    std::string log_name = "AdminClient";  // empty: no WARN lines
     std::string client_id = "adminclient-1";
     std::chrono::milliseconds api_timeout{60'000};      // default.api.timeout.ms
     std::chrono::milliseconds request_timeout{30'000};  // request.timeout.ms
@@ -91,6 +91,11 @@ class admin_client {
     tool_result<broker::protocol::api_versions_response> served_by(broker::node_id node);
 
     void pause(std::chrono::milliseconds time);
+
+    // For a client that lives long. Forgets the nodes and frees closed connections. Until the next
+    // round, calls fail at once after `time_max`, and so do calls to a node that has not answered.
+    void start_round(std::chrono::milliseconds time_max);
+    bool is_silent(broker::node_id node) const;
 
     const admin_options& options() const { return options_; }
 
@@ -154,6 +159,7 @@ class admin_client {
     broker::io::task<tool_result<broker::protocol::api_versions_response>> ask_served(
         broker::node_id node);
     broker::io::task<bool> sleep(std::chrono::milliseconds time);
+    broker::io::task<bool> reset(std::chrono::milliseconds time_max);
     broker::io::task<void> stop(std::binary_semaphore& done);
     static bool worth_trying_again(const broker::rpc::rpc_error& error);
 
@@ -166,7 +172,9 @@ class admin_client {
     std::map<int, std::unique_ptr<broker::rpc::channel>> channels_;
     std::vector<std::unique_ptr<broker::rpc::channel>> closed_;
     std::optional<cluster_view> cluster_;
-    bool was_refused_ = false;  // the last attempt to connect, by TLS or SASL
+    std::optional<time_point> round_end_;
+    std::vector<broker::node_id> silent_;  // in this round
+    bool was_refused_ = false;             // the last attempt to connect, by TLS or SASL
 };
 
 }  // namespace weir::cli::tools

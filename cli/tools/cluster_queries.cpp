@@ -108,14 +108,23 @@ bool is_internal_topic(std::string_view name) {
            name == "__share_group_state";
 }
 
-tool_result<std::vector<topic_listing>> list_topics(admin_client& client) {
+tool_result<std::vector<topic_description>> describe_all_topics(admin_client& client) {
     metadata_request request;
     request.topics.reset();  // all of them
     const auto reply = ask_metadata(client, request, {.call_name = "listTopics"});
     if (!reply) return std::unexpected(reply.error());
-    std::vector<topic_listing> topics;
+    std::vector<topic_description> topics;
     for (const auto& each : reply->topics)
-        topics.push_back({each.name.value_or(""), each.topic_id, each.is_internal});
+        topics.push_back(description_of(each));
+    return topics;
+}
+
+tool_result<std::vector<topic_listing>> list_topics(admin_client& client) {
+    const auto described = describe_all_topics(client);
+    if (!described) return std::unexpected(described.error());
+    std::vector<topic_listing> topics;
+    for (const auto& each : *described)
+        topics.push_back({each.name, each.id, each.is_internal});
     std::ranges::sort(topics, {}, &topic_listing::name);
     return topics;
 }
@@ -210,6 +219,7 @@ tool_result<std::vector<described_configs>> describe_configs(
         wanted.resource_type = static_cast<std::int8_t>(each.kind);
         wanted.resource_name = each.name;
         wanted.configuration_keys.reset();  // all
+        if (!each.key.empty()) wanted.configuration_keys.emplace().emplace_back(each.key);
     }
     std::vector<described_configs> found;
     for (const auto& [node, request] : requests) {
@@ -230,7 +240,10 @@ tool_result<std::vector<described_configs>> describe_configs(
             return one.resource_type == static_cast<std::int8_t>(each.kind) &&
                    one.resource_name == each.name;
         };
-        if (auto at = std::ranges::find_if(found, same); at != found.end()) ordered.push_back(*at);
+        // Brokers usually keep the order, which saves the search.
+        auto at = found.begin() + std::min(std::ssize(ordered), std::ssize(found));
+        if (at == found.end() || !same(*at)) at = std::ranges::find_if(found, same);
+        if (at != found.end()) ordered.push_back(*at);
     }
     return ordered;
 }

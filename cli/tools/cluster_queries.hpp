@@ -41,6 +41,8 @@ bool is_internal_topic(std::string_view name);
 
 // All topics, by name.
 tool_result<std::vector<topic_listing>> list_topics(admin_client& client);
+// The same with their partitions, in the broker's order.
+tool_result<std::vector<topic_description>> describe_all_topics(admin_client& client);
 
 // In the order of `names`; the error is that of the first topic that has one.
 tool_result<std::vector<topic_description>> describe_topics(
@@ -60,6 +62,7 @@ enum class resource_kind : std::int8_t {
 struct config_resource {
     resource_kind kind = resource_kind::topic;
     std::string name;
+    std::string_view key = {};  // the only option to describe; empty: all
 };
 
 using described_configs = broker::protocol::describe_configs_response::describe_configs_result;

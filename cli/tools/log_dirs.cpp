@@ -5,20 +5,18 @@
 #include <set>
 
 #include "base/json/escape.hpp"
-#include "broker/protocol/messages/describe_log_dirs_request.hpp"
-#include "broker/protocol/messages/describe_log_dirs_response.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/java/hash_order.hpp"
 #include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/leader_calls.hpp"
+#include "cli/tools/node_queries.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools::log_dirs_tool {
 namespace {
 
 using broker::error_code;
-using broker::protocol::describe_log_dirs_request;
 using broker::protocol::describe_log_dirs_response;
 using log_dir = describe_log_dirs_response::describe_log_dirs_result;
 using replica = describe_log_dirs_response::describe_log_dirs_partition;
@@ -99,16 +97,10 @@ std::string log_dirs_json(std::vector<log_dir> dirs, const std::set<std::string>
 
 tool_result<std::string> broker_json(admin_client& client, std::int32_t broker,
                                      const std::set<std::string>& topics) {
-    describe_log_dirs_request request;
-    request.topics.reset();  // all
-    const auto reply = client.call<describe_log_dirs_response>(
-        request, {.call_name = "describeLogDirs", .node = broker::node_id(broker)});
+    const auto reply = ask_log_dirs(client, broker::node_id(broker));
     if (!reply) return std::unexpected(in_future(reply.error()));
-    if ((*reply)->error_code != error_code::none) {
-        return std::unexpected(in_future(error_of((*reply)->error_code)));
-    }
     return fmt::format(R"({{"broker":{},"logDirs":[{}]}})", broker,
-                       log_dirs_json((*reply)->results, topics));
+                       log_dirs_json(reply->results, topics));
 }
 
 tool_result<void> describe(const command_line& line) {

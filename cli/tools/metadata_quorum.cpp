@@ -5,18 +5,15 @@
 #include <filesystem>
 
 #include "base/time/clock.hpp"
-#include "broker/protocol/messages/describe_quorum_request.hpp"
-#include "broker/protocol/messages/describe_quorum_response.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/join.hpp"
+#include "cli/tools/node_queries.hpp"
 #include "cli/tools/subcommands.hpp"
 #include "cli/tools/table.hpp"
 
 namespace weir::cli::tools::metadata_quorum_tool {
 namespace {
 
-using broker::error_code;
-using broker::protocol::describe_quorum_request;
 using broker::protocol::describe_quorum_response;
 using replica_state = describe_quorum_response::replica_state;
 
@@ -47,33 +44,6 @@ int misused(std::string_view usage, std::string_view message) {
 int help(std::string_view usage, std::span<const option> options) {
     print_command_help(usage, options);
     return exit_ok;
-}
-
-struct quorum {
-    describe_quorum_response::partition_data state;
-    std::vector<describe_quorum_response::node> nodes;
-};
-
-tool_result<quorum> ask_quorum(admin_client& client) {
-    describe_quorum_request request;
-    auto& topic = request.topics.emplace_back();
-    topic.topic_name = "__cluster_metadata";
-    topic.partitions.push_back({.partition_index = broker::partition_index(0)});
-    const auto reply =
-        client.call<describe_quorum_response>(request, {.call_name = "describeMetadataQuorum"});
-    if (!reply) return std::unexpected(in_future(reply.error()));
-    const auto& answer = **reply;
-    if (answer.error_code != error_code::none) {
-        return std::unexpected(in_future(error_of(answer.error_code, answer.error_message)));
-    }
-    if (answer.topics.empty() || answer.topics.front().partitions.empty()) {
-        return std::unexpected(in_future(error_of(error_code::unknown_server_error)));
-    }
-    const auto& state = answer.topics.front().partitions.front();
-    if (state.error_code != error_code::none) {
-        return std::unexpected(in_future(error_of(state.error_code, state.error_message)));
-    }
-    return quorum{.state = state, .nodes = answer.nodes};
 }
 
 tool_result<replica_state> leader_of(const quorum& of) {
@@ -111,7 +81,7 @@ tool_result<void> print_status(admin_client& client) {
     const auto cluster = client.cluster();
     if (!cluster) return std::unexpected(in_future(cluster.error()));
     const auto quorum = ask_quorum(client);
-    if (!quorum) return std::unexpected(quorum.error());
+    if (!quorum) return std::unexpected(in_future(quorum.error()));
     const auto leader = leader_of(*quorum);
     if (!leader) return std::unexpected(leader.error());
     const auto& state = quorum->state;
@@ -149,7 +119,7 @@ tool_result<std::string> time_text(std::int64_t time, bool human_readable, std::
 
 tool_result<void> print_replication(admin_client& client, bool human_readable) {
     const auto quorum = ask_quorum(client);
-    if (!quorum) return std::unexpected(quorum.error());
+    if (!quorum) return std::unexpected(in_future(quorum.error()));
     const auto leader = leader_of(*quorum);
     if (!leader) return std::unexpected(leader.error());
     std::vector<std::pair<replica_state, std::string>> replicas = {{*leader, "Leader"}};

@@ -19,7 +19,6 @@
 #include "broker/protocol/messages/offset_delete_request.hpp"
 #include "broker/protocol/messages/offset_delete_response.hpp"
 #include "broker/protocol/messages/offset_fetch_request.hpp"
-#include "broker/protocol/messages/offset_fetch_response.hpp"
 #include "broker/protocol/records/consumer_protocol_assignment.hpp"
 #include "cli/tools/java/hash_order.hpp"
 
@@ -203,6 +202,7 @@ tool_result<std::vector<listed_group>> list_groups(admin_client& client,
     std::vector<listed_group> groups;
     std::set<std::string> seen;
     for (const auto& node : cluster->nodes) {
+        if (filter.coordinator && node.id != *filter.coordinator) continue;
         const auto reply = client.call<list_groups_response>(
             request, {.call_name = "listGroups", .node = node.id});
         if (!reply) return std::unexpected(reply.error());
@@ -275,6 +275,23 @@ tool_result<committed_offsets> fetch_offsets(admin_client& client, const std::st
     if (code != error_code::none) return std::unexpected(error_of(code));
     java::sort_as_hash_map(out, [](const auto& each) { return hash_of(each.first); });
     return out;
+}
+
+tool_result<offset_fetch_response> fetch_offsets(admin_client& client, broker::node_id coordinator,
+                                                 const std::vector<listed_group>& groups) {
+    constexpr std::int16_t batches_from = 8;
+    offset_fetch_request request;
+    for (const auto& each : groups) {
+        auto& asked = request.groups.emplace_back();
+        asked.group_id = each.id;
+        asked.topics.reset();  // all
+    }
+    auto reply = client.call<offset_fetch_response>(
+        request, {.call_name = "listConsumerGroupOffsets",
+                  .node = coordinator,
+                  .versions = {.min = batches_from, .max = fetch_by_name_max}});
+    if (!reply) return std::unexpected(reply.error());
+    return std::move(reply->body);
 }
 
 tool_result<void> commit_offsets(admin_client& client, const std::string& group,

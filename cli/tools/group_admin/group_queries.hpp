@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/protocol/messages/offset_fetch_response.hpp"
 #include "cli/tools/admin_client.hpp"
 #include "cli/tools/leader_calls.hpp"
 
@@ -23,6 +24,7 @@ struct listed_group {
 struct list_filter {
     std::vector<std::string> states;
     std::vector<std::string> types;
+    std::optional<broker::node_id> coordinator = {};
 };
 
 // The groups of consumers, in the order in which Kafka's tool prints them.
@@ -60,6 +62,9 @@ struct committed_offset {
 // Offsets by partition, in the order of Kafka's map.
 using committed_offsets = std::vector<std::pair<topic_partition, committed_offset>>;
 tool_result<committed_offsets> fetch_offsets(admin_client& client, const std::string& group);
+// The offsets of many groups of one coordinator, in one request and without retries.
+tool_result<broker::protocol::offset_fetch_response> fetch_offsets(
+    admin_client& client, broker::node_id coordinator, const std::vector<listed_group>& groups);
 
 // Partitions and offsets in an order that is kept.
 using offset_list = std::vector<std::pair<topic_partition, std::int64_t>>;
