@@ -1,0 +1,1 @@
+weir_test(console_nodes_test node_reports_test.cpp LINK weir_console_cluster)
