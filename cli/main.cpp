@@ -10,8 +10,8 @@
 #include "cli/console/job_child.hpp"
 #include "cli/help.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "cli/trace/verb.hpp"
 #include "cli/tools/registry.hpp"
+#include "cli/trace/verb.hpp"
 #include "cli/verb.hpp"
 #include "connect/plugin/library.hpp"
 

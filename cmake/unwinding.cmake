@@ -17,7 +17,8 @@ set(libraries
 # which is a bug there, costs only the memory of the call.
 list(APPEND libraries
   weir_client_core weir_converters weir_errors weir_herder_core weir_pipeline weir_protocol weir_smt
-  weir_avro_codec weir_avro_schema weir_registry_core weir_job_core weir_console_cluster weir_console_figures
+  weir_avro_codec weir_avro_schema weir_registry_core
+  weir_job_core weir_console_cluster weir_console_figures
   weir_trace weir_sql weir_streams weir_views weir_worker_core weir_config weir_configs)
 list(TRANSFORM libraries APPEND _cold OUTPUT_VARIABLE cold_parts)
 foreach(target ${libraries} ${cold_parts})

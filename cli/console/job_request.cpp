@@ -30,11 +30,11 @@ constexpr job_kind job_kinds[] = {
     {"trace", "trace --json", "topic key", "last scan"},
 };
 
-enum class field_type : std::uint8_t { flag, number, text, topic, format };
+enum class field_type : std::uint8_t { flag, number, text, topic, format, filter };
 // In the order of field_type.
-constexpr const char* field_type_names[] = {"true or false", "an integer from 0",
-                                            "a string that is not empty", "the name of one topic",
-                                            "csv or json"};
+constexpr const char* field_type_names[] = {
+    "true or false",         "an integer from 0", "a string that is not empty",
+    "the name of one topic", "csv or json",       "FIELD=VALUE"};
 
 struct job_field {
     std::string_view name;
@@ -52,7 +52,7 @@ constexpr job_field job_fields[] = {
     {"offset", field_type::number, "--from="},
     {"count", field_type::number, "--count="},
     {"scan", field_type::number, "--scan="},
-    {"filter", field_type::text, "--filter="},
+    {"filter", field_type::filter, "--filter="},
     {"to", field_type::topic, "--to="},
     {"again", field_type::flag, "--again"},
     {"dry_run", field_type::flag, "--dry-run"},
@@ -81,6 +81,9 @@ bool has_type(const base::json::value& value, field_type type) {
     if (type == field_type::flag) return value.is_boolean();
     if (type == field_type::number) return field_number(value) >= 0;
     if (type == field_type::format) return text == "csv" || text == "json";
+    // CLI11 would read "[a,b]" as a list.
+    if (type != field_type::text && text.starts_with('[')) return false;
+    if (type == field_type::filter) return text.contains('=');
     if (type == field_type::topic && (base::is_glob(text) || text.contains('\0'))) return false;
     return !text.empty();
 }
@@ -127,6 +130,8 @@ void add_fields(const base::json::value& body, std::vector<std::string>& words) 
             word += value.string();
         }
         words.push_back(std::move(word));
+        // An option that takes a list would consume a "--" right after it.
+        if (field.type == field_type::filter) words.emplace_back("--json");
     }
 }
 

@@ -14,7 +14,7 @@ void try_request(std::string_view kind, std::string_view text) {
         parse_job_request(kind, base::json::value::parse(text).value_or(base::json::value()));
     if (!read) return;
     const auto& words = read->arguments;
-    require(words[words.size() - 2] == "--");
+    require(words[words.size() - 2] == "--" && !words[words.size() - 3].starts_with("--filter"));
     require(words.back() == read->body[kind == "sql" ? "query" : "topic"].string());
     // An option with an empty value would take the next word.
     for (std::size_t index = 0; index + 2 < words.size(); ++index)

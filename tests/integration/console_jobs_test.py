@@ -84,7 +84,9 @@ def check_records(jobs):
     assert jobs.items("records", topic="--help")[0]["value_hex"] == "ff"
     assert jobs.items("records", topic="avro")[0]["value"] == '{"id":1}'
     assert jobs.items("records", topic="dated")[0]["row"] == '{"day":"1970-01-02"}'
-    for body in (b"{", {}, {"topic": "*"}, {"topic": "t", "file": "x"}, {"topic": "t", "to": ""},
+    assert jobs.items("dead-letters", topic="--help", filter="stage=*")[0]["value_hex"] == "ff"
+    for body in ({"topic": "[a,b]"}, {"topic": "t", "filter": "[]"},
+                 b"{", {}, {"topic": "*"}, {"topic": "t", "file": "x"}, {"topic": "t", "to": ""},
                  {"topic": "t", "offset": 1}, {"topic": "t", "partition": -1}):
         assert jobs.call("POST", "replay", body).status == 400, body
 
@@ -185,6 +187,19 @@ def uses_external_servers():
         assert [each["value"] for each in live["items"]] == ['{"id":1}', '{"id":2}'], live
 
 
+def resumes_a_cancelled_replay():
+    with Worker() as worker:
+        jobs = Jobs(worker.rest)
+        produce(worker, "letters", [b"{}"] * 90_000)
+        produce(worker, "t", [])
+        job = jobs.start("replay", topic="letters", to="t")
+        jobs.cancel(jobs.wait(job, lambda job: "progress" in job))
+        wait_for(lambda: not children(worker), SECONDS, "the replay stops")
+        jobs.items("replay", topic="letters", to="t")
+        wait_for(lambda: jobs.items("sql", query="SELECT count(*) FROM t") == [["90000"]], SECONDS,
+                 "each record has arrived once")
+
+
 def runs_on_each_node():
     with Workers() as group:
         produce(group[0], "t", [{"id": 1}])
@@ -196,4 +211,5 @@ def runs_on_each_node():
 
 if __name__ == "__main__":
     run_scenarios([reads_and_replays, owns_and_ends_processes],
-                  [stops_at_limits, uses_external_servers, runs_on_each_node])
+                  [stops_at_limits, uses_external_servers, resumes_a_cancelled_replay,
+                   runs_on_each_node])
