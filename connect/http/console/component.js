@@ -25,7 +25,7 @@ export function open(page) {
   page.title(name);
   const figures = poll_figures(page, path`pipeline/components/${name}`);
   const subject = {page, name, figures};
-  const problems = problem_list(page, figures);
+  const problems = problem_list(figures);
   let describe_tab;
 
   function body(component) {

@@ -1,32 +1,33 @@
 // Pause, resume, stop and restart. The server only accepts such a request, so success is reported
-// once the tasks show its effect. A `subject` is {page, name, figures}.
+// once the tasks show its effect. A `subject` is {name, figures}.
 
 import {get, path, send} from "./api.js";
 import {confirm} from "./dialog.js";
 import {h} from "./dom.js";
 import {time_of_day} from "./format.js";
 import {notify} from "./notices.js";
+import {Page} from "./page.js";
 import {refusal} from "./session.js";
 import {is_capture} from "./status.js";
 import {button} from "./widgets.js";
 
-const CHECK_INTERVAL_MS = 250;
+const CHECK_INTERVAL_MS = 100;
 const EFFECT_TIMEOUT_MS = 60_000;
 
 function read_component(name) {
   return get(path`pipeline/components/${name}`);
 }
 
-async function report_effect({page, name, figures}, verb, has_effect) {
+async function report_effect({name, figures}, verb, has_effect) {
   const started_ms = Date.now();
   const interval_ms = () => CHECK_INTERVAL_MS + (Date.now() - started_ms) / 10;
   let component, is_done;
-  await page.every(interval_ms, async () => {
+  // The wait outlasts the view, so the user gets the outcome on any page.
+  await new Page().every(interval_ms, async () => {
     component = await read_component(name);
     is_done = has_effect(component);
     return !is_done && Date.now() - started_ms < EFFECT_TIMEOUT_MS;
   });
-  if (!page.is_open) return;
   await figures.refresh();
   if (!is_done) notify(`${name} has not ${verb} yet. The request remains in effect.`, "warn");
   else if (component.status === "failed") notify(`${name} ${verb}, but a task has failed.`, "warn");
@@ -60,38 +61,44 @@ async function stop(subject, component) {
   }
 }
 
+// A failed task of a paused component becomes paused, and starts only when that is resumed.
+function has_restarted(before, {state, started_ms}) {
+  return state === "PAUSED" || (started_ms != null && started_ms !== before.started_ms);
+}
+
 async function restart(subject, route, is_affected) {
   const affected = (await read_component(subject.name)).tasks.filter(is_affected);
-  const starts = new Map(affected.map((task) => [task.id, task.started_ms]));
+  const before = new Map(affected.map((task) => [task.id, task]));
   await send("POST", path`connectors/${subject.name}/` + route);
-  await report_effect(subject, "restarted", ({tasks}) => tasks.every(({id, started_ms}) =>
-    !starts.has(id) || (started_ms != null && started_ms !== starts.get(id))));
+  await report_effect(subject, "restarted", ({tasks}) =>
+    tasks.every((task) => !before.has(task.id) || has_restarted(before.get(task.id), task)));
 }
 
 function control(text, action, {unless, ...options} = {}) {
   return button(text, action, {refusal: refusal("control") ?? unless, ...options});
 }
 
-function stopped_reason({state}) {
-  return state === "STOPPED" ? "It is stopped. Resume it first." : null;
+function halted_reason({state}) {
+  const is_halted = state === "PAUSED" || state === "STOPPED";
+  return is_halted ? `It is ${state.toLowerCase()}. Resume it first.` : null;
 }
 
 export function action_buttons(subject, component) {
-  const unless = stopped_reason(component);
-  const is_halted = component.state === "PAUSED" || component.state === "STOPPED";
+  const halted = halted_reason(component);
+  const stopped = component.state === "STOPPED" ? "It is already stopped." : null;
   return [
-    is_halted
+    halted
       ? control("Resume", () => resume(subject), {kind: "primary"})
       : control("Pause", () => pause(subject)),
-    control("Restart", () => restart(subject, "restart", () => true), {unless}),
-    control("Stop…", () => stop(subject, component), {unless: unless && "It is already stopped."}),
+    control("Restart", () => restart(subject, "restart", () => true), {unless: halted}),
+    control("Stop…", () => stop(subject, component), {unless: stopped}),
   ];
 }
 
 export function task_restart_button(subject, component, id) {
   const action = () => restart(subject, `tasks/${id}/restart`, (task) => task.id === id);
   return control("Restart", action,
-    {kind: "small", unless: stopped_reason(component), "aria-label": `Restart task ${id}`});
+    {kind: "small", unless: halted_reason(component), "aria-label": `Restart task ${id}`});
 }
 
 // The action that ends a problem of this kind, if there is one.

@@ -35,6 +35,11 @@ function topic_link({topic, kind, records, lag}) {
   return link([kind === "dead_letters" ? "dead-letters" : "topics", topic]);
 }
 
+function by_role(a, b) {
+  const order = Object.keys(ROLES);
+  return order.indexOf(a.kind) - order.indexOf(b.kind);
+}
+
 function charts({kind, history, ...now}) {
   return h("div.charts",
     chart({name: "Records in", value: now.in, format: rate, history, series: "in"}),
@@ -46,7 +51,7 @@ function charts({kind, history, ...now}) {
 function task_table(subject) {
   const {figures} = subject;
   const started = (time_ms) =>
-    h("time.nowrap", {title: timestamp(time_ms)}, ago(time_ms, figures.data.now_ms));
+    h("time", {title: timestamp(time_ms)}, ago(time_ms, figures.data.now_ms));
   return data_table({
     noun: "task",
     page_size: 10,
@@ -54,13 +59,14 @@ function task_table(subject) {
     text: (task) => `${task.id} ${task.state} ${task.worker_id}`,
     columns: [
       {title: "Task", value: (task) => task.id},
-      {title: "State", value: (task) => task.state.toLowerCase(), format: status_badge},
+      {title: "State", value: (task) => task.status ?? task.state.toLowerCase(), format: status_badge},
       {title: "Node", value: (task) => task.worker_id || null},
       {title: "Started", value: (task) => task.started_ms, format: started},
       {title: "In", value: (task) => task.in, format: rate, is_number: true, is_minor: true},
       {title: "Out", value: (task) => task.out, format: rate, is_number: true, is_minor: true},
       {title: "Lag", value: (task) => task.lag, is_number: true, is_minor: true},
-      {is_number: true, cell: (task) => task_restart_button(subject, figures.data, task.id)},
+      {is_number: true, is_minor: true,
+       cell: (task) => task_restart_button(subject, figures.data, task.id)},
     ],
   });
 }
@@ -95,7 +101,7 @@ function counters_card(component) {
   return card({title: "Counters", actions}, facts([
     ["Records in", count(component.records_in)],
     ["Records out", count(component.records_out)],
-    ["Errors", count(component.errors)],
+    ["Bad records", count(component.errors)],
     ["Retries", count(component.retries)],
     ["Skipped records", count(component.skipped)],
     ["Dead letters", count(component.dead_letters)],
@@ -120,10 +126,10 @@ export function activity_tab(subject) {
     charts(component),
     card({title: "Tasks", id: "tasks"}, tasks(component.tasks)),
     h("div.columns",
+      card({title: "Topics", actions: graph_link}, topics(component.edges.toSorted(by_role))),
       h("div.stack",
-        card({title: "Topics", actions: graph_link}, topics(component.edges)),
         component.capture && capture_card(component),
-        component.view && view_card(component)),
-      counters_card(component)),
+        component.view && view_card(component),
+        counters_card(component))),
   ];
 }

@@ -27,7 +27,7 @@ const COLUMNS = [
   figure("In", "in", {format: rate}),
   figure("Out", "out", {format: rate, is_minor: false}),
   figure("Lag", "lag", {is_minor: false}),
-  figure("Errors", "errors", {format: fault_count}),
+  figure("Bad records", "errors", {format: fault_count}),
   figure("Dead letters", "dead_letters", {format: fault_count}),
 ];
 

@@ -26,6 +26,7 @@ export const bytes = known((value) =>
   scaled(Number(value), 1024, [" B", " KiB", " MiB", " GiB", " TiB", " PiB"]));
 
 export const duration = known((ms) => {
+  if (ms > 0 && ms < 1) return "<1 ms";
   if (ms < 1000) return `${Math.round(ms)} ms`;
   if (ms < 10_000) return `${Number((ms / 1000).toFixed(1))} s`;
   const [seconds, minutes, hours] = [1000, 60_000, 3_600_000].map((unit) => Math.floor(ms / unit));

@@ -11,7 +11,7 @@ const COMPONENT = {half_height: 22, width_min: 132, padding: 36, font: "600 13px
 const TOPIC = {half_height: 13, width_min: 80, padding: 24, font: "12px"};
 const LINE_HEIGHT = 17;
 const TEXT_WIDTH_MAX = 170;
-const SCALE_MIN = 0.75;  // A wider graph scrolls.
+const SCALE_MIN = 0.85;  // A wider graph scrolls.
 
 const ruler = document.createElement("canvas").getContext("2d");
 const font_family = getComputedStyle(document.body).fontFamily;

@@ -2,7 +2,7 @@
 // Nodes take the even columns. An edge has a box in every column that it crosses, so no edge runs
 // through a node and no two labels overlap. A box extends `above` and `below` its `y`.
 
-const LABEL = {width: 52, above: 13, below: 13};
+const LABEL = {width: 52, above: 15, below: 15};
 const PASSAGE = {width: 0, above: 2, below: 2};
 const SPACING = 12;
 const BEND = {min: 22, max: 64};

@@ -37,7 +37,7 @@ function totals({total, history}) {
 export function open(page) {
   page.title("Overview");
   const figures = poll_figures(page, "pipeline");
-  const problems = problem_list(page, figures);
+  const problems = problem_list(figures);
   const graph = graph_card(page);
   return () => [
     heading("Overview", {

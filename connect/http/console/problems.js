@@ -10,7 +10,7 @@ import {card, link} from "./widgets.js";
 const PAGE_SIZE = 4;
 const SUBJECTS = {node: "This node", group: "The group of workers", registry: "Schema registry"};
 
-function problem_row(page, figures, problem) {
+function problem_row(figures, problem) {
   const {kind, component, task, since_ms, reason, backlog, advice} = problem;
   const seconds = Math.max(1, Math.round((figures.data.now_ms - since_ms) / 1000));
   const since = `${timestamp(since_ms).slice(0, 19)} UTC`;
@@ -26,11 +26,11 @@ function problem_row(page, figures, problem) {
       h("span.muted.small", {title: problem.worker_id}, details.filter(Boolean).join(" · "))),
     h("div.reason", reason),
     h("div.muted", advice),
-    component && remedy_button({page, figures, name: component}, kind));
+    component && remedy_button({figures, name: component}, kind));
 }
 
 // Returns `describe()` for the `problems` of the polled figures.
-export function problem_list(page, figures) {
+export function problem_list(figures) {
   const state = {page: 0};
   return () => {
     const {problems} = figures.data;
@@ -40,6 +40,6 @@ export function problem_list(page, figures) {
     const shown = problems.slice(state.page * PAGE_SIZE, (state.page + 1) * PAGE_SIZE);
     const header = pages > 1 && {title: "Problems", actions: pager(state, pages)};
     return card({"aria-label": "Problems", ...header},
-      shown.map((problem) => problem_row(page, figures, problem)));
+      shown.map((problem) => problem_row(figures, problem)));
   };
 }
