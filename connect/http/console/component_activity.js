@@ -56,10 +56,10 @@ function task_table(subject) {
     noun: "task",
     page_size: 10,
     key: (task) => task.id,
-    text: (task) => `${task.id} ${task.state} ${task.worker_id}`,
+    text: (task) => `${task.id} ${task.status} ${task.worker_id}`,
     columns: [
       {title: "Task", value: (task) => task.id},
-      {title: "State", value: (task) => task.status ?? task.state.toLowerCase(), format: status_badge},
+      {title: "State", value: (task) => task.status, format: status_badge},
       {title: "Node", value: (task) => task.worker_id || null},
       {title: "Started", value: (task) => task.started_ms, format: started},
       {title: "In", value: (task) => task.in, format: rate, is_number: true, is_minor: true},

@@ -77,7 +77,15 @@ function snapshot_table(figures) {
 
 export function snapshots_tab({page, name, figures}) {
   const route = path`connectors/${name}/snapshot`;
-  const obstacle = () => refusal("offsets") ?? unavailable(figures.data);
+  let has_requested = false;
+
+  // A waiting source may have no connection, so it is polled only after it has accepted a request.
+  function obstacle() {
+    const is_doubtful = figures.data.status === "waiting" && !has_requested;
+    return refusal("offsets") ??
+      (is_doubtful ? "The source is waiting." : unavailable(figures.data));
+  }
+
   const backfills = page.poll(() => (obstacle() ? null : get(route)), 1000);
   const [backfill_list, snapshot_list] = [backfill_table(), snapshot_table(figures)];
   const draft = {tables: "", where: ""};
@@ -87,12 +95,14 @@ export function snapshots_tab({page, name, figures}) {
     const names = draft.tables.match(/(?:"[^"]*"|[^,])+/g) ?? [];
     const tables = names.map((each) => each.trim()).filter(Boolean);
     await send("POST", route, {tables, where: draft.where.trim() || undefined});
+    has_requested = true;
     notify(`The snapshot of ${tables.join(", ")} is queued.`);
     await backfills.refresh();
   }
 
   return (component) => {
-    const actions = button("Take a snapshot…", take, {refusal: refusal("change") ?? obstacle()});
+    const actions = button("Take a snapshot…", take,
+      {refusal: refusal("change") ?? unavailable(component)});
     const state = Boolean(component.capture?.snapshot_running) && status_badge("reading");
     return [
       card({title: "Initial snapshot", id: "snapshot", actions: state},

@@ -26,7 +26,7 @@ function fit(name, font, width_max) {
 }
 
 function topic_notes(node) {
-  if (node.count === 0) return ["no topic matches"];
+  if (node.count === 0) return ["no known topic"];
   return node.count > 1 ? [plural(node.count, "topic")] : [];
 }
 
