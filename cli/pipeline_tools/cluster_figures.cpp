@@ -5,7 +5,6 @@
 #include <algorithm>
 
 namespace weir::cli::pipeline_tools {
-namespace {
 
 using page_value = base::json::value;
 
@@ -36,6 +35,8 @@ void add_task_samples(const page_value& figures, const std::string& connector, r
             sample.labels.emplace_back(name, content.string());
     }
 }
+
+namespace {
 
 connector_figures read_connector(const page_value& status, reading& into) {
     connector_figures out;

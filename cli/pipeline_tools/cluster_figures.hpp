@@ -6,6 +6,11 @@
 
 namespace weir::cli::pipeline_tools {
 
+// Both take the figures that a task publishes.
+void add_task_numbers(const base::json::value& figures, connector_figures& into);
+void add_task_samples(const base::json::value& figures, const std::string& connector,
+                      reading& into);
+
 // `page` is the answer to GET /cluster?expand=status. Replaces the node's own connectors and their
 // problems in `into` with those of the whole group. Does nothing for a worker that runs alone.
 void add_cluster(const base::json::value& page, reading& into);

@@ -16,6 +16,7 @@ using core::task_state;
 
 // Starting hundreds of components must not delay a heartbeat.
 constexpr std::int64_t deploy_ms_max = 50;
+constexpr std::size_t report_detail_bytes = 8000;
 
 task_state goal_of(target_state target) {
     if (target == target_state::running) return task_state::running;
@@ -167,21 +168,27 @@ void deployer::report(const std::string& name) {
     auto drained = std::exchange(placed.metrics, {});
     std::vector<core::task_report> reports;
     stopping_.erase(name);
+    // Only other workers need the details in the report, whose size is limited.
+    const auto detail_bytes =
+        core_.is_alone() ? 0 : report_detail_bytes / std::max(placed.order.tasks.size(), 1UZ);
     for (auto& task : tasks_of(placed)) {
         if (task.is_leaving) stopping_.insert(name);
         reports.push_back({.task = task.task,
                            .state = task.state,
                            .problem = std::move(task.problem),
-                           .figures = task.metrics ? task.metrics->figures() : ""});
+                           .figures = task.metrics ? task.metrics->figures(detail_bytes) : ""});
         if (!task.metrics) continue;
         placed.metrics.push_back(task.metrics);
         drained.push_back(task.metrics);
     }
+    std::vector<std::string> topics;
     for (const auto& metrics : drained) {
-        for (const auto& topic : metrics->topics.take()) {
-            const auto core = core_.lock();
-            if (core->find(name) != nullptr) core->use_topic(name, topic);
-        }
+        metrics->inputs.take(topics);
+        metrics->outputs.take(topics);
+    }
+    for (const auto& topic : topics) {
+        const auto core = core_.lock();
+        if (core->find(name) != nullptr) core->use_topic(name, topic);
     }
     const bool has_left = reports.empty() && placed.order.tasks.empty();
     core_.lock()->observe(name, placed.performed, std::move(reports));

@@ -162,7 +162,7 @@ class sink_session {
         call.records.reserve(batch_.records.size());
         for (const auto& each : batch_.records) {
             const auto& message = message_of(each);
-            metrics_.topics.add(message.topic);
+            metrics_.inputs.add(message.topic);
             auto record = decoder_.decode(message);
             if (!record) {
                 if (auto done = finish_put(); !done) return done;

@@ -6,7 +6,7 @@ namespace weir::connect::worker {
 
 write_result record_feed::take(data::input_partition& from, const data::topic_record& record,
                                std::int64_t now_us) {
-    setup_.metrics->topics.add(record.topic);
+    setup_.metrics->inputs.add(record.topic);
     const auto taken = transform_.take(from, record, now_us);
     if (!taken) return settle(from, record, taken.error());
     add(setup_.metrics->records_in);

@@ -183,17 +183,16 @@ class sink_run {
                            std::int64_t last) {
             const auto wanted = progress.wanted_from(name);
             if (!wanted) return;
-            bool any = false;
+            std::uint64_t count = 0;
             for (auto index = begin; index < end && out; ++index) {
                 const auto& message = from.at(index);
                 if (message.offset < *wanted) continue;
-                if (!any) first_waiting_.emplace(name, message.offset);
-                any = true;
+                if (count++ == 0) first_waiting_.emplace(name, message.offset);
                 out = decode_one(message, index);
                 if (!out) last = message.offset - 1;
             }
-            if (any) {
-                metrics_.topics.add(name.first);
+            if (count > 0) {
+                metrics_.inputs.add(name.first, count);
                 progress.give(name, last);
                 progress.wait_for(name, first_waiting_[name]);
             }

@@ -112,6 +112,7 @@ void supervisor::set_goal(const task_ptr& task, task_state goal) {
 }
 
 void supervisor::step(const task_ptr& task, const core::event_type& event) {
+    const auto before = task->supervision.state();
     for (const auto effect : task->supervision.step(event)) {
         switch (effect) {
             case core::effect::launch:
@@ -132,12 +133,14 @@ void supervisor::step(const task_ptr& task, const core::event_type& event) {
                 break;
         }
     }
+    if (task->supervision.state() != before) task->setup.metrics->state_since_ms = base::wall_ms();
     if (const auto due = task->deadline()) wake_at(*due);
     note_change(component_of(*task));
 }
 
 // An abandoned run may outlive the worker, so its thread shares the supervisor.
 void supervisor::launch(const task_ptr& task) {
+    task->setup.metrics->started_ms = base::wall_ms();
     task->control = std::make_shared<run_control>();
     task->control->on_began = [this, weak_task = std::weak_ptr(task), &control = *task->control] {
         const std::lock_guard lock(mutex);

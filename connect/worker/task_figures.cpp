@@ -1,4 +1,4 @@
-// The part of task_metrics that summarises a task for `weir top` on other nodes. FORMAT.md
+// The part of task_metrics that summarises a task for `weir top` and the console. FORMAT.md
 // describes the JSON.
 #include <cmath>
 
@@ -11,13 +11,14 @@ namespace {
 
 using json_value = base::json::value;
 
-constexpr std::int64_t rate_interval_ms_min = 500;
 constexpr std::size_t shown_operators_max = 32;
 
+constexpr const char* rows_metric = "debezium_metrics_RowsScanned";
+constexpr const char* rows_estimated_metric = "weir_postgres_snapshot_rows_estimated";
 constexpr const char* capture_metrics[] = {
-    "debezium_metrics_MilliSecondsBehindSource", "debezium_metrics_RowsScanned",
+    "debezium_metrics_MilliSecondsBehindSource", rows_metric,
     "debezium_metrics_SnapshotRunning",          "weir_postgres_slot_lag_bytes",
-    "weir_postgres_slot_safe_wal_bytes",         "weir_postgres_snapshot_rows_estimated",
+    "weir_postgres_slot_safe_wal_bytes",         rows_estimated_metric,
 };
 
 json_value tenths(double number) {
@@ -55,6 +56,10 @@ void add_view_figures(json_value& samples, const task_metrics& of) {
 json_value counted_figures(const task_metrics& of) {
     auto out = json_value::object();
     const std::pair<const char*, std::uint64_t> counts[] = {
+        {"started_ms", of.started_ms},
+        {"state_since_ms", of.state_since_ms},
+        {"records_in", of.records_in},
+        {"records_out", of.records_out},
         {"errors", of.errors.record_errors},
         {"failures", of.errors.record_failures},
         {"retries", of.errors.retries},
@@ -72,25 +77,88 @@ json_value counted_figures(const task_metrics& of) {
     return out;
 }
 
-}  // namespace
-
-double task_metrics::rate::measure(std::uint64_t total, std::int64_t now_ms) {
-    if (now_ms - measured_at_ms < rate_interval_ms_min) return per_second;
-    if (measured_at_ms != 0) {
-        per_second = static_cast<double>(total - count) * 1000 /
-                     static_cast<double>(now_ms - measured_at_ms);
-    }
-    count = total;
-    measured_at_ms = now_ms;
-    return per_second;
+std::string_view table_label(const base::metric_labels& labels) {
+    return labels.empty() ? std::string_view() : labels.back().second;
 }
 
-std::string task_metrics::figures() {
+// Limits the size of the details.
+struct detail_budget {
+    bool admits(std::string_view name) {
+        const auto bytes = name.size() + 32;
+        if (bytes > bytes_left) {
+            is_exceeded = true;
+            return false;
+        }
+        bytes_left -= bytes;
+        return true;
+    }
+
+    std::size_t bytes_left = 0;
+    bool is_exceeded = false;
+};
+
+// Idle topics come last, so that they are left out first.
+json_value flow_rows(const topic_flows& flows, detail_budget& budget) {
+    auto out = json_value::array();
+    for (const bool wants_idle : {false, true}) {
+        for (const auto& [topic, flow] : flows) {
+            const bool is_idle = flow.per_second == 0 && flow.lag <= 0;
+            if (is_idle != wants_idle || !budget.admits(topic)) continue;
+            out.push_back(topic);
+            out.push_back(flow.records);
+            out.push_back(tenths(flow.per_second));
+            out.push_back(flow.lag);
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+json_value task_metrics::details(std::size_t bytes_max) const {
+    auto read = inputs.flows();
+    for (const auto& each : lags()) {
+        auto& lag = read[each.topic].lag;
+        lag = std::max<std::int64_t>(lag, 0) + each.lag;
+    }
+    // A task has inputs or tables, but not both.
+    detail_budget budget{.bytes_left = bytes_max / 2};
+    auto out = json_value::object();
+    out.set("writes", flow_rows(outputs.flows(), budget));
+    budget.bytes_left += bytes_max / 2;
+    out.set("reads", flow_rows(read, budget));
+    auto tables = json_value::array();
+    const std::lock_guard lock(mutex_);
+    // Both metrics are sorted by their last label, the table.
+    auto estimate = samples_.lower_bound({rows_estimated_metric, {}});
+    for (auto at = samples_.lower_bound({rows_metric, {}});
+         at != samples_.end() && at->first.first == rows_metric; ++at) {
+        const auto table = table_label(at->first.second);
+        const bool has_estimate = estimate != samples_.end() &&
+                                  estimate->first.first == rows_estimated_metric &&
+                                  table_label(estimate->first.second) == table;
+        const double estimated = has_estimate ? estimate++->second.value : -1;
+        if (!budget.admits(table)) break;
+        tables.push_back(table);
+        tables.push_back(tenths(at->second.value));
+        tables.push_back(tenths(estimated));
+    }
+    out.set("tables", std::move(tables));
+    out.set("partial", budget.is_exceeded);
+    return out;
+}
+
+std::string task_metrics::figures(std::size_t detail_bytes_max) {
+    const auto now_ms = base::steady_ms();
+    inputs.measure_rates(now_ms);
+    outputs.measure_rates(now_ms);
     auto out = counted_figures(*this);
+    if (detail_bytes_max > 0) out.set("details", details(detail_bytes_max));
     auto samples = json_value::array();
     add_view_figures(samples, *this);
     const std::lock_guard lock(mutex_);
-    const auto now_ms = base::steady_ms();
+    if (const auto rate = rate_dead_letters_.measure(errors.dead_letter_requests, now_ms); rate > 0)
+        out.set("dead_letter_rate", tenths(rate));
     out.set("in", tenths(rate_in_.measure(records_in, now_ms)));
     out.set("out", tenths(rate_out_.measure(records_out, now_ms)));
     for (const auto* name : capture_metrics) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/json/value.hpp"
 #include "base/metrics.hpp"
 #include "connect/abi/plugin.h"
 #include "connect/errors/error_counts.hpp"
@@ -70,7 +71,10 @@ class task_metrics {
     counter running_us{0};
     counter paused_us{0};
     errors::error_counts errors;
-    used_topics topics;
+    used_topics inputs;
+    used_topics outputs;
+    std::atomic<std::int64_t> started_ms{0};  // of the latest run; wall clock
+    std::atomic<std::int64_t> state_since_ms{0};
 
     void count_batch(std::size_t records, std::uint64_t took_us);
     // Counts a failed attempt that will be retried.
@@ -101,20 +105,16 @@ class task_metrics {
     std::vector<partition_lag> lags() const;
 
     // A JSON object for `weir top`. Its rates cover the time since the previous call.
-    std::string figures();
+    // It includes details(), unless the limit is 0.
+    std::string figures(std::size_t detail_bytes_max);
+    // The figures by topic and by table, with the rates that figures() has measured.
+    base::json::value details(std::size_t bytes_max) const;
 
   private:
     struct sample {
         bool is_counter = false;
         std::string help;
         double value = 0;
-    };
-    struct rate {
-        double measure(std::uint64_t total, std::int64_t now_ms);
-
-        std::uint64_t count = 0;
-        std::int64_t measured_at_ms = 0;
-        double per_second = 0;
     };
     using sample_key = std::pair<std::string, base::metric_labels>;
 
@@ -126,8 +126,9 @@ class task_metrics {
     std::shared_ptr<const view_gauges> view_;
     std::string loss_;
     std::int64_t lost_at_ms_ = 0;
-    rate rate_in_;
-    rate rate_out_;
+    counter_rate rate_in_;
+    counter_rate rate_out_;
+    counter_rate rate_dead_letters_;
 };
 
 }  // namespace weir::connect::worker

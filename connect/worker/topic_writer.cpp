@@ -219,13 +219,14 @@ std::string topic_writer::refusal_of_name(const kafka::record& what) {
 
 write_result topic_writer::make_topics(std::span<const kafka::record> records) {
     if (topic_failed_) return std::unexpected(*std::exchange(topic_failed_, {}));
-    for (const auto& each : records) {
-        if (each.topic == last_topic_ && &each != records.data()) continue;
-        if (auto made = make_topic(each); !made) return made;
-        last_topic_ = each.topic;
-        if (pipeline::is_internal_topic(each.topic)) continue;
-        if (each.topic != setup_.component->errors.dead_letter_topic)
-            setup_.metrics->topics.add(each.topic);
+    for (std::size_t begin = 0, end = 0; begin < records.size(); begin = end) {
+        const auto topic = records[begin].topic;
+        for (++end; end < records.size() && records[end].topic == topic;)
+            ++end;
+        if (auto made = make_topic(records[begin]); !made) return made;
+        if (pipeline::is_internal_topic(topic)) continue;
+        if (topic != setup_.component->errors.dead_letter_topic)
+            setup_.metrics->outputs.add(topic, end - begin);
     }
     return {};
 }

@@ -98,8 +98,7 @@ class topic_writer {
     topic_maker topics_;
     std::unique_ptr<kafka::producer> producer_;
     std::optional<kafka::client_error> failed_;  // of a delivery
-    std::string last_topic_;
-    std::string name_refusal_;  // of the latest topic that could not be created
+    std::string name_refusal_;                   // of the latest topic that could not be created
     bool in_transaction_ = false;
     bool has_trouble_ = false;
     std::uint64_t queued_ = 0;    // records handed to the client

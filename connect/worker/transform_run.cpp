@@ -131,20 +131,22 @@ class transform_run {
                              std::size_t end) {
         const auto wanted = reader_.progress().wanted_from(partition);
         if (!wanted) return {};
-        metrics_.topics.add(partition.first);
         const auto now_ms = base::wall_ms();
         std::optional<std::int64_t> last;
+        std::uint64_t count = 0;
         write_result done;
         for (auto index = begin; index < end && done; ++index) {
             const auto& input = messages_.at(index);
             if (input.offset < *wanted) continue;
             if (index + 2 < end) prefetch(messages_.at(index + 2));
+            ++count;
             done = output_.take(input, now_ms);
             if (!done) break;
             last = input.offset;
             add(metrics_.records_in);
             if (output_.is_full()) done = send();
         }
+        metrics_.inputs.add(partition.first, count);
         if (last) reader_.progress().give(partition, *last);
         return done;
     }

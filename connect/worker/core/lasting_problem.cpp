@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "base/text/glob.hpp"
+#include "base/text/numbers.hpp"
+#include "base/time/calendar.hpp"
 #include "base/time/time_text.hpp"
 
 namespace weir::connect::worker::core {
@@ -56,6 +59,22 @@ std::string lasting_problem::describe(const std::string& reason, moment now,
 
 std::string lasting_problem::duration_text() const {
     return elapsed_text(last_seen_ms_ - since_.steady_ms);
+}
+
+problem_parts split_problem(std::string_view text) {
+    const auto end = std::min(text.rfind(" (for "), text.size());
+    const auto rest = text.substr(std::min(text.find(',', end), text.size()));
+    if (!base::glob_matches(R"(, since ????-??-??T??:??:??Z; *))", rest)) return {.reason = text};
+    const auto time = rest.substr(8, 20);
+    const auto number = [time](std::size_t at, std::size_t digits = 2) {
+        return base::parse_number<time_ms>(time.substr(at, digits)).value_or(0);
+    };
+    if (!base::is_date(number(0, 4), number(5), number(8))) return {.reason = text};
+    const auto days = base::days_of_date(number(0, 4), number(5), number(8));
+    const auto seconds = (number(11) * 60 + number(14)) * 60 + number(17);
+    return {.reason = text.substr(0, end),
+            .since_ms = base::ms_of_days(days) + seconds * 1000,
+            .backlog = {time.end() + 2, rest.end() - 1}};
 }
 
 }  // namespace weir::connect::worker::core

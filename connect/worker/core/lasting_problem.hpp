@@ -33,4 +33,12 @@ class lasting_problem {
     std::optional<time_ms> reported_ms_;
 };
 
+struct problem_parts {
+    std::string_view reason;
+    time_ms since_ms = 0;  // wall clock
+    std::string_view backlog = {};
+};
+// The inverse of describe(). Any other text is returned as the reason.
+problem_parts split_problem(std::string_view text);
+
 }  // namespace weir::connect::worker::core
