@@ -3,20 +3,12 @@
 
 #include <memory>
 
+#include "broker/server/node.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
+#include "connect/herder/declarations.hpp"
 #include "connect/http/rest/handlers.hpp"
 #include "connect/http/rest/responses.hpp"
 #include "connect/pipeline/pipeline.hpp"
-
-namespace weir::broker {
-class node;
-}
-namespace weir::connect::herder {
-class member;
-}
-namespace weir::connect::registry {
-class service;
-}
 
 namespace weir::cli::console {
 
@@ -39,7 +31,6 @@ class survey_cache;
 
 struct context {
     connect::herder::member& member;
-    connect::registry::service& registry;
     broker::node* node;                      // null with [kafka]
     connect::pipeline::pipeline settings;    // as at the start, without components and tests
     pipeline_tools::cluster_access cluster;  // with the worker's login

@@ -10,18 +10,18 @@ TYPES = {".html": "text/html", ".js": "text/javascript", ".css": "text/css",
          ".svg": "image/svg+xml"}
 
 
-def entry(path):
+def entry(path: pathlib.Path) -> bytes:
     content = path.read_bytes()
     if b"\0" in content:
         sys.exit(f"{path} contains a zero byte; write it as an escape sequence")
     return f"{path.name}\0{TYPES[path.suffix]}; charset=utf-8\0".encode() + content + b"\0"
 
 
-def escaped(path):
+def escaped(path: pathlib.Path) -> str:
     return str(path).replace(" ", "\\ ")
 
 
-def main():
+def main() -> None:
     folder, output = map(pathlib.Path, sys.argv[1:])
     files = sorted(each for each in folder.glob("[!.]*") if each.suffix in TYPES)
     archive = b"".join(map(entry, files))

@@ -119,7 +119,6 @@ std::expected<void, std::string> pipeline_service::start_server() {
     };
     const auto& worker = member_->options.worker;
     console_.reset(new console::context{.member = *member_,
-                                        .registry = *registry_,
                                         .node = node_,
                                         .settings = current_,
                                         .cluster = {worker.bootstrap, worker.client_settings},

@@ -6,7 +6,6 @@
 
 #include "base/json/value.hpp"
 #include "base/text/glob.hpp"
-#include "broker/security/core/authorizer.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::cli::pipeline_tools {

@@ -7,10 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace weir::broker::security {
-class acl_set;
-struct authorizer;
-}  // namespace weir::broker::security
+#include "broker/security/core/authorizer.hpp"
 
 namespace weir::cli::pipeline_tools {
 

@@ -7,9 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace weir::base::http {
-struct caller;
-}
+#include "base/http/access.hpp"
 
 namespace weir::connect::http {
 

@@ -14,6 +14,10 @@ from workers import SECONDS, KafkaNode, Rest, Worker, basic_login
 
 PAGE = pathlib.Path(__file__).parent / "../../connect/http/console"
 SINK = '[sink.hole]\ntype = "blackhole"\nfrom = ["shop.open", "shop.hidden"]\n'
+TRANSFORM = """[transform.loud]
+sql = 'SELECT upper(note) AS note FROM "shop.open"'
+to = "derived"
+"""
 HTTP_USERS = ('http_users = { admin = "sesame", bob = "sesame" }\n'
               'http_viewers = { ann = "sesame" }')
 BROKER_USERS = 'users = { admin = "sesame", app = "sesame" }\nsuper_users = ["admin"]'
@@ -47,7 +51,7 @@ class User(Rest):
 
 class SecuredWorker(Worker):
     def __init__(self):
-        super().__init__(SINK, node=HTTP_USERS, settings=BROKER_USERS)
+        super().__init__(SINK + TRANSFORM, node=HTTP_USERS, settings=BROKER_USERS)
         write_text(self.path("admin"), "\n".join(map("=".join, client_login("admin").items())))
 
     def tool(self, name, *arguments, lines=""):
@@ -161,6 +165,20 @@ def check_other_routes(worker):
     assert not described["groups"] and not described["settings"], described
 
 
+def check_trace(worker):
+    """A trace stops at the first topic that the user may not read."""
+    def trace(user):
+        return str(User(worker, user).jobs.items("trace", topic="shop.open", key="7"))
+
+    worker.tool("kafka-console-producer", "--topic", "shop.open", "--reader-property",
+                "parse.key=true", lines='7\t{"note": "keyed"}\n')
+    worker.acl("allow", "ann", "Describe", "--group", "connect-loud")
+    wait_for(lambda: User(worker, "ann").names("groups"), SECONDS, "Ann sees the group")
+    wait_for(lambda: "'written'" in trace("admin"), SECONDS, "the transform's output")
+    shown = trace("ann")
+    assert "needs Read on the topic derived" in shown and "KEYED" not in shown, shown
+
+
 def check_replay(worker):
     bob = User(worker, "bob")
     worker.produce("letters", "again", origin="shop.open")
@@ -187,6 +205,7 @@ def embedded():
         assert ann.call("POST", "/jobs/replay", {"topic": "shop.open"}).status == 403
         check_reading(worker)
         check_other_routes(worker)
+        check_trace(worker)
         check_replay(worker)
         live = ann.jobs.follow("shop.open")
         worker.acl("deny", "ann", "Read", "--topic", "shop.open", "--deny-host", "127.0.0.1")
@@ -217,6 +236,8 @@ def without_logins():
     with Worker() as broker, Worker("", broker.address) as worker:
         anyone = User(worker, "anyone")
         assert anyone.may("read", "a") and not anyone.may("read", "__weir-configs")
+        if not FULL:
+            return
         broker.stop()
         wait_for(lambda: not anyone.may("read", "a"), SECONDS, "the ACLs are unknown")
         broker.start()
