@@ -8,6 +8,14 @@ from http_stub import Reply, Stub
 from path_proxy import PathProxy
 from workers import Worker, Workers, connector_path
 
+# A notice disappears after some seconds, so a slow test could miss it on the screen.
+RECORD_NOTICES = """const list = document.querySelector(".notices");
+    window.recorder?.disconnect();
+    for (const each of list.querySelectorAll("button")) await each.click();
+    window.noticed = "";
+    window.recorder = new MutationObserver(() => (window.noticed += list.textContent));
+    window.recorder.observe(list, {childList: true});"""
+
 
 def open_component(page, name, tab=""):
     page.open(f"#/components/{urllib.parse.quote(name, safe='')}?tab={tab}")
@@ -15,9 +23,10 @@ def open_component(page, name, tab=""):
 
 
 def act(page, place, text, notice):
+    page.find(f"{place} button", text)
+    page.script(RECORD_NOTICES)
     page.click(f"{place} button", text)
-    page.find(".notice", notice)
-    page.script("document.querySelectorAll('.notice button').forEach((each) => each.click())")
+    page.until(lambda: notice in page.script("return window.noticed"), f"a notice says {notice}")
 
 
 def stop(page):
@@ -44,7 +53,7 @@ def http_sink(page, shop, name, topic, reply):
 
 def failed_sink_that_recovers(page, shop):
     name, reply = f"a/b?#% {MARKUP}", Reply(400, MARKUP.encode())
-    with http_sink(page, shop, name, "parcels", reply) as requests:
+    with http_sink(page, shop, name, "refused.input", reply) as requests:
         shop.rest.await_state(name, "FAILED")
         page.open()
         for text in (name, "HTTP 400", "since 2", "Fix the cause"):
@@ -143,9 +152,12 @@ def viewer_has_no_actions(page, shop):
 def waiting_sink_that_recovers(page, shop):
     reply = Reply(503, b"busy")
     page.open()
-    with http_sink(page, shop, "courier", "letters", reply):
+    with http_sink(page, shop, "courier", "delayed.input", reply):
         page.find(".problem.warn", "HTTP 503")
         page.find(".graph .blocked", "lag 1")
+        page.click(".problem a", "courier")
+        page.find("#tasks .badge", "waiting")
+        page.click("a", "Show in the graph")
         reply.status = 200
         page.find(".heading .badge", "No problems")
         page.gone(".graph .blocked")

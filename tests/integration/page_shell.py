@@ -40,14 +40,14 @@ ROUND_TRIP = """const {parse, stringify} = await import("./json.js");
 FORMATS = """const {bytes, count, duration, rate, timestamp} = await import("./format.js");
     return [count("-9007199254740993"), rate(null), rate(0.01), rate(999999), bytes(1536),
             duration(66000), timestamp(9e18)];"""
-SET_HIDDEN = """Object.defineProperty(document, "hidden", {value: arguments[0], configurable: true});
-    document.dispatchEvent(new Event("visibilitychange"));"""
-# Timers run in order, so the second step would come before the end of the longer timer.
-COUNT_STEPS = """const {Page} = await import("./page.js");
+POLL_WHILE_HIDDEN = """const {Page} = await import("./page.js");
+    Object.defineProperty(document, "hidden", {value: true});
+    document.addEventListener = (...listener) => {
+      EventTarget.prototype.addEventListener.apply(document, listener);
+      window.is_waiting = true;
+    };
     window.steps = 0;
-    new Page().every(1, () => ++window.steps < 2);
-    await new Promise((resolve) => setTimeout(() => setTimeout(resolve, 20)));
-    return window.steps;"""
+    new Page().every(1, () => ++window.steps < 2);"""
 
 
 def page_modules(page, _shop):
@@ -59,9 +59,10 @@ def page_modules(page, _shop):
     assert page.script(ROUND_TRIP, texts) == texts
     assert page.script(FORMATS) == ["-9,007,199,254,740,993", "–", "<0.1/s", "1M/s", "1.5 KiB",
                                     "1 min 6 s", "9000000000000000000"]
-    page.script(SET_HIDDEN, True)
-    assert page.script(COUNT_STEPS) == 1
-    page.script(SET_HIDDEN, False)
+    page.script(POLL_WHILE_HIDDEN)
+    page.until(lambda: page.script("return window.is_waiting"), "the poll waits for the tab")
+    assert page.script("return window.steps") == 1
+    page.script("document.dispatchEvent(new Event('visibilitychange'))")
     page.until(lambda: page.script("return window.steps") == 2, "polls continue")
 
 
