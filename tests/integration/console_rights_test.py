@@ -10,7 +10,7 @@ from console_jobs import Jobs
 from node import WEIR, wait_for, write_text
 from pipeline_process import weir
 from tier import FULL
-from workers import SECONDS, KafkaNode, Rest, Worker, basic_login
+from workers import SECONDS, KafkaNode, Rest, Worker, Workers, basic_login
 
 PAGE = pathlib.Path(__file__).parent / "../../connect/http/console"
 SINK = '[sink.hole]\ntype = "blackhole"\nfrom = ["shop.open", "shop.hidden"]\n'
@@ -49,25 +49,25 @@ class User(Rest):
         assert reason in job.get("error", "") and not job["items"], (body, job)
 
 
-class SecuredWorker(Worker):
-    def __init__(self):
-        super().__init__(SINK + TRANSFORM, node=HTTP_USERS, settings=BROKER_USERS)
-        write_text(self.path("admin"), "\n".join(map("=".join, client_login("admin").items())))
+class AdminTools:
+    def __init__(self, worker):
+        self.address, self.login = worker.address, worker.path("admin.properties")
+        write_text(self.login, "\n".join(map("=".join, client_login("admin").items())))
 
-    def tool(self, name, *arguments, lines=""):
+    def run(self, name, *arguments, lines=""):
         subprocess.run([WEIR, "tool", name, "--bootstrap-server", self.address, "--command-config",
-                        self.path("admin"), *arguments], input=lines, text=True, check=True,
+                        self.login, *arguments], input=lines, text=True, check=True,
                        stdout=subprocess.DEVNULL, timeout=SECONDS)
 
     def acl(self, permission, user, operation, *resource):
-        self.tool("kafka-acls", "--add", f"--{permission}-principal", f"User:{user}",
-                  "--operation", operation, *resource)
+        self.run("kafka-acls", "--add", f"--{permission}-principal", f"User:{user}",
+                 "--operation", operation, *resource)
 
     def produce(self, topic, note, origin="none"):
-        self.tool("kafka-topics", "--create", "--if-not-exists", "--topic", topic)
-        self.tool("kafka-console-producer", "--topic", topic, "--sync", "--reader-property",
-                  "parse.headers=true",
-                  lines=f'__connect.errors.topic:{origin}\t{json.dumps({"id": 1, "note": note})}\n')
+        self.run("kafka-topics", "--create", "--if-not-exists", "--topic", topic)
+        self.run("kafka-console-producer", "--topic", topic, "--sync", "--reader-property",
+                 "parse.headers=true",
+                 lines=f'__connect.errors.topic:{origin}\t{json.dumps({"id": 1, "note": note})}\n')
 
     def fill(self):
         """Ann may read shop.open and see shop.listed; shop.hidden does not exist for her."""
@@ -165,29 +165,29 @@ def check_other_routes(worker):
     assert not described["groups"] and not described["settings"], described
 
 
-def check_trace(worker):
+def check_trace(worker, tools):
     """A trace stops at the first topic that the user may not read."""
     def trace(user):
         return str(User(worker, user).jobs.items("trace", topic="shop.open", key="7"))
 
-    worker.tool("kafka-console-producer", "--topic", "shop.open", "--reader-property",
-                "parse.key=true", lines='7\t{"note": "keyed"}\n')
-    worker.acl("allow", "ann", "Describe", "--group", "connect-loud")
+    tools.run("kafka-console-producer", "--topic", "shop.open", "--reader-property",
+              "parse.key=true", lines='7\t{"note": "keyed"}\n')
+    tools.acl("allow", "ann", "Describe", "--group", "connect-loud")
     wait_for(lambda: User(worker, "ann").names("groups"), SECONDS, "Ann sees the group")
     wait_for(lambda: "'written'" in trace("admin"), SECONDS, "the transform's output")
     shown = trace("ann")
     assert "needs Read on the topic derived" in shown and "KEYED" not in shown, shown
 
 
-def check_replay(worker):
+def check_replay(worker, tools):
     bob = User(worker, "bob")
-    worker.produce("letters", "again", origin="shop.open")
+    tools.produce("letters", "again", origin="shop.open")
     bob.expect_denial("needs Read on the topic letters", "replay", topic="letters")
-    worker.acl("allow", "bob", "Read", "--topic", "letters")
+    tools.acl("allow", "bob", "Read", "--topic", "letters")
     wait_for(lambda: bob.may("read", "letters"), SECONDS, "Bob may read")
     bob.expect_denial("needs Write on the topic shop.open", "replay", topic="letters")
     User(worker, "admin").expect_denial("internal", "replay", topic="letters", to="__weir-configs")
-    worker.acl("allow", "bob", "Write", "--topic", "shop.open")
+    tools.acl("allow", "bob", "Write", "--topic", "shop.open")
     wait_for(lambda: bob.may("write", "shop.open"), SECONDS, "Bob may write")
     bob.expect_denial("needs Write", "replay", topic="letters", to="shop.hidden")
     assert bob.jobs.run("replay", topic="letters")["items"][0]["replayed"] == 1
@@ -195,8 +195,9 @@ def check_replay(worker):
 
 
 def embedded():
-    with SecuredWorker() as worker:
-        worker.fill()
+    with Worker(SINK + TRANSFORM, node=HTTP_USERS, settings=BROKER_USERS) as worker:
+        tools = AdminTools(worker)
+        tools.fill()
         ann = User(worker, "ann")
         assert worker.rest.call("GET", "/console/").status == 401
         session = ann.get("/session")
@@ -205,10 +206,10 @@ def embedded():
         assert ann.call("POST", "/jobs/replay", {"topic": "shop.open"}).status == 403
         check_reading(worker)
         check_other_routes(worker)
-        check_trace(worker)
-        check_replay(worker)
+        check_trace(worker, tools)
+        check_replay(worker, tools)
         live = ann.jobs.follow("shop.open")
-        worker.acl("deny", "ann", "Read", "--topic", "shop.open", "--deny-host", "127.0.0.1")
+        tools.acl("deny", "ann", "Read", "--topic", "shop.open", "--deny-host", "127.0.0.1")
         assert ann.jobs.wait(live)["state"] == "failed"
         assert "sesame" not in worker.log()
         worker.stop()
@@ -216,14 +217,15 @@ def embedded():
 
 def external():
     settings = "\n".join(f'"{name}" = {value!r}' for name, value in client_login("app").items())
-    with SecuredWorker() as broker:
-        broker.fill()
-        broker.acl("allow", "app", "All", "--topic", "*", "--group", "*", "--transactional-id", "*")
+    with Worker(settings=BROKER_USERS) as broker:
+        tools = AdminTools(broker)
+        tools.fill()
+        tools.acl("allow", "app", "All", "--topic", "*", "--group", "*", "--transactional-id", "*")
         with Worker("", broker.address, HTTP_USERS, settings) as worker:
             ann = User(worker, "ann")
             assert "Describe on the cluster" in ann.get("/session")["problem"]
             ann.expect_denial("the ACLs are unknown", "sql", query='SELECT * FROM "shop.*"')
-            broker.acl("allow", "app", "All", "--cluster")
+            tools.acl("allow", "app", "All", "--cluster")
             wait_for(lambda: ann.may("read", "shop.open"), SECONDS, "the worker reads the ACLs")
             check_reading(worker)
             worker.stop()
@@ -244,6 +246,13 @@ def without_logins():
         wait_for(lambda: anyone.may("read", "a"), SECONDS, "the rights return")
 
 
+def cluster():
+    with Workers(node=HTTP_USERS, settings=BROKER_USERS) as nodes:
+        AdminTools(nodes[0]).fill()
+        for each in nodes:
+            check_reading(each)
+
+
 def apache_kafka():
     """Kafka hides super.users, so only ACLs count."""
     authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
@@ -258,7 +267,7 @@ def apache_kafka():
 
 
 if __name__ == "__main__":
-    for scenario in (page, embedded, external, without_logins, *[apache_kafka] * FULL):
+    for scenario in (page, embedded, external, without_logins, *[cluster, apache_kafka] * FULL):
         if sys.argv[1:] in ([], [scenario.__name__]):
             scenario()
             print(scenario.__name__, flush=True)
