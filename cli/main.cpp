@@ -155,7 +155,7 @@ int run_help_verb(const arguments& given) {
     return run_verb(words);
 }
 
-int run(const arguments& given) {
+int dispatch(const arguments& given) {
     if (given.empty()) return usage(stderr);
     if (is_help_option(given[0])) return usage(stdout);
     if (given[0] == "--version") {
@@ -177,5 +177,5 @@ int main(int count, char** values) {
     namespace cli = weir::cli;
     cli::arguments given(values + 1, values + count);
     const auto* tool = cli::tools::find_tool(values[0]);
-    return tool != nullptr ? cli::tools::run_tool(*tool, given) : cli::run(given);
+    return tool != nullptr ? cli::tools::run_tool(*tool, given) : cli::dispatch(given);
 }

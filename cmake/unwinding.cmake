@@ -12,14 +12,16 @@ set(libraries
   weir_api weir_controller weir_controller_core weir_coordinator weir_group_core weir_log
   weir_network weir_raft weir_replication weir_rpc weir_security_core weir_transaction_core
   weir_record_tools weir_tool_support weir_tools weir_pipeline_forms weir_pipeline_tools
-  weir_migration weir_records_json weir_state)
+  weir_migration weir_records_json weir_state weir_task_runs)
 # These also run below the HTTP server's handler. They hold no lock or descriptor, so an exception,
 # which is a bug there, costs only the memory of the call.
 list(APPEND libraries
   weir_client_core weir_converters weir_errors weir_herder_core weir_pipeline weir_protocol weir_smt
   weir_avro_codec weir_avro_schema weir_registry_core
   weir_job_core weir_console_cluster weir_console_figures
-  weir_trace weir_sql weir_streams weir_views weir_worker_core weir_config weir_configs)
+  weir_trace weir_sql weir_streams weir_views weir_worker_core weir_config weir_configs weir_rest)
+# The same holds for these, which run below the plugin SDK's handler.
+list(APPEND libraries weir_postgres_core)
 list(TRANSFORM libraries APPEND _cold OUTPUT_VARIABLE cold_parts)
 foreach(target ${libraries} ${cold_parts})
   if(NOT TARGET ${target})

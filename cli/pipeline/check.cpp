@@ -18,7 +18,6 @@
 namespace weir::cli {
 namespace {
 
-using weir::config::problem;
 
 struct check_request {
     std::string path;
@@ -127,7 +126,7 @@ void check_broker_security(connect::pipeline::reading& of) {
     }
 }
 
-std::string problems_json(const std::vector<problem>& all) {
+std::string problems_json(const std::vector<weir::config::problem>& all) {
     std::string out;
     for (const auto& each : all) {
         out += fmt::format("{}{{\"place\":{},\"key\":{},\"reason\":{}}}", out.empty() ? "" : ",",

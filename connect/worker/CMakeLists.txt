@@ -3,11 +3,14 @@ weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/
   COLD core/cut_format.cpp core/cut_reader.cpp core/step_schedule.cpp core/stream_order.cpp
        core/silence.cpp
   LINK weir_base)
-weir_library(weir_worker
-  dead_letter_writer.cpp plugin_task.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp
-  sink_reader.cpp sink_run.cpp source_run.cpp source_writer.cpp task_metrics.cpp group_reader.cpp
-  record_limits.cpp topic_writer.cpp transform_output.cpp transform_run.cpp queued_message.cpp
-  event_chunk.cpp record_feed.cpp used_topics.cpp
+# Only the threads of tasks run these, with no exception handler (cmake/unwinding.cmake).
+weir_library(weir_task_runs
+  dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp
+  sink_run.cpp source_run.cpp source_writer.cpp group_reader.cpp record_limits.cpp topic_writer.cpp
+  transform_output.cpp transform_run.cpp queued_message.cpp event_chunk.cpp record_feed.cpp
+  LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
+       weir_base weir_converters weir_pipeline weir_state)
+weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
        topic_watch.cpp topic_subscription.cpp burst_memory.cpp given_offsets.cpp
@@ -16,5 +19,4 @@ weir_library(weir_worker
        transform_warnings.cpp view_run.cpp view_input.cpp view_output.cpp view_state.cpp
        view_topics.cpp table_reader.cpp stream_reader.cpp task_figures.cpp
        record_tools.cpp registry_wait.cpp transform_avro.cpp
-  LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
-       weir_base weir_converters weir_pipeline weir_state)
+  LINK weir_task_runs)
