@@ -12,7 +12,7 @@ weir_library(weir_console_figures
   LINK weir_pipeline_forms weir_pipeline weir_worker)
 
 weir_library(weir_console_cluster
-  COLD cluster/node_reports.cpp cluster/stop_risks.cpp cluster/survey.cpp cluster/topic_reports.cpp
+  COLD cluster/node_reports.cpp cluster/stop_risks.cpp cluster/queries.cpp cluster/topic_reports.cpp
   LINK weir_pipeline_forms weir_tools)
 
 weir_library(weir_job_core COLD job_request.cpp job_result.cpp LINK weir_base weir_json)

@@ -1,4 +1,5 @@
-"""The routes for topics, groups and nodes: their figures, ACLs, and nodes that fail or freeze."""
+"""Goal: the routes for topics, groups and nodes report the right figures and respect ACLs.
+Method: known records and offsets on embedded and external brokers, and nodes that freeze."""
 import contextlib
 import time
 import urllib.parse
@@ -94,6 +95,8 @@ def acls_hide_names():
             text = str(await_answer(worker, path, headers=login))
             assert "orders" in text, text
             assert not any(name in text for name in ("hidden", "<i>", "__consumer")), text
+        nodes = await_answer(worker, "/cluster/nodes", headers=login)["nodes"]
+        assert column(nodes, "address") == [worker.address]
         for path in ("/topics/hidden", "/groups/" + urllib.parse.quote(ODD_GROUP, safe="")):
             assert worker.rest.call("GET", path, headers=login).status == 404
 

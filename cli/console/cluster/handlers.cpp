@@ -6,9 +6,11 @@
 #include <mutex>
 
 #include "base/time/clock.hpp"
+#include "broker/server/node.hpp"
 #include "cli/console/admin.hpp"
+#include "cli/console/cluster/queries.hpp"
 #include "cli/console/cluster/reports.hpp"
-#include "cli/tools/admin_client.hpp"
+#include "connect/herder/member.hpp"
 
 namespace weir::cli::console::cluster {
 
@@ -56,6 +58,11 @@ class survey_cache {
         }
         client_->start_round(survey_time_max);
         take_survey(*client_, into);
+        // A secured node that runs alone describes its private listener to the worker.
+        if (shared.node && !shared.node->is_clustered() && !shared.cluster.settings.empty()) {
+            for (auto& each : into.nodes)
+                each.address = shared.member.options.worker.tools_bootstrap;
+        }
         // The next client resolves the bootstrap addresses again.
         if (!into.failure.empty()) client_.reset();
     }

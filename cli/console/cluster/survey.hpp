@@ -9,10 +9,6 @@
 #include "base/json/value.hpp"
 #include "broker/protocol/ids.hpp"
 
-namespace weir::cli::tools {
-class admin_client;
-}
-
 namespace weir::cli::console::cluster {
 
 using broker::node_id;
@@ -82,8 +78,5 @@ struct survey {
     base::json::value settings;  // of the topic
     base::json::value members;   // of the group
 };
-
-// Fills in a survey whose `about` and `name` are set. Blocks.
-void take_survey(tools::admin_client& client, survey& into);
 
 }  // namespace weir::cli::console::cluster

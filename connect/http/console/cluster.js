@@ -6,7 +6,8 @@ import {data_table, table} from "./table.js";
 import {badge, callout, card, heading, link, loaded, stats} from "./widgets.js";
 
 // Large clusters cost more to describe.
-const poll_interval_ms = (cluster) => (cluster?.partition_count > 500 ? 10_000 : 2000);
+const poll_interval_ms = (cluster) =>
+  Math.min(2000 + 10 * (cluster?.partition_count ?? 0), 15_000);
 
 const state_badge = (is_running) => (is_running ? badge("Running", "good") : badge("Down", "bad"));
 

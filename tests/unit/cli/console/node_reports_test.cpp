@@ -1,4 +1,5 @@
-// Checks the verdict on stopping a node, with surveys of five nodes and one partition.
+// Goal: a node may be stopped only if nothing is at risk.
+// Method: reports of surveys with five nodes and one partition.
 #include <gtest/gtest.h>
 
 #include "cli/console/cluster/reports.hpp"

@@ -1,4 +1,4 @@
-#include "cli/console/cluster/survey.hpp"
+#include "cli/console/cluster/queries.hpp"
 
 #include <fmt/format.h>
 
@@ -197,6 +197,7 @@ void read_settings(admin_client& client, survey& into) {
     const bool wants_all = into.about == subject::topic;
     into.settings = json::array();
     std::vector<tools::config_resource> wanted;
+    wanted.reserve(into.topics.size());
     for (const auto& [name, topic] : into.topics)
         wanted.push_back({.name = name, .key = wants_all ? "" : "min.insync.replicas"});
     const auto reply = tools::describe_configs(client, wanted);
