@@ -21,7 +21,7 @@ list(APPEND libraries
   weir_job_core weir_console_cluster weir_console_figures
   weir_trace weir_sql weir_streams weir_views weir_worker_core weir_config weir_configs weir_rest)
 # The same holds for these, which run below the plugin SDK's handler.
-list(APPEND libraries weir_postgres_core)
+list(APPEND libraries weir_data weir_column_types weir_json weir_postgres_core weir_text)
 list(TRANSFORM libraries APPEND _cold OUTPUT_VARIABLE cold_parts)
 foreach(target ${libraries} ${cold_parts})
   if(NOT TARGET ${target})
