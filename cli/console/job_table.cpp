@@ -78,7 +78,7 @@ job_table::~job_table() {
         is_closed_ = true;
         wake();
     }
-    if (thread_.joinable()) thread_.join();
+    thread_.reset();
     if (wake_descriptor_ >= 0) ::close(wake_descriptor_);
 }
 
@@ -95,7 +95,7 @@ job_table::response job_table::start(const job_owner& owner, job_style style,
     std::uint64_t number = 0;
     if (wake_descriptor_ < 0 || ::getentropy(&number, sizeof number) != 0)
         return cannot_start(errno);
-    if (!thread_.joinable()) thread_ = std::thread([this] { supervise(); });
+    if (!thread_) thread_.emplace("weir-jobs").post([this] { supervise(); });
     auto made = std::make_unique<job>(owner, style);
     made->id = fmt::format("{:016x}", number);
     if (const int error = made->process.start(std::move(setup))) return cannot_start(error);

@@ -4,8 +4,8 @@
 
 #include <memory>
 #include <mutex>
-#include <thread>
 
+#include "broker/io/blocking.hpp"
 #include "cli/console/job_request.hpp"
 #include "connect/http/message.hpp"
 
@@ -43,7 +43,7 @@ class job_table {
     std::vector<std::unique_ptr<job>> jobs_;  // the oldest first; only the thread removes them
     bool is_closed_ = false;
     int wake_descriptor_ = -1;
-    std::thread thread_;
+    std::optional<broker::io::blocking_thread> thread_;
 };
 
 }  // namespace weir::cli::console
