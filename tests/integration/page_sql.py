@@ -39,13 +39,14 @@ def query_and_download(page, shop):
     lines = list(csv.reader(page.downloaded("query.csv").splitlines()))
     assert lines == [list(row), [str(row["id"]), MARKUP, ""]], lines
 
-    with shop.proxy.holding("GET /jobs/"):
+    with shop.proxy.holding("POST /jobs/"):
         shop.proxy.requests.clear()
         page.click("button", "Run")
         page.find("progress")
         page.click("button", "Cancel")
         page.find(".callout", "Cancelled")
-        page.until(lambda: "DELETE" in dict(shop.proxy.requests), "the job is cancelled")
+    page.until(lambda: "DELETE" in dict(shop.proxy.requests), "the job is cancelled")
+    assert not page.all(".sql-result")
 
     run_query(page, "SELECT '😀é' FROM ledger WHERE ORDER BY 1")
     page.find(".callout.bad", "syntax error")
@@ -63,7 +64,7 @@ def large_and_failing_queries(page, shop):
     page.click("button", "Download CSV")
     assert len(page.downloaded("query.csv").splitlines()) == 30_002
     run_query(page, "SELECT max(n::int) FROM readings")
-    page.find(".callout.bad", "integer")
+    page.find(".callout.bad", "readings-0@0: invalid input")
     page.click("label", "Skip bad records")
     page.click("button", "Run")
     page.find("td", "29999")

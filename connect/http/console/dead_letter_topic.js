@@ -5,13 +5,16 @@ import {clip} from "./change.js";
 import {h} from "./dom.js";
 import {UNKNOWN, count, plural} from "./format.js";
 import {job_status, start_job} from "./job.js";
-import {position_cells, record_details, record_header, record_row, value_line} from "./record.js";
+import {
+  offset_form, position_cells, record_details, record_header, record_row, value_line,
+} from "./record.js";
 import {Replay} from "./replay.js";
 import {href} from "./router.js";
 import {refusal} from "./session.js";
 import {badge, button, card, empty, heading, link, loaded} from "./widgets.js";
 
 const LETTERS_PER_PARTITION = 100;
+const LETTERS_FROM_OFFSET = 1000;
 const SHOWN_STEP = 100;
 const ERROR_LENGTH_MAX = 4000;
 
@@ -47,32 +50,47 @@ function letter_row(page, entry, replay_button) {
     replay_button(replayed ? "Replay again" : "Replay", selection, "small"));
 }
 
-function scope_note(topic, component, letters) {
+// The server applies `last` before a filter, so a component's letters are read from the start.
+function range_of({component, partition, offset}) {
+  if (!component && !offset) return {last: LETTERS_PER_PARTITION};
+  return {partition, from: offset ?? 0, count: LETTERS_FROM_OFFSET};
+}
+
+function range_text(range) {
+  if (range.last) return `The newest, up to ${range.last} per partition`;
+  const partition = range.partition ? ` of partition ${range.partition}` : "";
+  return `Up to ${count(range.count)}, from offset ${range.from}${partition}`;
+}
+
+function toolbar({topic, component, range}, letters) {
   const q = `SELECT _offset, _headers->>'__connect.errors.exception.message' AS reason, _value\n` +
     `FROM "${topic}"`;
   return h("div.toolbar",
     h("strong", plural(letters, "letter"), component && ` of ${component}`),
-    component && link(["dead-letters", topic], "Show all components"),
-    h("span.muted.actions", `The newest, up to ${LETTERS_PER_PARTITION} per partition`),
-    h("a.button.small", {href: href(["sql"], {q})}, "Search all with SQL"));
+    !range.last && link(["dead-letters", topic], "Show the newest of all"),
+    h("span.muted.actions", range_text(range)),
+    offset_form(["dead-letters", topic], {component}),
+    h("a.button", {href: href(["sql"], {q})}, "Search all with SQL"));
 }
 
 function letter_list(page) {
   const topic = page.params.name;
   const {component} = page.query;
   const filter = component ? `connector.name=${component}` : undefined;
+  const range = range_of(page.query);
   const replay = new Replay(page, refresh);
   let job, entries;
   let shown_max = SHOWN_STEP;
 
   function refresh() {
     job?.cancel();
-    job = start_job(page, "dead-letters", {topic, filter, last: LETTERS_PER_PARTITION}, {on_done});
+    job = start_job(page, "dead-letters", {topic, filter, ...range}, {on_done});
   }
 
   // A letter may keep its record's timestamp, so only offsets give the order.
   function on_done({items}) {
-    entries = items.toSorted((a, b) => a.partition - b.partition || b.offset - a.offset)
+    const order = range.last ? -1 : 1;
+    entries = items.toSorted((a, b) => a.partition - b.partition || order * (a.offset - b.offset))
       .map((record) => ({record}));
   }
 
@@ -91,7 +109,7 @@ function letter_list(page) {
       replay.describe(),
       job_status(job),
       entries && card({class: "records"},
-        scope_note(topic, component, entries.length),
+        toolbar({topic, component, range}, entries.length),
         entries.length ? record_header("Component", "Reason and value") : empty("No dead letters"),
         entries.slice(0, shown_max).map((entry) => letter_row(page, entry, replay_button)),
         job.truncated && h("div.toolbar.pager.warn", "The list stopped at its size limit."),

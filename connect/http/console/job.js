@@ -2,11 +2,12 @@
 
 import {ApiError, path, send} from "./api.js";
 import {h, redraw} from "./dom.js";
-import {plural} from "./format.js";
+import {plural, shorten} from "./format.js";
 import {button, callout, progress} from "./widgets.js";
 
 const PAUSE_MS_MIN = 40;
 const PAUSE_MS_MAX = 1000;
+const MESSAGE_LENGTH_MAX = 1000;
 const EXPIRED = "Weir no longer has this job: it restarted, or the page was inactive. Try again.";
 
 // Has the fields of the job's status. `state` may also be "cancelled".
@@ -34,7 +35,8 @@ class Job {
     send("DELETE", path`jobs/${this.id}`, undefined, {keepalive: true}).catch(() => {});
   };
 
-  async #run(kind, body, {on_items = (items) => (this.items = this.items.concat(items)), on_done}) {
+  async #run(kind, body, {on_items, on_done, pause_ms}) {
+    on_items ??= (items) => (this.items = this.items.concat(items));
     try {
       let status = await send("POST", `jobs/${kind}`, body);
       this.id = status.id;
@@ -44,7 +46,7 @@ class Job {
         Object.assign(this, {waiting: null, elapsed_ms}, fields);
         if (items.length > 0) on_items(items, this);
         redraw();
-        if (this.is_running) status = await this.#poll();
+        if (this.is_running) status = await this.#poll(pause_ms?.(items) ?? PAUSE_MS_MAX);
       }
       if (this.state === "done") await on_done?.(this);
     } catch (error) {
@@ -58,9 +60,9 @@ class Job {
   }
 
   // This continues in a hidden tab, because a job without polls expires.
-  async #poll() {
-    const pause_ms = this.more ? 0 : Math.min(PAUSE_MS_MIN + this.elapsed_ms / 4, PAUSE_MS_MAX);
-    await new Promise((resolve) => setTimeout(resolve, pause_ms));
+  async #poll(pause_ms_max) {
+    const pause_ms = Math.min(PAUSE_MS_MIN + this.elapsed_ms / 4, pause_ms_max);
+    if (!this.more) await new Promise((resolve) => setTimeout(resolve, pause_ms));
     if (!this.is_running) return {};
     try {
       return await send("GET", path`jobs/${this.id}?cursor=${this.cursor}`);
@@ -73,7 +75,8 @@ class Job {
 }
 
 // `on_items(items, job)` replaces the collection in `job.items`. `on_done(job)` runs while the
-// server still has the result. `job.finished` resolves to the job.
+// server still has the result. `pause_ms(items)` returns the longest pause after an answer.
+// `job.finished` resolves to the job.
 export function start_job(page, kind, body, options = {}) {
   const job = new Job(kind, body, options);
   // A weak reference, so that an open view does not keep all its earlier results.
@@ -90,12 +93,13 @@ export function job_progress(job) {
 }
 
 export function job_problems(job, title = "Cannot read the records") {
+  const paragraph = (text) => h("p.lines", {role: "alert"}, shorten(text, MESSAGE_LENGTH_MAX));
   return job && [
-    job.error && callout("bad", title, h("p.lines", {role: "alert"}, job.error)),
+    job.error && callout("bad", title, paragraph(job.error)),
     job.is_running && job.waiting && callout("warn", "Waiting", job.waiting),
     job.state === "cancelled" && callout("muted", "Cancelled"),
     job.messages.length > 0 && callout("warn", plural(job.messages.length, "warning"),
-      job.messages.map((message) => h("p.lines", message))),
+      job.messages.map(paragraph)),
   ];
 }
 

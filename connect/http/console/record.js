@@ -7,7 +7,7 @@ import {h} from "./dom.js";
 import {save_record} from "./download.js";
 import {UNKNOWN, bytes, plural, timestamp} from "./format.js";
 import {stringify} from "./json.js";
-import {href} from "./router.js";
+import {href, navigate} from "./router.js";
 import {badge, button, facts} from "./widgets.js";
 
 const LINE_LENGTH_MAX = 240;
@@ -112,6 +112,20 @@ export function record_row(entry, cells, describe_details) {
 
 export function position_cells(record) {
   return [h("span.muted", short_time(record)), h("span.muted", position(record))];
+}
+
+// Opens an address with the typed `offset`, and with the `partition` if that is typed too.
+export function offset_form(parts, query) {
+  function onsubmit(event) {
+    event.preventDefault();
+    const [offset, partition] = event.target.elements.offset.value.split("@").reverse();
+    navigate(parts, {...query, partition: partition ?? query.partition, offset});
+  }
+  const label = "Go to an offset, as 17 or 0@17";
+  return h("form", {onsubmit}, h("input", {
+    name: "offset", size: 12, required: true, pattern: "(\\d{1,9}@)?\\d{1,18}",
+    autocomplete: "off", placeholder: "Go to offset", title: label, "aria-label": label,
+  }));
 }
 
 export function record_header(...titles) {

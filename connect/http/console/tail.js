@@ -4,8 +4,16 @@ import {read_change} from "./change.js";
 import {start_job} from "./job.js";
 
 export const ENTRIES_MAX = 50;
+const SAMPLE_ENTRIES_MAX = 20;
 const INITIAL_RECORDS_MAX = 500;
 const RETRY_INTERVAL_MS = 5000;
+const PAUSE_MS = 2000;
+const PAUSE_MS_PER_ROW = 60;
+
+// Drawing rows is most of the page's CPU time, so a busy topic is polled less often.
+function pause_ms(records) {
+  return PAUSE_MS + Math.min(records.length, ENTRIES_MAX) * PAUSE_MS_PER_ROW;
+}
 
 export class Tail {
   entries = [];  // {record}, the newest first
@@ -37,7 +45,7 @@ export class Tail {
     this.#partitions =
       new Map(partitions.map((each) => [each.partition, {end: each.end, rank: 0}]));
     this.#arrivals = 0;
-    this.job = start_job(this.#page, "records", body, {on_items: this.#add});
+    this.job = start_job(this.#page, "records", body, {on_items: this.#add, pause_ms});
   };
 
   // Existing records are merged by time, but stay in the order of their partition. Later records
@@ -54,7 +62,7 @@ export class Tail {
     const kept = this.#arrivals > 0 ? this.entries : [];
     const all = [...kept, ...records.map((record) => this.#entry(record))]
       .sort((a, b) => b.rank - a.rank || b.arrival - a.arrival);
-    this.entries = all.slice(0, ENTRIES_MAX);
+    this.entries = all.slice(0, job.skipped ? SAMPLE_ENTRIES_MAX : ENTRIES_MAX);
     for (const [index, entry] of this.entries.entries()) {
       entry.change ??= change_since(entry.record, job.skipped ? [] : all.slice(index + 1));
     }

@@ -4,9 +4,9 @@ import {h} from "./dom.js";
 import {plural} from "./format.js";
 import {job_problems, job_status, start_job} from "./job.js";
 import {
-  key_line, position_cells, record_details, record_header, record_row, value_line,
+  key_line, offset_form, position_cells, record_details, record_header, record_row, value_line,
 } from "./record.js";
-import {navigate, replace_query} from "./router.js";
+import {replace_query} from "./router.js";
 import {ENTRIES_MAX, Tail} from "./tail.js";
 import {badge, button, card, empty, link} from "./widgets.js";
 
@@ -32,19 +32,6 @@ function live_row(page, entry) {
     position_cells(record), h("span", key_line(record)), h("span", value_line(record, change)),
   ];
   return record_row(entry, entry.cells, () => record_details(page, record, {change}));
-}
-
-function offset_form(topic, partition) {
-  function onsubmit(event) {
-    event.preventDefault();
-    const [offset, typed] = event.target.elements.offset.value.split("@").reverse();
-    navigate(["topics", topic], {partition: typed ?? partition ?? 0, offset});
-  }
-  const label = "Go to an offset, as 17 or 0@17";
-  return h("form", {onsubmit}, h("input", {
-    name: "offset", size: 12, required: true, pattern: "(\\d+@)?\\d+", autocomplete: "off",
-    placeholder: "Go to offset", title: label, "aria-label": label,
-  }));
 }
 
 function tail_state({job, is_paused}, is_held) {
@@ -97,7 +84,7 @@ export function live_records(page, topic) {
             h("option", {value: "all"}, "All partitions"),
             topic.data.partitions.map((each) =>
               h("option", {value: each.partition}, `Partition ${each.partition}`))),
-        offset_form(name, partition),
+        offset_form(["topics", name], {partition}),
         button(is_still ? "Resume" : "Pause", () => set_paused(!is_still)))),
       job_problems(tail.job),
       shown.length > 0 ? record_header("Key", "Value") : tail.job?.is_running && placeholder(),
