@@ -3,14 +3,51 @@
 
 #include "cli/trace/key_query.hpp"
 #include "cli/trace/steps.hpp"
+#include "cli/trace/typed_rows.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/generated_key.hpp"
+#include "connect/kafka/record_views.hpp"
 
 namespace weir::cli::trace {
 namespace {
 
 constexpr std::size_t change_bytes_max = std::size_t{32} << 20;
 constexpr std::size_t example_bytes_max = 200;
+
+// Selects records by their stored key, or by its columns as Postgres prints them.
+class key_filter {
+  public:
+    explicit key_filter(const trace_context& context)
+        : query_(context.request.key), rows_(context.source.registries) {}
+
+    bool accepts(const message& record, std::string_view key) {
+        // Decoding rows is slow, so it continues only if the first keys need it.
+        const bool decodes = record.value && (has_encoded_keys_ || probes_left_-- > 0);
+        const auto typed = decodes ? typed_key(record, without_schema(key)) : std::string();
+        if (example.empty())
+            example = (typed.empty() ? without_schema(key) : typed).substr(0, example_bytes_max);
+        if (!typed.empty() && query_.matches(typed)) accepted_ = key;
+        return (!key.empty() && key == accepted_) || query_.matches(key);
+    }
+
+    std::string example;
+
+  private:
+    std::string typed_key(const message& record, std::string_view key) {
+        memory_.clear();
+        if (!rows_.read(connect::kafka::topic_record_of(record, memory_))) return {};
+        auto typed = rows_.typed_key(key);
+        has_encoded_keys_ |= !typed.empty() && typed != key;
+        return typed;
+    }
+
+    key_query query_;
+    typed_rows rows_;
+    connect::data::arena memory_;
+    std::string accepted_;  // for the tombstone that follows, which has no row
+    std::int64_t probes_left_ = 100;
+    bool has_encoded_keys_ = false;
+};
 
 // Partitions are merged by time, but each keeps the order of its offsets.
 void insert_in_order(record_list& changes, std::unique_ptr<traced_record> added) {
@@ -48,8 +85,7 @@ void add_notes(trace_result& out, const scan_result& scanned, const std::string&
 trace_result find_changes(trace_context& context) {
     trace_result out;
     auto& changes = out.changes;
-    key_query query(context.request.key);
-    std::string example;
+    key_filter filter(context);
     std::size_t bytes = 0;
     const auto scanned = context.source.scan(context.request.topic, 0, [&](const message& record) {
         ++out.searched;
@@ -60,8 +96,7 @@ trace_result find_changes(trace_context& context) {
         const auto key = base::as_text(*decoded);
         if (key.starts_with(connect::data::definition_key_prefix)) return;
         if (key.starts_with(connect::data::generated_key_prefix)) return;
-        if (example.empty()) example = without_schema(key).substr(0, example_bytes_max);
-        if (!query.matches(key)) return;
+        if (!filter.accepts(record, key)) return;
         ++out.found;
         auto added = std::make_unique<traced_record>(record, context.source);
         bytes += added->bytes.size();
@@ -74,7 +109,7 @@ trace_result find_changes(trace_context& context) {
     });
     if (!scanned.is_opened) out.error = scanned.problem;
     out.offsets = scanned.offsets;
-    add_notes(out, scanned, example);
+    add_notes(out, scanned, filter.example);
     return out;
 }
 

@@ -5,7 +5,7 @@
 #include "base/text/numbers.hpp"
 #include "base/text/utf8.hpp"
 #include "cli/trace/key_query.hpp"
-#include "transforms/streams/sql_transform.hpp"
+#include "cli/trace/typed_rows.hpp"
 
 namespace weir::cli::trace {
 namespace {
@@ -18,10 +18,6 @@ constexpr std::size_t short_bytes_max = 160;
 constexpr const char* status_names[] = {"unknown", "waiting",    "written",   "unconfirmed",
                                         "dropped", "consumed",   "delivered", "passed",
                                         "skipped", "dead_letter"};
-
-// SQL shows decimals and times as Postgres does; an event has them as base64 and integers.
-constexpr const char* typed_rows_sql =
-    R"(SELECT * FROM "*" WHERE _op <> ''; SELECT _before AS _value FROM "*")";
 
 const char* change_name(std::string_view op) {
     if (op == R"("c")") return "insert";
@@ -41,8 +37,7 @@ std::optional<std::int64_t> number_in(std::string_view object, const char* name)
 class report_writer {
   public:
     explicit report_writer(const connect::data::record_registries& registries)
-        : typed_rows_(transforms::streams::make_sql_transform(
-              {.sql = typed_rows_sql, .to = "rows", .registries = registries})) {}
+        : rows_(registries) {}
 
     json records_of(const record_list& records) {
         auto out = json::array();
@@ -77,17 +72,12 @@ class report_writer {
             set_number(out, "transaction", number_in(origin, "txId"));
             set_number(out, "lsn", number_in(origin, "lsn"));
         }
-        if (!is_event) return set_text(out, "value", value);
-        connect::data::arena memory;
-        std::vector<connect::data::topic_record> typed;
-        // After an error, the rows are shown as they are stored.
-        if (typed_rows_) (void)(*typed_rows_)->apply(record.stored, 0, memory, typed);
-        for (const bool is_before : {true, false}) {
-            auto row = member_text(value, is_before ? "before" : "after");
-            if (row == "null") continue;
-            if (typed.size() == 2) row = typed[is_before ? 1 : 0].value.value_or(row);
-            set_text(out, is_before ? "before" : "value", row);
-        }
+        const bool is_typed = change != nullptr && rows_.read(record.stored);
+        if (!is_event) return set_text(out, "value", is_typed ? rows_.row() : value);
+        if (const auto row = member_text(value, "before"); row != "null")
+            set_text(out, "before", is_typed ? rows_.before() : row);
+        if (const auto row = member_text(value, "after"); row != "null")
+            set_text(out, "value", is_typed ? rows_.row() : row);
     }
 
     json record_of(const traced_record& record) {
@@ -126,7 +116,7 @@ class report_writer {
         return out;
     }
 
-    connect::data::made_stream typed_rows_;
+    typed_rows rows_;
     std::size_t bytes_ = 0;
 };
 

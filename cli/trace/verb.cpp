@@ -92,7 +92,7 @@ std::vector<stage> plan_of_file(http_port& http, const pipeline_tools::cluster_a
     std::vector<stage> plan(read.result.components.size());
     for (std::size_t index = 0; index < plan.size(); ++index) {
         auto& next = plan[index];
-        next.component = read.result.components[index];
+        next.component = std::move(read.result.components[index]);
         next.is_defined = is_usable(next.component, read);
         const auto text = next.program_text();
         next.has_secrets = base::without_texts(text, read.secrets) != text;

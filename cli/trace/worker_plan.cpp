@@ -8,15 +8,16 @@ namespace weir::cli::trace {
 
 json plan_of(const connect::herder::member& worker,
              const std::vector<connect::herder::connector_view>& connectors) {
+    const stage undefined;
     auto out = json::array();
     for (const auto& view : connectors) {
-        stage next{.is_defined = false};
+        const auto local = worker.components.find(view.name);
+        const bool is_defined = local && local->failure.empty();
+        stage next{.component = is_defined ? *local->component : undefined.component,
+                   .is_defined = is_defined};
         next.component.name = view.name;
         next.component.kind = connect::herder::kind_of(view.type);
-        const auto local = worker.components.find(view.name);
-        if (local && local->failure.empty()) {
-            next.component = *local->component;
-            next.is_defined = true;
+        if (is_defined) {
             const auto text = next.program_text();
             next.has_secrets =
                 base::without_texts(worker.secrets.remove_from(text), local->hidden) != text;

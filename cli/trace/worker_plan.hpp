@@ -2,11 +2,8 @@
 #pragma once
 
 #include "base/json/value.hpp"
+#include "connect/herder/declarations.hpp"
 #include "connect/herder/views.hpp"
-
-namespace weir::connect::herder {
-class member;
-}
 
 namespace weir::cli::trace {
 

@@ -23,7 +23,6 @@ std::vector<base::bytes> seeds() {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace weir::cli::trace;
-    using weir::fuzz::require;
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     const auto typed = text.substr(0, text.find('\n'));
     key_query query(typed);

@@ -1,8 +1,9 @@
-"""`weir trace` follows a row of real Postgres through transforms and sinks, through a worker and
-with --file, in each record format. page_trace.py covers the page and the Postgres sink."""
+"""Goal: `weir trace` follows a row through transforms and sinks. Method: real Postgres, each record
+format, a worker and --file. page_trace.py covers the page and the Postgres sink."""
 import json
 import subprocess
 
+from console_rights_test import SINK, SecuredWorker, User
 from node import WEIR, free_port, wait_for
 from postgres_server import Postgres, needs_postgres
 from sync_pair import Database
@@ -14,6 +15,8 @@ SECRET = "planted-trace-secret"
 TABLE = """create table orders (id bigint primary key, state text, amount numeric(9, 2),
                                 at timestamptz default now());
            alter table orders replica identity full;
+           create table days (day date, id numeric(9), primary key (day, id));
+           insert into days select '2026-01-02', generate_series(1, 200);
            insert into orders values (1, 'paid', 1)"""
 COMPONENTS = """
 [source.shop]
@@ -43,7 +46,7 @@ smt = [{ type = "ReplaceField$Value", include = "id" },
 type = "file"
 from = ["paid"]
 path = "{directory}/signed"
-smt = [{ type = "InsertField$Value", "static.field" = "s", "static.value" = "${env:TRACE_PASSWORD}" }]
+smt = [{ type = "InsertField$Value", "static.field" = "s", "static.value" = "${env:API_KEY}" }]
 """
 
 
@@ -103,6 +106,8 @@ def follow_row(worker, database):
     assert steps_of(changes[1])["share"]["records"][0]["key"] == f"order-{KEY}"
     assert "division by zero" in steps_of(changes[2])["share"]["detail"]
     run_trace(worker, "--file", worker.file, TOPIC, f"id={KEY}")
+    wait_for(lambda: ": 1 of 200" in run_trace(worker, "shop.public.days", "2026-01-02,199"),
+             SECONDS, "an encoded key is found")
     return changes
 
 
@@ -119,7 +124,7 @@ def avro():
     with Postgres() as server:
         database, body = prepare(server, converters, converters)
         body += f'[registry]\nlisten = "127.0.0.1:{free_port()}"\n'
-        with Worker(body, TRACE_PASSWORD=SECRET) as worker:
+        with Worker(body, API_KEY=SECRET) as worker:
             follow_row(worker, database)
             assert "sink masked: delivered" in run_trace(worker, "--file", worker.file, TOPIC, KEY)
             assert 'look like {"id":' in run_trace(worker, TOPIC, "--", "-5")
@@ -132,7 +137,7 @@ def avro():
 def changed_pipeline():
     with Postgres() as server:
         database, body = prepare(server)
-        with Worker(body, TRACE_PASSWORD=SECRET) as worker:
+        with Worker(body, API_KEY=SECRET) as worker:
             follow_row(worker, database)
             worker.write(body.replace("SELECT id, amount, at", "SELECT id, amount"))
             assert "unconfirmed" not in run_trace(worker, TOPIC, KEY), "the file is not loaded yet"
@@ -153,7 +158,7 @@ def changed_pipeline():
 def schemas_in_a_group():
     with Postgres() as server:
         database, body = prepare(server, 'converter = "json_schema"\nkey_converter = "json_schema"')
-        with Workers(body, count=2, on="weir", TRACE_PASSWORD=SECRET) as group:
+        with Workers(body, count=2, on="weir", API_KEY=SECRET) as group:
             changes = follow_row(group[0], database)
             assert json.loads(run_trace(group[1], "--json", TOPIC, KEY))["changes"] == changes
             group.stop()
@@ -161,6 +166,28 @@ def schemas_in_a_group():
             assert "masked: delivered" in text and "states of tasks are unknown" in text, text
 
 
+def denied_output():
+    with SecuredWorker() as worker:
+        worker.reload_with(SINK + """[transform.t]
+            sql = "SELECT 'private' AS note FROM orders"
+            to = "shop.hidden" """)
+        worker.tool("kafka-console-producer", "--topic", "orders", "--reader-property",
+                    "parse.key=true", lines="1\t{}\n")
+
+        def await_text(user, text):
+            def report():
+                job = str(User(worker, user).jobs.run("trace", topic="orders", key="1"))
+                assert user == "admin" or "private" not in job, job
+                return job
+            wait_for(lambda: text in report(), SECONDS, f"the trace of {user} has: {text}")
+
+        await_text("admin", "private")
+        worker.acl("allow", "ann", "Read", "--topic", "orders")
+        await_text("ann", "needs Describe on the group")
+        worker.acl("allow", "ann", "Describe", "--group", "*")
+        await_text("ann", "needs Read on the topic shop.hidden")
+
+
 if __name__ == "__main__":
     needs_postgres()
-    run_scenarios([avro], [changed_pipeline, schemas_in_a_group])
+    run_scenarios([avro], [changed_pipeline, schemas_in_a_group, denied_output])
