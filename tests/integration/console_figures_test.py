@@ -21,7 +21,7 @@ sql = "SELECT id, 'part.' || (id % TOPICS)::text AS _topic FROM numbers"
 
 [sink.drain]
 type = "blackhole"
-from = ["part.*", "none.*"]
+from = ["part.*", "none.*", "typo"]
 tasks = 2
 """
 
@@ -97,11 +97,11 @@ def check_problems(shop):
 def one_worker():
     with Shop() as shop:
         check_graph_and_details(shop)
-        check_problems(shop)
         # A worker that runs alone forgets which topics its source has written.
         shop.weir.stop()
         shop.weir.start()
         await_row(shop.rest, "edges", component="shop", topic="shop.public.customers")
+        check_problems(shop)
 
 
 def check_routed(group, topics):
@@ -111,6 +111,7 @@ def check_routed(group, topics):
     for each in group:
         await_row(each.rest, "topics", name="part.0", count=topics, prefix="part.")
         await_row(each.rest, "topics", name="none.*", count=0)
+        await_row(each.rest, "topics", name="typo", count=0)
         await_row(each.rest, "edges", component="route", topic="numbers", lag=0)
     # Counts begin again when a task moves, so compare the workers with each other.
     def counts(worker):

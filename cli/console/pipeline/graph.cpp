@@ -154,7 +154,7 @@ void pipeline_graph::bundle() {
     if (topics_.size() <= unbundled_topics_max) return;
     std::map<std::string, std::vector<std::string>> alike;
     for (const auto& [name, topic] : topics_) {
-        if (topic.count > 0) alike[signature_of(topic)].push_back(name);
+        if (topic.count > 0 && !topic.is_absent()) alike[signature_of(topic)].push_back(name);
     }
     for (const auto& [signature, names] : alike) {
         if (names.size() < bundle_size_min) continue;
@@ -199,13 +199,24 @@ void pipeline_graph::complete_sole_edges() {
     }
 }
 
+// A running reader knows the lag of every input that exists, also of an empty one.
+bool pipeline_graph::topic_node::is_absent() const {
+    for (const auto& each : edges) {
+        if (each.kind != edge_kind::reads || each.records != 0 || each.lag >= 0) return false;
+        for (const auto& task : each.component->view.tasks) {
+            if (task.state != "RUNNING" || !task.trace.empty()) return false;
+        }
+    }
+    return true;
+}
+
 void pipeline_graph::write(json& into) const {
     auto topics = json::array();
     auto edges = json::array();
     for (const auto& [name, topic] : topics_) {
         auto node = json::object();
         node.set("name", name);
-        node.set("count", topic.count);
+        node.set("count", topic.is_absent() ? 0 : topic.count);
         if (topic.count > 1) node.set("prefix", name.substr(0, topic.prefix_size));
         topics.push_back(std::move(node));
         for (const auto& each : topic.edges) {

@@ -33,6 +33,8 @@ class pipeline_graph {
         double lag = unknown_figure;
     };
     struct topic_node {
+        bool is_absent() const;
+
         std::vector<edge> edges;
         std::size_t count = 1;
         std::size_t prefix_size = 0;

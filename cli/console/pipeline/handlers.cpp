@@ -47,7 +47,7 @@ response get_pipeline(const backend& from, const request& asked) {
                      "the graph has no topics; " + std::string(rights.problem()));
     const auto components = monitor.read_all(pipeline_monitor::depth::details);
     auto summaries = json::array();
-    flow_point sums = {};
+    auto sums = empty_total;
     for (const auto& each : components) {
         summaries.push_back(summarize(each, monitor, problems));
         add_to_total(sums, each, point_of(each));

@@ -34,7 +34,7 @@ void flow_history::push(series& to, const flow_point& point) const {
 void flow_history::add(component_readings components, moment now) {
     const auto seconds = static_cast<double>(now.steady_ms - latest_.steady_ms) / 1000;
     latest_ = now;
-    flow_point total = {};
+    auto total = empty_total;
     for (const auto& component : components) {
         auto& kept = series_[component.view.name];
         auto point = point_of(component);

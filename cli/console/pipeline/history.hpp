@@ -10,6 +10,7 @@ namespace weir::cli::console {
 
 // Records in and out per second, and the lag.
 using flow_point = std::array<double, 3>;
+inline constexpr flow_point empty_total = {0, 0, unknown_figure};
 
 flow_point point_of(const component_reading& component);
 // Counts what sources write as `in`, and what sinks deliver as `out`.
