@@ -53,7 +53,7 @@ constexpr auto operations = std::to_array<rest::operation>({
     {"DELETE", "/jobs/{job}", access::records, lane::console, cancel_job, "cancelJob",
      "Cancel a job", "204:"},
     {"GET", "/jobs/{job}/output", access::contents, lane::console, get_job_output, "getJobOutput",
-     "Download the result of a query", "200:text"},
+     "Download the result of a query", "200:rows"},
 });
 
 }  // namespace

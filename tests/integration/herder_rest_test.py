@@ -11,6 +11,7 @@ import time
 
 from node import read_text, wait_for, write_text
 from openapi_check import OpenApi
+from pipeline_process import weir
 from rest_recording import Recorder, compare, expected_of_weir, read_recording, write_recording
 from tier import FULL, check_speed
 from workers import SECONDS, Worker, Workers, connector_path, kafka_connect, run_scenarios
@@ -18,6 +19,29 @@ from workers import SECONDS, Worker, Workers, connector_path, kafka_connect, run
 HERE = os.path.dirname(os.path.abspath(__file__))
 SINK = {"connector.class": "blackhole", "topics": "t"}
 FILE_SINK = '[sink.kept]\ntype = "blackhole"\nfrom = ["t"]\n'
+
+
+def use_console_routes(worker, document):
+    def call(method, path, body=None):
+        answer = worker.rest.call(method, path, body)
+        document.check(method, path, answer)
+        return answer
+
+    weir("tool", "kafka-topics", "--bootstrap-server", worker.address, "--create",
+         "--if-not-exists", "--topic", "t").check_returncode()
+    for path in ("/session", "/pipeline", "/pipeline/components/own", "/topics", "/topics/t",
+                 "/groups", "/groups/connect-own", "/cluster/nodes"):
+        wait_for(lambda path=path: call("GET", path).status == 200, SECONDS, path)
+    topic = {"topic": "t"}
+    for kind, body in (("sql", {"query": "SELECT 1 FROM t", "format": "csv"}), ("records", topic),
+                       ("record", {**topic, "partition": 0, "offset": 0}),
+                       ("dead-letter-topics", {}), ("dead-letters", topic),
+                       ("replay", {**topic, "dry_run": True}), ("trace", {**topic, "key": "1"})):
+        job = "/jobs/" + call("POST", f"/jobs/{kind}", body).body["id"]
+        if kind == "sql":
+            wait_for(lambda job=job: call("GET", job).body["state"] != "running", SECONDS, job)
+            assert call("GET", f"{job}/output").status == 200
+        assert call("DELETE", job).status == 204
 
 
 def answers_as_connect():
@@ -33,15 +57,15 @@ def answers_as_connect():
         for method, body in (("GET", None), ("POST", {})):
             path = "/connectors/own/snapshot"
             document.check(method, path, worker.rest.call(method, path, body))
-    # The tests with the label console use the routes of this page.
-    page = read_text(os.path.join(HERE, "../../docs/CONSOLE_API.md"))
-    for method, pattern in document.unused:
-        path = re.sub(r"{\w+}", "[{}A-Za-z]+", pattern)
-        assert re.search(f"`{method} {path}[`?]", page), f"untested: {method} {pattern}"
-    page = read_text(os.path.join(HERE, "../../docs/REST.md"))
-    for method, pattern in document.operations.keys() - document.unused:
-        path = re.sub(r"{\w+}", "[A-Z]+", pattern)
-        assert re.search(f"`{method} {path}`", page), f"REST.md lacks {method} {pattern}"
+        console_routes = set(document.unused)
+        use_console_routes(worker, document)
+        assert not document.unused, document.unused
+    for method, pattern in document.operations:
+        is_console = (method, pattern) in console_routes
+        name = "CONSOLE_API.md" if is_console else "REST.md"
+        path = re.sub(r"{\w+}", "[{}A-Za-z?=]+" if is_console else "[A-Z]+", pattern)
+        page = read_text(os.path.join(HERE, "../../docs", name))
+        assert re.search(f"`{method} {path}`", page), f"{name} lacks {method} {pattern}"
 
 
 def check_bad_bodies(rest, operations):

@@ -115,6 +115,10 @@ json object_schema(std::string_view fields) {
 }
 
 json content_of(std::string_view type) {
+    if (type == "rows") {
+        const auto text = single("schema", schema_of("string"));
+        return json::object({{"text/csv", text}, {"application/x-ndjson", text}});
+    }
     const bool is_text = type == "text";
     return single(is_text ? "text/plain" : "application/json",
                   single("schema", schema_of(is_text ? "string" : type)));

@@ -3,7 +3,7 @@
 // The tables write a type as `string`, `integer`, `boolean`, `object`, the name of a schema in
 // openapi.cpp, `[TYPE]` for an array or `{TYPE}` for a map. `TYPE?` may be null. `text` is a body
 // that is not JSON, and `A|B` is one of two types. Fields are `NAME:TYPE` with spaces between them;
-// `NAME?:TYPE` is optional.
+// `NAME?:TYPE` is optional. `rows` is a body in CSV or JSON lines.
 #pragma once
 
 #include <span>
