@@ -1,6 +1,6 @@
-"""The console in Chromium, below a proxy's sub-path, on a pipeline with real Postgres. The
-scenarios in the files page_*.py share one browser and one pipeline. Each file lists them in
-SCENARIOS and FULL_SCENARIOS. Arguments select scenarios or files by name."""
+"""Goal: every view and action of the console works in a browser, below a proxy's sub-path.
+Method: the scenarios in page_*.py share one Chromium and one pipeline with real Postgres. Each file
+lists them in SCENARIOS and FULL_SCENARIOS. Arguments select scenarios or files by name."""
 import importlib
 import pathlib
 import sys

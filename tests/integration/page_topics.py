@@ -110,6 +110,8 @@ def encoded_columns(page, shop):
             assert page.find(ROW, difference).text.count("→") == 1
         database("update fees set t = t || 'appended'")
         page.find(f"{ROW} ins", "appended")
+        database("alter table fees replica identity default; delete from fees")
+        assert page.find(ROW, "delete").text.strip().endswith("id 1")
         page.leave()
 
 

@@ -76,8 +76,10 @@ function cell_text(row, name) {
   return is_sent ? stringify(row[name]) : null;
 }
 
+// A delete has null for each column that Postgres did not send, so its nulls are left out.
 function compare(change) {
-  return Object.keys({...change.before, ...change.after}).map((name) => {
+  const is_known = (name) => change.op !== "d" || change.before?.[name] !== null;
+  return Object.keys({...change.before, ...change.after}).filter(is_known).map((name) => {
     const [before, after] = [change.before, change.after].map((row) => cell_text(row, name));
     const differs = before !== null && after !== null && before !== after;
     return {name: clip(name, 100), before, after, differs};
@@ -126,6 +128,8 @@ export function change_table(change) {
     ], shown)),
     shown.length < columns.length &&
       h("p.muted", `Not shown: ${plural(columns.length - shown.length, "column")}.`),
+    change.op === "d" && h("p.muted", "Nulls are left out. Without REPLICA IDENTITY FULL, " +
+      "Postgres sends only the key, and any other value is a placeholder."),
     change.op === "u" && !change.before &&
       h("p.muted", "This event has no old row. To capture it, set REPLICA IDENTITY FULL."),
   ];

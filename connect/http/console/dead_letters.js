@@ -11,15 +11,25 @@ import {data_table} from "./table.js";
 import {badge, button, card, empty, heading, link} from "./widgets.js";
 
 const REASONS_MAX = 5;
+const STAGES = new Map([
+  ["TASK_PUT", "not delivered"],
+  ["TRANSFORMATION", "not transformed"],
+  ["KEY_CONVERTER", "key not converted"],
+  ["VALUE_CONVERTER", "value not converted"],
+]);
+
+function reason_line(topic, {records, connector, stage, exception, message}) {
+  return h("div", {title: clip(`${stage} ${exception}`, 300)},
+    `${count(records)} × ${STAGES.get(stage) ?? "rejected"}`,
+    connector &&
+      [" by ", link(["dead-letters", topic], clip(connector, 100), {component: connector})],
+    message && h("div.muted.small", `Newest: ${clip(message, 200)}`));
+}
 
 function reason_list({topic, reasons}) {
   const largest = reasons.toSorted((a, b) => b.records - a.records).slice(0, REASONS_MAX);
   return [
-    largest.map(({records, connector, stage, exception}) => h("div",
-      `${count(records)} × ${clip(exception.split(".").at(-1) || "unknown error", 100)}`,
-      connector &&
-        [" in ", link(["dead-letters", topic], clip(connector, 100), {component: connector})],
-      h("span.muted.small", ` ${clip(stage, 40)}`))),
+    largest.map((reason) => reason_line(topic, reason)),
     reasons.length > REASONS_MAX &&
       h("div.muted", `and ${count(reasons.length - REASONS_MAX)} more`),
   ];

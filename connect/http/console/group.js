@@ -2,7 +2,9 @@
 
 import {path} from "./api.js";
 import {count} from "./format.js";
-import {INVENTORY_INTERVAL_MS, group_badge, missing_figures, number_column} from "./inventory.js";
+import {
+  INVENTORY_INTERVAL_MS, NO_MEMBERS, group_badge, missing_figures, number_column,
+} from "./inventory.js";
 import {data_table} from "./table.js";
 import {card, empty, heading, link, loaded, stats} from "./widgets.js";
 
@@ -23,7 +25,7 @@ const OFFSETS = {
 const MEMBERS = {
   noun: "member",
   key: (member) => member.id,
-  empty: empty("No members", "Its consumers have stopped, or assign their partitions themselves."),
+  empty: empty("No members", NO_MEMBERS),
   columns: [
     {title: "Client", value: (member) => member.client_id},
     {title: "Host", value: (member) => member.host.replace(/^\//, "")},

@@ -7,6 +7,8 @@ import {data_table} from "./table.js";
 import {badge, callout, link} from "./widgets.js";
 
 export const INVENTORY_INTERVAL_MS = 5000;
+export const NO_MEMBERS = "Kafka's state is Empty. The consumers have stopped, or they read " +
+  "without joining the group, as Postgres sinks and views do.";
 const LINKS_MAX = 3;
 
 export function number_column(title, field, more = {}) {
@@ -33,7 +35,8 @@ export function topic_badges(topic) {
 }
 
 export function group_badge({state}) {
-  const tone = {Stable: "good", Empty: "muted", Dead: "muted"}[state] ?? "warn";
+  if (state === "Empty") return h("span", {title: NO_MEMBERS}, badge("Offsets only"));
+  const tone = {Stable: "good", Dead: "muted"}[state] ?? "warn";
   return badge(state || "Unknown", tone);
 }
 
