@@ -18,7 +18,6 @@
 namespace weir::cli {
 namespace {
 
-
 struct check_request {
     std::string path;
     bool connect = false;
