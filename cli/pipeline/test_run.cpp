@@ -20,10 +20,10 @@ namespace weir::cli {
 namespace {
 
 namespace data = connect::data;
+using connect::data::topic_record;
 using connect::pipeline::component;
 using connect::pipeline::component_kind;
 using connect::pipeline::test_record;
-using connect::data::topic_record;
 using step_result = std::expected<void, std::string>;
 
 constexpr int chain_max = 32;

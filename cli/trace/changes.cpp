@@ -1,6 +1,7 @@
 // Searches the first topic for the key.
 #include <algorithm>
 
+#include "cli/pipeline_tools/text_form.hpp"
 #include "cli/trace/key_query.hpp"
 #include "cli/trace/steps.hpp"
 #include "cli/trace/typed_rows.hpp"
@@ -49,6 +50,11 @@ class key_filter {
     bool has_encoded_keys_ = false;
 };
 
+bool is_truncate(const message& record) {
+    const auto value = base::as_text(record.value.value_or(base::bytes_view()));
+    return value.contains(R"("t")") && member_text(without_schema(value), "op") == R"("t")";
+}
+
 // Partitions are merged by time, but each keeps the order of its offsets.
 void insert_in_order(record_list& changes, std::unique_ptr<traced_record> added) {
     for (const auto& each : changes) {
@@ -87,15 +93,19 @@ trace_result find_changes(trace_context& context) {
     auto& changes = out.changes;
     key_filter filter(context);
     std::size_t bytes = 0;
+    std::int64_t truncated_ms = -1;
     const auto scanned = context.source.scan(context.request.topic, 0, [&](const message& record) {
         ++out.searched;
         auto only_key = record;
         only_key.value.reset();
         const auto decoded = context.source.decode(only_key).key;
-        if (!decoded) return;
-        const auto key = base::as_text(*decoded);
-        if (key.starts_with(connect::data::definition_key_prefix)) return;
-        if (key.starts_with(connect::data::generated_key_prefix)) return;
+        const auto key = base::as_text(decoded.value_or(base::bytes_view()));
+        if (!decoded || key.starts_with(connect::data::definition_key_prefix) ||
+            key.starts_with(connect::data::generated_key_prefix)) {
+            if (is_truncate(context.source.decode(record)))
+                truncated_ms = std::max(truncated_ms, record.timestamp_ms);
+            return;
+        }
         if (!filter.accepts(record, key)) return;
         ++out.found;
         auto added = std::make_unique<traced_record>(record, context.source);
@@ -109,6 +119,9 @@ trace_result find_changes(trace_context& context) {
     });
     if (!scanned.is_opened) out.error = scanned.problem;
     out.offsets = scanned.offsets;
+    if (!changes.empty() && truncated_ms >= std::max<std::int64_t>(changes.front()->order_ms, 0))
+        out.notes.push_back("A truncate event removed all rows at " +
+                            pipeline_tools::utc_text(truncated_ms));
     add_notes(out, scanned, filter.example);
     return out;
 }

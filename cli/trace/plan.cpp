@@ -75,9 +75,9 @@ void transfer(field_list& fields, stage& whole) {
          {&whole.state, &whole.problem, &part.name, &part.topic, &part.from_regex, &part.group,
           &part.start_offsets, &part.errors.dead_letter_topic, &stream.sql, &stream.to})
         fields.text(*each);
-    for (auto* each : {&whole.is_defined, &whole.has_secrets, &part.from_beginning,
-                       &part.is_stateful, &stream.missing_is_null, &stream.is_tolerant,
-                       &stream.writes_avro_keys, &stream.writes_avro_values})
+    for (auto* each : {&whole.is_defined, &whole.has_secrets, &whole.only_updates,
+                       &part.from_beginning, &part.is_stateful, &stream.missing_is_null,
+                       &stream.is_tolerant, &stream.writes_avro_keys, &stream.writes_avro_values})
         fields.number(*each);
     fields.number(part.kind);
     fields.number(part.errors.tolerated);

@@ -14,8 +14,9 @@ struct stage {
     connect::pipeline::component component = {};
     std::string state = {};  // as in Connect; empty: unknown
     std::string problem = {};
-    bool is_defined = true;    // false: only its name and kind are known
-    bool has_secrets = false;  // in program_text(), so what it computes is not shown
+    bool is_defined = true;     // false: only its name and kind are known
+    bool has_secrets = false;   // in program_text(), so what it computes is not shown
+    bool only_updates = false;  // see is_update_sink()
 
     // Call it for the connector and for each task. The first trouble is kept.
     void add_status(std::string_view task_state, std::string_view trace);
@@ -24,6 +25,10 @@ struct stage {
     // Its SQL and the options of its smt steps.
     std::string program_text() const;
 };
+
+inline bool is_update_sink(const connect::pipeline::component& sink) {
+    return sink.settings.text("insert.mode") == "update";
+}
 
 // Leaves `source` unchanged; it is not const because writing and reading share their code.
 json describe_stage(stage& source);

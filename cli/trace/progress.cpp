@@ -46,14 +46,11 @@ void check_progress(trace_context& context, const stage& reader, const record_ba
 void set_failure(step& current, std::string_view reason) {
     const auto& reader = *current.reader;
     if (reader.has_secrets) reason = "the reason is hidden, because it may quote a secret";
-    const auto& errors = reader.component.errors;
-    const bool skips =
-        errors.tolerated == connect::pipeline::tolerance::all && errors.dead_letter_topic.empty();
     if (!current.is_past) {
         if (current.detail.contains(reason)) return;
         current.detail += "; ";
     } else {
-        current.set(skips ? step_status::skipped : step_status::unknown, "");
+        current.set(skips_without_dlq(reader) ? step_status::skipped : step_status::unknown, "");
     }
     current.detail.append("its current configuration fails for this record: ").append(reason);
 }

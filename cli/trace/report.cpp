@@ -10,6 +10,7 @@
 namespace weir::cli::trace {
 namespace {
 
+constexpr std::size_t table_columns_max = 1600;
 constexpr std::size_t shown_bytes_max = 4096;
 // After this much text, each further one is short.
 constexpr std::size_t report_bytes_max = std::size_t{256} << 10;
@@ -34,6 +35,17 @@ std::optional<std::int64_t> number_in(std::string_view object, const char* name)
     return base::parse_number<std::int64_t>(member_text(object, name));
 }
 
+// Without REPLICA IDENTITY FULL, a delete has null for the columns that Postgres did not send.
+std::string without_nulls(std::string_view row) {
+    const auto parsed = json::parse(row);
+    if (!parsed || parsed->members().size() > table_columns_max) return std::string(row);
+    auto out = json::object();
+    for (const auto& [name, content] : parsed->members()) {
+        if (!content.is_null()) out.set(name, content);
+    }
+    return out.dump();
+}
+
 class report_writer {
   public:
     explicit report_writer(const connect::data::record_registries& registries)
@@ -41,8 +53,17 @@ class report_writer {
 
     json records_of(const record_list& records) {
         auto out = json::array();
-        for (const auto& each : records)
-            out.push_back(record_of(*each));
+        for (const auto& each : records) {
+            auto shown = record_of(*each);
+            // A replayed dead letter has no mark, but it equals its original.
+            for (const auto& earlier : records) {
+                if (earlier == each || !each->value) break;
+                if (earlier->stored.topic != each->stored.topic) continue;
+                if (earlier->key == each->key && earlier->value == each->value)
+                    set_number(shown, "repeats", earlier->stored.offset);
+            }
+            out.push_back(std::move(shown));
+        }
         return out;
     }
 
@@ -74,10 +95,12 @@ class report_writer {
         }
         const bool is_typed = change != nullptr && rows_.read(record.stored);
         if (!is_event) return set_text(out, "value", is_typed ? rows_.row() : value);
-        if (const auto row = member_text(value, "before"); row != "null")
-            set_text(out, "before", is_typed ? rows_.before() : row);
-        if (const auto row = member_text(value, "after"); row != "null")
-            set_text(out, "value", is_typed ? rows_.row() : row);
+        const auto after = member_text(value, "after");
+        if (after != "null") set_text(out, "value", is_typed ? rows_.row() : after);
+        auto before = member_text(value, "before");
+        if (before == "null") return;
+        if (is_typed) before = rows_.before();
+        set_text(out, "before", after == "null" ? without_nulls(before) : before);
     }
 
     json record_of(const traced_record& record) {
@@ -89,6 +112,10 @@ class report_writer {
         set_text(out, "key", without_schema(record.key.value_or("")));
         out.set("change", "tombstone");
         if (record.value) add_value(out, record);
+        for (const auto& [name, content] : record.headers) {
+            if (name == "__debezium.newkey")
+                set_text(out, "next_key", without_schema(content.value_or("")));
+        }
         auto steps = json::array();
         for (const auto& each : record.steps)
             steps.push_back(step_of(each, record.stored.topic));

@@ -21,7 +21,10 @@ class tree_printer {
             fmt::format("{} of {}, {} {}", record["change"].string(), record["key"].string(),
                         committed ? "committed" : "timestamp", pipeline_tools::utc_text(time));
         if (const auto* id = record.find("transaction")) title += " in transaction " + id->dump();
+        if (const auto* offset = record.find("repeats"))
+            title += "; repeats offset " + offset->dump();
         line(0, "\n", title);
+        line(1, "the key changed to ", record["next_key"].string());
         add_record(record, record["key"].string(), 1);
     }
 

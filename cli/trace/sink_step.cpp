@@ -7,14 +7,14 @@ namespace weir::cli::trace {
 namespace {
 
 void set_delivery(step& current, bool is_tombstone) {
-    const auto& errors = current.reader->component.errors;
     if (may_start_late(*current.reader)) {
         current.set(step_status::passed,
                     "it may have started after this record, because of start or start_offsets");
-    } else if (errors.tolerated == connect::pipeline::tolerance::all &&
-               errors.dead_letter_topic.empty()) {
+    } else if (skips_without_dlq(*current.reader)) {
         current.set(step_status::passed,
                     "it skips bad records and has no dlq, so delivery cannot be confirmed");
+    } else if (current.reader->only_updates) {
+        current.set(step_status::passed, "insert.mode = update ignores rows that the target lacks");
     } else {
         current.set(step_status::delivered, is_tombstone ? "a sink may ignore tombstones" : "");
     }

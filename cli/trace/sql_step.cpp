@@ -111,6 +111,11 @@ void follow_sql(trace_context& context, const stage& reader, const record_batch&
         if (may_start_late(reader))
             return set_past_steps(records, step_status::passed,
                                   "it may have started after this record");
+        if (skips_without_dlq(reader))
+            return set_past_steps(records, step_status::passed, "it skips bad rows and has no dlq");
+        // It holds back all results while a row cannot be computed.
+        if (!reader.problem.empty())
+            return set_past_steps(records, step_status::passed, "it " + reader.trouble());
         return set_past_steps(records, step_status::consumed,
                               "its results combine records and cannot be linked to this one");
     }

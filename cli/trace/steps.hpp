@@ -27,6 +27,11 @@ void find_dead_letters(trace_context& context, const stage& reader, const record
 inline bool may_start_late(const stage& reader) {
     return !reader.component.from_beginning || !reader.component.start_offsets.empty();
 }
+inline bool skips_without_dlq(const stage& reader) {
+    const auto& errors = reader.component.errors;
+    return errors.tolerated == connect::pipeline::tolerance::all &&
+           errors.dead_letter_topic.empty();
+}
 // Records that the SQL or smt fails when the trace runs it.
 void set_failure(step& current, std::string_view reason);
 

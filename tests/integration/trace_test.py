@@ -3,7 +3,7 @@ format, a worker and --file. page_trace.py covers the page and the Postgres sink
 import json
 import subprocess
 
-from console_rights_test import SINK, SecuredWorker, User
+from console_rights_test import BROKER_USERS, HTTP_USERS, AdminTools, User
 from node import WEIR, free_port, wait_for
 from postgres_server import Postgres, needs_postgres
 from sync_pair import Database
@@ -166,13 +166,42 @@ def schemas_in_a_group():
             assert "masked: delivered" in text and "states of tasks are unknown" in text, text
 
 
+def lost_rows():
+    with Postgres() as server:
+        database, target = Database(server, "shop"), Database(server, "copy")
+        for each in (database, target):
+            each("create table orders (id int primary key, amount int)")
+        database("insert into orders values (4, 0)")
+        with Worker(f"""
+                [source.shop]
+                type = "postgres"
+                dsn = "{database.dsn}"
+                format = "exact"
+                [transform.total]
+                sql = 'SELECT sum(100 / amount) AS s FROM "{TOPIC}"'
+                to = "total"
+                dlq = "total.dlq"
+                [sink.copy]
+                type = "postgres"
+                dsn = "{target.dsn}"
+                from = ["{TOPIC}"]
+                "insert.mode" = "update" """) as worker:
+            worker.await_log("division by zero")
+            await_statuses(worker, "4", [{"total": "dead_letter", "copy": "passed"}])
+            database("update orders set id = 22; truncate orders")
+            wait_for(lambda: "truncate" in run_trace(worker, TOPIC, "4"), SECONDS, "the truncate")
+            text = run_trace(worker, TOPIC, "4")
+            assert 'before: {"id":4}' in text and 'key changed to {"id":22}' in text, text
+
+
 def denied_output():
-    with SecuredWorker() as worker:
-        worker.reload_with(SINK + """[transform.t]
-            sql = "SELECT 'private' AS note FROM orders"
-            to = "shop.hidden" """)
-        worker.tool("kafka-console-producer", "--topic", "orders", "--reader-property",
-                    "parse.key=true", lines="1\t{}\n")
+    body = """[transform.t]
+              sql = "SELECT 'private' AS note FROM orders"
+              to = "shop.hidden" """
+    with Worker(body, node=HTTP_USERS, settings=BROKER_USERS) as worker:
+        tools = AdminTools(worker)
+        tools.run("kafka-console-producer", "--topic", "orders", "--reader-property",
+                  "parse.key=true", lines="1\t{}\n")
 
         def await_text(user, text):
             def report():
@@ -182,12 +211,12 @@ def denied_output():
             wait_for(lambda: text in report(), SECONDS, f"the trace of {user} has: {text}")
 
         await_text("admin", "private")
-        worker.acl("allow", "ann", "Read", "--topic", "orders")
+        tools.acl("allow", "ann", "Read", "--topic", "orders")
         await_text("ann", "needs Describe on the group")
-        worker.acl("allow", "ann", "Describe", "--group", "*")
+        tools.acl("allow", "ann", "Describe", "--group", "*")
         await_text("ann", "needs Read on the topic shop.hidden")
 
 
 if __name__ == "__main__":
     needs_postgres()
-    run_scenarios([avro], [changed_pipeline, schemas_in_a_group, denied_output])
+    run_scenarios([avro], [changed_pipeline, schemas_in_a_group, denied_output, lost_rows])

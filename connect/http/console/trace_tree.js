@@ -83,6 +83,9 @@ export function change_card(change, now_ms) {
         change.committed_ms != null && "committed ",
         time_ms >= 0 && `${timestamp(time_ms)} · ${ago(time_ms, now_ms)}`,
         change.transaction != null && ` · transaction ${change.transaction}`),
+      change.repeats != null && badge(`repeats offset ${change.repeats}`),
+      change.next_key && link(["trace"], `The key changed to ${clip(change.next_key, 60)}`,
+        {topic: change.topic, key: change.next_key}),
       verdict(change)),
     h("ul.trace-tree", record_node(change)));
 }

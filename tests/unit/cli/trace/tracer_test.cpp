@@ -100,6 +100,7 @@ TEST_F(tracing, a_result_counts_only_if_the_output_has_it) {
     expect("c: unconfirmed (several");
     add("in", R"({"n":1})");
     expect("c: written\n      out-0@2");
+    expect("repeats offset 0");
 }
 
 TEST_F(tracing, a_filter_is_checked_against_the_output) {
