@@ -1,7 +1,7 @@
 // job_process: a job's child process and its pipes. Not thread safe.
 #pragma once
 
-#include <sys/types.h>
+#include <unistd.h>
 
 #include "cli/console/job_result.hpp"
 

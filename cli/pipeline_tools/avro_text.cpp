@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 
+#include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
+#include "cli/pipeline_tools/typed_rows.hpp"
 #include "connect/kafka/record_views.hpp"
 
 namespace weir::cli::pipeline_tools {
 
 avro_text::avro_text(const broker_choice& choice, const cluster_access& cluster)
-    : input_(find_registries(choice, cluster)) {
+    : registries_(find_registries(choice, cluster)), input_(registries_) {
+    if (is_job()) decoder_.set_input({}, registries_);
     start_batch();
 }
 
@@ -17,6 +20,19 @@ avro_text::~avro_text() = default;
 void avro_text::start_batch() {
     has_trouble_ = false;
     input_.start_batch();
+    decoder_.start_batch();
+}
+
+std::string avro_text::typed_members(const connect::kafka::message& record, std::size_t bytes_max) {
+    if (!is_job() || has_trouble_ || !record.value || record.value->size() > bytes_max) return {};
+    const auto source = connect::kafka::topic_record_of(record, memory_);
+    const auto& read = decoder_.decode(source, memory_);
+    std::string out;
+    for (const auto& [name, row] : {std::pair("row", read.row), {"previous_row", read.before}}) {
+        const auto text = typed_row_text(read, row, memory_);
+        if (!text.empty() && text.size() <= bytes_max) out += ',' + json_member(name, text);
+    }
+    return out;
 }
 
 connect::kafka::message avro_text::decode(const connect::kafka::message& record) {

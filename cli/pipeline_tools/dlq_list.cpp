@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
@@ -33,6 +34,7 @@ struct count {
     std::int64_t replayed = 0;  // counted only in a job
     std::int64_t earliest_ms = -1;
     std::int64_t latest_ms = -1;
+    std::string message;  // the beginning of the newest one
 };
 using counts = std::map<reason, count>;
 
@@ -46,6 +48,12 @@ void count_letter(counts& into, const message& record, replayed_letters& replaye
     if (is_job() && replayed.has(record)) ++of.replayed;
     if (of.records == 1 || record.timestamp_ms < of.earliest_ms) {
         of.earliest_ms = record.timestamp_ms;
+    }
+    if (record.timestamp_ms >= of.latest_ms) {
+        constexpr std::size_t bytes_max = 300;
+        of.message = letter.field("exception.message");
+        if (of.message.size() > bytes_max)
+            of.message = std::string(base::first_characters(of.message, bytes_max)) + "...";
     }
     of.latest_ms = std::max(of.latest_ms, record.timestamp_ms);
 }
@@ -85,9 +93,11 @@ void print_counts_json(const counts& all, const topic_reader::ranges& parts, boo
         totals[why.topic] += of.records;
         replayed[why.topic] += of.replayed;
         text += fmt::format(
-            R"({{"connector":{},"stage":{},"exception":{},"records":{},"first":{},"last":{}}})",
+            R"({{"connector":{},"stage":{},"exception":{},"records":{},"first":{},"last":{})",
             json_string(why.connector), json_string(why.stage), json_string(why.exception),
             of.records, json_string(utc_text(of.earliest_ms)), json_string(utc_text(of.latest_ms)));
+        if (is_job()) text += ',' + json_member("message", of.message);
+        text += '}';
     }
     to.put("{\"topics\":[");
     bool first = true;

@@ -67,7 +67,7 @@ std::string json_bytes(std::string_view name, const std::optional<base::bytes_vi
                        is_job() ? job_data_bytes_max : std::string_view::npos);
 }
 
-void show_json(const message& record, const dead_letter& letter, replayed_letters& replayed,
+void show_json(const message& record, const dead_letter& letter, std::string_view further_members,
                tools::output& to) {
     to.print(R"({{"topic":{},"partition":{},"offset":{},"timestamp":{},"errors":{{)",
              json_string(record.topic), record.partition, record.offset, record.timestamp_ms);
@@ -85,12 +85,7 @@ void show_json(const message& record, const dead_letter& letter, replayed_letter
                  json_bytes("value", each.value));
         first = false;
     }
-    to.put("]");
-    if (is_job()) {
-        const auto* truth = replayed.has(record) ? "true" : "false";
-        to.print(R"(,"replayed":{})", replayed.has_failed() ? "null" : truth);
-    }
-    to.put("}\n");
+    to.print("]{}}}\n", further_members);
 }
 
 std::optional<int> parse_show(const arguments& given, show_options& how) {
@@ -163,7 +158,12 @@ int dlq_show(const arguments& given) {
             if (has_enough() || !matches(filters, letter)) return;
             ++shown;
             const auto plain = avro.decode(record);
-            how.json ? show_json(plain, letter, replayed, to) : show(plain, letter, how, to);
+            auto members = avro.typed_members(record, job_data_bytes_max);
+            if (is_job()) {
+                const auto* truth = replayed.has(record) ? "true" : "false";
+                members.append(R"(,"replayed":)").append(replayed.has_failed() ? "null" : truth);
+            }
+            how.json ? show_json(plain, letter, members, to) : show(plain, letter, how, to);
         });
         if (!to.flush()) return exit_ok;
         if (!came) return fail("dlq show", came.error());

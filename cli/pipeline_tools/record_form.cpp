@@ -27,8 +27,7 @@ std::string json_form(const shown_record& record, std::size_t bytes_max) {
                            record.timestamp_ms, json_string(utc_text(record.timestamp_ms)));
     out += json_member("key", record.key, bytes_max) + ',' +
            json_member("value", record.value, bytes_max);
-    if (!record.row.empty()) out += ',' + json_member("row", record.row);
-    if (!record.previous_row.empty()) out += ',' + json_member("previous_row", record.previous_row);
+    out += record.further_members;
     out += ",\"headers\":[";
     bool first = true;
     for (const auto& each : record.headers) {

@@ -24,9 +24,7 @@ struct shown_record {
     std::optional<std::string_view> key;
     std::optional<std::string_view> value;
     std::vector<shown_header> headers;
-    // See typed_rows.hpp; only in JSON.
-    std::string row = {};
-    std::string previous_row = {};
+    std::string further_members = {};  // of the JSON form, each after a comma
 };
 
 struct shown_as {

@@ -13,7 +13,6 @@
 #include "cli/pipeline_tools/record_form.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
-#include "cli/pipeline_tools/typed_rows.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/console/stop_signals.hpp"
 #include "cli/tools/output.hpp"
@@ -117,9 +116,7 @@ class tap {
         : options_(options),
           how_(shown_as_of(options)),
           filter_(std::move(filter)),
-          avro_(options.broker, cluster) {
-        if (is_job()) decoder_.set_input({}, find_registries(options.broker, cluster));
-    }
+          avro_(options.broker, cluster) {}
 
     int run(topic_reader& reader);
 
@@ -134,8 +131,6 @@ class tap {
     shown_as how_;
     std::optional<base::regex> filter_;
     avro_text avro_;
-    connect::converters::value_decoder decoder_;
-    connect::data::arena memory_;
     output to_{STDOUT_FILENO};
     std::int64_t shown_ = 0;
     std::int64_t shown_before_ = 0;
@@ -176,13 +171,7 @@ void tap::show(const message& stored) {
         to_.put(value_form(shown.key, how_.escapes) + '\n');
         return;
     }
-    if (is_job() && !avro_.has_trouble() && shown.value.value_or("").size() <= how_.bytes_max) {
-        memory_.clear();
-        const auto source = connect::kafka::topic_record_of(stored, memory_);
-        const auto& read = decoder_.decode(source, memory_);
-        shown.row = typed_row_text(read, read.row, memory_);
-        shown.previous_row = typed_row_text(read, read.before, memory_);
-    }
+    shown.further_members = avro_.typed_members(stored, how_.bytes_max);
     to_.put(form_of(shown, how_));
 }
 
@@ -223,7 +212,6 @@ int tap::run(topic_reader& reader) {
     constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
     while (!tools::console::stop_requested() && (!options_.count || shown_ < *options_.count)) {
         avro_.start_batch();
-        decoder_.start_batch();
         const auto came =
             reader.poll(interval, room(), [this](const auto& record) { show(record); });
         if (!came) {

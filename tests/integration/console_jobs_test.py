@@ -83,7 +83,8 @@ def check_records(jobs):
     assert not jobs.items("record", topic="t", partition=0, offset=2)
     assert jobs.items("records", topic="--help")[0]["value_hex"] == "ff"
     assert jobs.items("records", topic="avro")[0]["value"] == '{"id":1}'
-    assert jobs.items("records", topic="dated")[0]["row"] == '{"day":"1970-01-02"}'
+    for kind in ("records", "dead-letters"):
+        assert jobs.items(kind, topic="dated")[0]["row"] == '{"day":"1970-01-02"}'
     assert jobs.items("dead-letters", topic="--help", filter="stage=*")[0]["value_hex"] == "ff"
     for body in ({"topic": "[a,b]"}, {"topic": "t", "filter": "[]"},
                  b"{", {}, {"topic": "*"}, {"topic": "t", "file": "x"}, {"topic": "t", "to": ""},
@@ -99,6 +100,8 @@ def check_dead_letters(jobs):
     wait_for(lambda: counts() == [("rejects", 3, 0)], SECONDS, "three dead letters")
     letter, = jobs.items("dead-letters", topic="rejects", last=1)
     assert letter["errors"]["connector.name"] == "timings", letter
+    reason, = jobs.items("dead-letter-topics")[0]["topics"][0]["reasons"]
+    assert reason["message"] == letter["errors"]["exception.message"], reason
     done, = jobs.items("replay", topic="rejects", to="t", partition=letter["partition"],
                        offset=letter["offset"])
     assert done["to"] == {"t": 1}, done
