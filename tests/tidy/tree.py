@@ -27,7 +27,9 @@ def load(root):
     files = {}
     for path in sorted(paths):
         place = Path(root, path)
-        if place.is_file():
+        if place.suffix == ".png":
+            files[path] = ""  # its bytes would match words by chance
+        elif place.is_file():
             files[path] = place.read_text(encoding="utf-8", errors="replace")
     return files
 
