@@ -87,6 +87,7 @@ def await_statuses(worker, key, expected):
 
 
 def follow_row(worker, database):
+    worker.rest.await_state("masked")
     wait_for(lambda: "paid" in worker.rest.get("/connectors/masked/topics")["masked"]["topics"],
              SECONDS, "the snapshot has arrived")
     database(f"insert into orders values ({KEY}, 'open', 2.5)")
@@ -149,6 +150,7 @@ def changed_pipeline():
                                initial_state="STOPPED")
             worker.rest.ok("PUT", "/connectors/shop/pause")
             worker.rest.await_state("shop", "PAUSED")
+            worker.rest.await_state("by rest", "STOPPED")
             for target in ([], ["--file", worker.file]):
                 text = run_trace(worker, *target, TOPIC, KEY)
                 assert "sink by rest: waiting" in text and "it is stopped" in text, text
@@ -159,6 +161,7 @@ def schemas_in_a_group():
     with Postgres() as server:
         database, body = prepare(server, 'converter = "json_schema"\nkey_converter = "json_schema"')
         with Workers(body, count=2, on="weir", API_KEY=SECRET) as group:
+            group.await_joined()
             changes = follow_row(group[0], database)
             assert json.loads(run_trace(group[1], "--json", TOPIC, KEY))["changes"] == changes
             group.stop()

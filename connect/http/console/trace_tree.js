@@ -20,21 +20,24 @@ const TONES = {
   dead_letter: "bad",
 };
 
-function all_steps(record) {
-  return record.steps.flatMap((step) => [step, ...step.records.flatMap(all_steps)]);
+// The names of the components below a record whose step has one of the statuses.
+function components_with(statuses, record) {
+  const suffix = record.change === "tombstone" ? " (tombstone)" : "";
+  return record.steps.flatMap((step) => [
+    ...(statuses.includes(step.status) ? [step.component + suffix] : []),
+    ...step.records.flatMap((result) => components_with(statuses, result)),
+  ]);
 }
 
 // The most urgent fact about the change.
 function verdict(change) {
-  const steps = all_steps(change);
   for (const [text, ...statuses] of [
     ["Rejected by", "dead_letter", "skipped"],
     ["Waits for", "waiting"],
     ["Not confirmed for", "unknown", "unconfirmed", "passed"],
     ["Delivered by", "delivered"],
   ]) {
-    const found = steps.filter((step) => statuses.includes(step.status));
-    const names = [...new Set(found.map((step) => step.component))].join(", ");
+    const names = [...new Set(components_with(statuses, change))].join(", ");
     if (names) return h("span.trace-verdict", {class: TONES[statuses[0]]}, clip(`${text} ${names}`, 80));
   }
   return null;
