@@ -15,6 +15,8 @@ RECORD_NOTICES = """const list = document.querySelector(".notices");
     window.noticed = "";
     window.recorder = new MutationObserver(() => (window.noticed += list.textContent));
     window.recorder.observe(list, {childList: true});"""
+# A busy source does not report its back-fills in time, and the page then asks again.
+BUSY_SOURCE = "/snapshot - Failed to load resource: the server responded with a status of 503"
 
 
 def open_component(page, name, tab=""):
@@ -36,7 +38,7 @@ def stop(page):
 
 
 @contextlib.contextmanager
-def http_sink(page, shop, name, topic, reply):
+def http_sink(page, shop, name, topic, reply, config=None):
     """A sink without a dead letter topic, and one record for it. Yields its requests."""
     server = Stub(lambda _request: reply).start()
     shop.create_topics({topic: 1})
@@ -44,7 +46,7 @@ def http_sink(page, shop, name, topic, reply):
     shop.rest.create(name, {"connector.class": "io.confluent.connect.http.HttpSinkConnector",
                             "topics": topic, "http.api.url": server.url,
                             "value.converter": "org.apache.kafka.connect.storage.StringConverter",
-                            "headers": "Authorization:Bearer planted-token"})
+                            "headers": "Authorization:Bearer planted-token", **(config or {})})
     yield server.requests
     page.leave()
     shop.rest.ok("DELETE", connector_path(name))
@@ -119,6 +121,7 @@ def pause_and_restart(page, shop):
 
 
 def snapshot_and_state(page, _shop):
+    page.tolerated.append(BUSY_SOURCE)
     open_component(page, "spent")
     page.find("#view", "Watermark")
     page.find("#view td", "join")
@@ -135,12 +138,13 @@ def snapshot_and_state(page, _shop):
 
 
 def viewer_has_no_actions(page, shop):
+    page.tolerated.append(BUSY_SOURCE)
     page.login(VIEWER)
     shop.proxy.requests.clear()
     open_component(page, "shop", "snapshots")
     page.find(".top .badge", "read-only")
-    page.find(".heading button", "Pause").click()
-    page.find(".notice", "may only look")
+    pause = page.find(".heading button", "Pause")
+    page.until(lambda: pause.click() or page.all(".notice", "may only look"), "the reason appears")
     for tab, content in (("", "#tasks td"), ("snapshots", "#backfills"), ("offsets", "#offsets"),
                          ("config", "[aria-pressed]")):
         open_component(page, "shop", tab)
@@ -164,8 +168,20 @@ def waiting_sink_that_recovers(page, shop):
         page.find(".chart", "peak")
 
 
+def running_sink_that_delivers_nothing(page, shop):
+    config = {"errors.tolerance": "all", "topics": "skipped.input,mistyped"}
+    with http_sink(page, shop, "lossy", "skipped.input", Reply(400), config):
+        page.open()
+        page.find(".graph .component.warn", "1 skipped")
+        page.find(".graph .absent", "mistyped")
+        page.click(".tally a", "skipped record")
+        page.click("td a", "lossy")
+        page.find(".callout", "1 skipped record")
+        page.find(".callout", "No known topic for mistyped")
+
+
 def rejected_snapshot_keeps_its_fields(page, _shop):
-    page.tolerated.append("status of 400")
+    page.tolerated += ["status of 400", BUSY_SOURCE]
     open_component(page, "shop", "snapshots")
     page.click("button", "Take a snapshot")
     page.type("dialog [name=tables]", "public.ordres")
@@ -220,4 +236,4 @@ def pipeline_from_empty_to_large(page, _shop):
 SCENARIOS = [failed_sink_that_recovers, pause_and_restart, snapshot_and_state]
 FULL_SCENARIOS = [viewer_has_no_actions, waiting_sink_that_recovers,
                   rejected_snapshot_keeps_its_fields, actions_on_another_node,
-                  pipeline_from_empty_to_large]
+                  running_sink_that_delivers_nothing, pipeline_from_empty_to_large]

@@ -1,6 +1,9 @@
 """Browser scenarios for the console's frame, and for its pure modules, which run in the page."""
 from selenium.webdriver.common.keys import Keys
 
+from path_proxy import PathProxy
+from workers import Worker
+
 # Random pipelines with loops, hubs and lone components, and a long chain.
 GRAPH_FAULTS = """
 const {build_graph, divide} = await import("./graph_parts.js");
@@ -84,6 +87,18 @@ def lost_connection(page, shop):
     page.find("h1", "Cluster")
 
 
+def frozen_server(page, _shop):
+    with Worker() as weir, PathProxy(weir.http_port) as proxy:
+        page.login(None)
+        page.open(url=proxy.url)
+        page.find(".empty", "No components yet")
+        weir.freeze()
+        page.find(".top .badge", "Waiting for Weir")
+        weir.thaw()
+        page.gone(".top .badge")
+        page.leave()
+
+
 def search_field_opens_a_trace(page, _shop):
     page.open()
     page.find(".graph .topic", "shop.public.customers")
@@ -112,4 +127,5 @@ def theme_and_narrow_window(page, _shop):
 
 
 SCENARIOS = [page_modules]
-FULL_SCENARIOS = [lost_connection, search_field_opens_a_trace, theme_and_narrow_window]
+FULL_SCENARIOS = [lost_connection, frozen_server, search_field_opens_a_trace,
+                  theme_and_narrow_window]

@@ -1,14 +1,17 @@
 // Requests to the REST API. Its root is the parent of the page's folder, also behind a proxy.
 
+import {redraw} from "./dom.js";
 import {parse, stringify} from "./json.js";
 
 // Without the login that the address may contain, which fetch() rejects.
 const ROOT = new URL("..", location.origin + location.pathname);
+const OVERDUE_MS = 4000;
 const READ_TIMEOUT_MS = 20_000;
 const CHANGE_TIMEOUT_MS = 100_000;
 
 // `lost_at` is the time of the first unanswered request, or null while Weir answers.
-export const connection = {lost_at: null};
+// `overdue` has the reads that take unusually long.
+export const connection = {lost_at: null, overdue: new Set()};
 
 // The status is 0 if Weir did not answer.
 export class ApiError extends Error {
@@ -38,18 +41,26 @@ export async function send(method, target, body, options = {}) {
   const headers = {Accept: "application/json"};
   if (body !== undefined) headers["Content-Type"] = "application/json";
   const request = {method, headers, body: stringify(body), cache: "no-store", signal, ...options};
+  const sent_ms = Date.now();
+  const timer = method === "GET" && setTimeout(() => {
+    connection.overdue.add(request);
+    redraw();
+  }, OVERDUE_MS);
   let response, text;
   try {
     response = await fetch(url(target), request);
     text = await response.text();
   } catch {
-    throw unanswered(method);
+    throw unanswered(method, sent_ms);
+  } finally {
+    clearTimeout(timer);
+    if (connection.overdue.delete(request)) redraw();
   }
   return read_answer(method, response, text);
 }
 
-function unanswered(method) {
-  connection.lost_at ??= Date.now();
+function unanswered(method, since_ms = Date.now()) {
+  connection.lost_at ??= since_ms;
   const doubt = method === "GET" ? "" : " The request may still take effect.";
   return new ApiError(0, `Weir does not answer.${doubt}`);
 }

@@ -4,7 +4,7 @@ import {chart} from "./chart.js";
 import {task_restart_button} from "./component_actions.js";
 import {snapshot_progress} from "./component_snapshots.js";
 import {h} from "./dom.js";
-import {ago, bytes, compact, count, duration, rate, timestamp} from "./format.js";
+import {ago, bytes, compact, count, duration, plural, rate, timestamp} from "./format.js";
 import {edge_id} from "./graph_parts.js";
 import {status_badge} from "./status.js";
 import {data_table, table} from "./table.js";
@@ -38,6 +38,19 @@ function topic_link({topic, kind, records, lag}) {
 function by_role(a, b) {
   const order = Object.keys(ROLES);
   return order.indexOf(a.kind) - order.indexOf(b.kind);
+}
+
+// A component may run without a problem and still deliver nothing.
+function warnings({status, skipped, topics, edges}) {
+  const unknown = new Set(topics.filter((topic) => topic.count === 0).map(({name}) => name));
+  const inputs = edges.filter(({kind, topic}) => kind === "reads" && unknown.has(topic));
+  return [
+    skipped > 0 && callout("warn", plural(skipped, "skipped record"),
+      "They could not be processed and were not delivered. The log has the reasons."),
+    status === "running" && inputs.length > 0 &&
+      callout("info", `No known topic for ${inputs.map(({topic}) => topic).join(", ")}`,
+        "Check the name, or wait until the topic is created."),
+  ];
 }
 
 function charts({kind, history, ...now}) {
@@ -123,6 +136,7 @@ export function activity_tab(subject) {
   return (component) => [
     component.partial && callout("info", "Some topics and tables are missing here",
       "The console of the node that runs the task has all of them."),
+    warnings(component),
     charts(component),
     card({title: "Tasks", id: "tasks"}, tasks(component.tasks)),
     h("div.columns",

@@ -27,7 +27,7 @@ const COLUMNS = [
   figure("In", "in", {format: rate}),
   figure("Out", "out", {format: rate, is_minor: false}),
   figure("Lag", "lag", {is_minor: false}),
-  figure("Bad records", "errors", {format: fault_count}),
+  figure("Skipped", "skipped", {format: fault_count}),
   figure("Dead letters", "dead_letters", {format: fault_count}),
 ];
 
@@ -51,10 +51,11 @@ export function open(page) {
     query_key: "q",
     columns: COLUMNS,
     key: (row) => row.name,
-    text: (row) => `${row.name} ${row.status} ${row.kind} ${row.type}`,
+    text: (row) => [row.name, row.status, row.kind, row.type, row.skipped ? "skipped" : ""].join(),
   });
   return () => [
-    heading("Components"),
+    heading("Components",
+      {actions: h("span.muted.minor", "Skipped records and dead letters count since start")}),
     loaded(figures, ({components}) =>
       components.length > 0 ? card({}, list(components.toSorted(trouble_first))) : no_components()),
   ];

@@ -80,14 +80,18 @@ function edge_shape(route, figures, is_faded) {
     edge.lag > 0 && h("text.lag", {x, y: y + 13}, `lag ${compact(edge.lag)}`));
 }
 
-function component_shape(box, {name, kind, type, status}) {
+function component_shape(box, {name, kind, type, status, skipped}) {
   const role = type && type.length + kind.length < 16 ? `${type} ${kind}` : kind;
-  return h("a.component", {href: href(["components", name]), class: status_tone(status)},
+  let [caption, tone] = [status, status_tone(status)];
+  if (status === "running") {
+    [caption, tone] = skipped > 0 ? [`${compact(skipped)} skipped`, "warn"] : [role, tone];
+  }
+  return h("a.component", {href: href(["components", name]), class: tone},
     h("title", `${name}: ${role}, ${status}`),
     h("rect", {y: -box.above, width: box.width, height: 2 * box.above, rx: 7}),
     h("circle", {cx: 14, cy: -7, r: 3.5}),
     h("text.name", {x: 24, y: -3}, box.title),
-    h("text.role", {x: 24, y: 13}, status === "running" ? role : status));
+    h("text.role", {x: 24, y: 13}, caption));
 }
 
 function topic_shape(box, node) {

@@ -83,6 +83,7 @@ function top_bar() {
     h("a.brand", {href: "#/"}, h("img", {src: "icon.svg", alt: "", width: 22, height: 22}), "Weir"),
     tabs(ROUTES.map(({pattern, label}) =>
       label && {text: label, href: `#/${pattern}`, is_current: pattern === view.section})),
+    connection.overdue.size > 0 && badge("Waiting for Weir…", "warn"),
     row_search(),
     session.user && h("span.muted.minor", {title: session.user}, shorten(session.user, 20)),
     login.data && refusal("control") && h("span", {title: refusal("control")}, badge("read-only")),

@@ -11,6 +11,9 @@ function dismiss(notice) {
   redraw();
 }
 
+// A hint belongs to the view that gave it.
+addEventListener("hashchange", () => notices.filter(({tone}) => tone === "info").forEach(dismiss));
+
 export function notify(text, tone = "good") {
   const notice = {text, tone};
   notices = [...notices.filter((other) => other.text !== text), notice].slice(-NOTICES_MAX);

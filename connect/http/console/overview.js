@@ -18,13 +18,17 @@ function verdict({problems}) {
 
 function tally({components}) {
   const by_status = [...Map.groupBy(components, ({status}) => status)];
-  const letters = components.reduce((sum, each) => sum + each.dead_letters, 0);
+  function faults(field, noun, target) {
+    const total = components.reduce((sum, each) => sum + each[field], 0);
+    const title = "Counted since the tasks came to their nodes. A replay does not lower it.";
+    return total > 0 && h("a.warn", {href: target, title}, `${plural(total, noun)} since start`);
+  }
   return h("div.row.tally",
     by_status.sort(([a], [b]) => status_rank(a) - status_rank(b)).map(([status, members]) =>
       h("a", {key: status, href: href(["components"], {q: status}), class: status_tone(status)},
         `${count(members.length)} ${status}`)),
-    letters > 0 && h("a.warn", {href: href(["dead-letters"]), title: "Since the tasks started"},
-      plural(letters, "dead letter")));
+    faults("skipped", "skipped record", href(["components"], {q: "skipped"})),
+    faults("dead_letters", "dead letter", href(["dead-letters"])));
 }
 
 function totals({total, history}) {
