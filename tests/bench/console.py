@@ -15,7 +15,7 @@ from node import wait_for
 from workers import SECONDS, Worker
 
 TOPICS, SINKS = 1000, 198
-SETTLE_SECONDS, MEASURE_SECONDS, REPETITIONS = 12, 30, 10
+SETTLE_SECONDS, MEASURE_SECONDS, REPETITIONS = 10, 20, 10
 PIPELINE = f"""
 [source.events]
 type = "generator"

@@ -59,6 +59,7 @@ def check_graph_and_details(shop):
             ("spent", "reads", "shop.public.customers", 4),
             ("timings", "dead_letters", "clicks.dlq", 1)]:
         await_row(rest, "edges", component=name, kind=kind, topic=topic, records=records)
+    await_row(rest, "components", name="timings", skipped=0, dead_letters=1)
     await_row(rest, "tables", "/pipeline/components/shop", name="public.orders", rows=20)
     wait_for(lambda: (component(rest, "shop")["capture"] or {}).get("slot_lag_bytes") is not None,
              SECONDS, "the slot has a lag")

@@ -69,7 +69,7 @@ json component_summary(const component_reading& component, std::string_view stat
     out.set("status", status);
     out.set("task_count", component.view.tasks.size());
     set_point(out, point_of(component));
-    for (const auto* name : {"errors", "dead_letters"})
+    for (const auto* name : {"errors", "skipped", "dead_letters"})
         out.set(name, figure_json(component.sum(name, 0)));
     return out;
 }
@@ -79,7 +79,7 @@ void add_component_details(const component_reading& component, json& into) {
     into.set("file", name_json(component.view.file));
     into.set("group", defined ? name_json(defined->group) : json());
     into.set("dead_letter_topic", defined ? name_json(defined->errors.dead_letter_topic) : json());
-    for (const auto* name : {"records_in", "records_out", "retries", "skipped"})
+    for (const auto* name : {"records_in", "records_out", "retries"})
         into.set(name, figure_json(component.sum(name, 0)));
     into.set("tasks", tasks_json(component));
     into.set("tables", tables_json(component));
