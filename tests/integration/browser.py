@@ -2,6 +2,7 @@
 any error in the browser's console, which includes violations of the content security policy."""
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -23,6 +24,8 @@ VISIBLE = """const [selector, text] = arguments;
     const textOf = (each) => each.innerText ?? each.textContent;
     const found = [...document.querySelectorAll(selector)].filter(
         (each) => each.checkVisibility() && textOf(each).includes(text));"""
+# These routes answer 503 if a broker is slow. The page retries, so a lasting 503 fails a wait.
+SLOW_BROKER = re.compile(r"/(topics|groups|cluster/nodes)(/\S+)? - Failed to load .* status of 503")
 REDRAWN = (exceptions.StaleElementReferenceException, exceptions.ElementClickInterceptedException,
            exceptions.ElementNotInteractableException)
 
@@ -82,7 +85,8 @@ class Browser:
 
     def check_errors(self):
         errors = [each["message"] for each in self.driver.get_log("browser")
-                  if not any(part in each["message"] for part in self.tolerated)]
+                  if not any(part in each["message"] for part in self.tolerated)
+                  and not SLOW_BROKER.search(each["message"])]
         assert not errors, "errors in the browser's console:\n" + "\n".join(errors)
 
     def until(self, condition, what):

@@ -33,8 +33,8 @@ def replay_rejected_orders(page, shop):
     page.find(".record-details", MARKUP)
     page.find(".record-details a", "orders.paid 0@")
     assert len(page.all("button[aria-disabled=true]", "Replay")) == 3
-    page.find("button", "Replay all").click()
-    page.find(".notice", "only look")
+    refused = page.find("button", "Replay all")
+    page.until(lambda: refused.click() or page.all(".notice", "only look"), "the reason is shown")
 
     page.login(ADMIN)
     page.open("#/dead-letters/hook.dlq")

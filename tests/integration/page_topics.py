@@ -43,6 +43,7 @@ def unusual_records(page, shop):
     huge = json.dumps({"text": "é" * 450_000, "id": LARGEST}, ensure_ascii=False)
     deep = '{"a":' * 5000 + "1" + "}" * 5000
     shop.produce("unusual", huge, b"\xff\x00", None, "", deep, MARKUP, {MARKUP: 1},
+                 (4711).to_bytes(4, "big"), '{"a":1,"a":"x,  y","2":[]}',
                  '{"price": 1.10, "__proto__": 1e400}', {f"c{at}": at for at in range(2000)},
                  key=MARKUP, headers={MARKUP: MARKUP, "binary": b"\xfe", "none": None})
     shop.await_topic("unusual")
@@ -52,7 +53,9 @@ def unusual_records(page, shop):
     page.script("for (const row of arguments[0]) row.click()", page.all(ROW))
     page.find(".record-details", f"{MARKUP}: {MARKUP}")
     assert not page.all("main img")
-    assert page.script("return document.body.textContent.length") < 150_000
+    text = page.script("return document.body.textContent")
+    assert r"\x00001267" in text and '{\n  "a": 1,\n  "a": "x,  y",\n  "2": []\n}' in text
+    assert len(text) < 150_000
     page.open("#/topics/unusual?partition=0&offset=0")
     page.find("h2", "Record 0@0")
     page.click("button", "Download the value")

@@ -82,7 +82,7 @@ function compare(change) {
   return Object.keys({...change.before, ...change.after}).filter(is_known).map((name) => {
     const [before, after] = [change.before, change.after].map((row) => cell_text(row, name));
     const differs = before !== null && after !== null && before !== after;
-    return {name: clip(name, 100), before, after, differs};
+    return {name: clip(name, 100).replaceAll("\n", "\\n"), before, after, differs};
   });
 }
 

@@ -14,11 +14,33 @@ const LINE_LENGTH_MAX = 240;
 const SHOWN_LENGTH_MAX = 32 << 10;
 const TRACED_KEY_LENGTH_MAX = 1000;
 const HEADERS_MAX = 50;
+const INDENT_MAX = 32;
+// Binary numbers can be valid UTF-8. White space and the escapes of coloured logs are text.
+const BINARY = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
 // `part` is "key" or "value".
 function part_text(record, part) {
   const hex = record[`${part}_hex`];
-  return hex == null ? record[part] ?? null : `\\x${hex}`;
+  if (hex != null) return `\\x${hex}`;
+  const text = record[part] ?? null;
+  const beginning = text?.slice(0, SHOWN_LENGTH_MAX) ?? "";
+  if (!BINARY.test(beginning)) return text;
+  const digits = (byte) => byte.toString(16).padStart(2, "0");
+  return `\\x${Array.from(new TextEncoder().encode(beginning), digits).join("")}`;
+}
+
+// Changes only the white space of valid JSON. Parsing would reorder members and drop repeated ones.
+function indented(json) {
+  let depth = 0;
+  const line_break = () => `\n${"  ".repeat(Math.min(depth, INDENT_MAX))}`;
+  return json.replace(/"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:\s]/g, (token) => {
+    if (token.length > 1) return token;
+    if ("{[".includes(token)) depth++;
+    if ("}]".includes(token)) depth--;
+    if ("{[,".includes(token)) return token + line_break();
+    if ("}]".includes(token)) return line_break() + token;
+    return token === ":" ? ": " : "";
+  });
 }
 
 export function position({partition, offset}) {
@@ -56,7 +78,7 @@ function part_block(page, record, part) {
   const stored = part_text(record, part);
   if (!stored) return h("span.muted", stored === null ? "null" : "empty");
   const object = part === "value" && stored.length <= SHOWN_LENGTH_MAX && read_object(stored);
-  const text = object ? stringify(object, 2) : stored;
+  const text = object ? indented(stored) : stored;
   const size = record[`${part}_size`];
   return h("div.stack",
     h("pre.code", clip(text, SHOWN_LENGTH_MAX)),
