@@ -73,18 +73,23 @@ void job_table::job::advance(std::int64_t now_ms) {
 job_table::job_table() = default;
 
 job_table::~job_table() {
+    close();
+    if (wake_descriptor_ >= 0) ::close(wake_descriptor_);
+}
+
+void job_table::close() {
     {
         const std::lock_guard lock(mutex_);
         is_closed_ = true;
         wake();
     }
     thread_.reset();
-    if (wake_descriptor_ >= 0) ::close(wake_descriptor_);
 }
 
 job_table::response job_table::start(const job_owner& owner, job_style style,
                                      base::json::value setup) {
     const std::lock_guard lock(mutex_);
+    if (is_closed_) return connect::http::error_response(503, "The worker is stopping.");
     if (!make_room(owner.user)) {
         return connect::http::error_response(
             429,

@@ -22,8 +22,9 @@ class job_table {
     using response = connect::http::response;
 
     job_table();
-    // Stops all jobs and waits for their processes.
     ~job_table();
+    // Stops all jobs, waits for their processes, and refuses further jobs.
+    void close();
 
     response start(const job_owner& owner, job_style style, base::json::value setup);
     // Another user's job is treated as unknown. A job fails if its owner's rights have changed.

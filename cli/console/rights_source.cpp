@@ -25,7 +25,7 @@ class rights_source {
     static constexpr std::chrono::milliseconds call_timeout{3000};
 
     std::expected<void, std::string> read_acls(const context& shared);
-    void read_authorizer();
+    bool read_authorizer();
 
     std::mutex mutex_;
     std::unique_ptr<tools::admin_client> client_;
@@ -83,19 +83,27 @@ std::expected<void, std::string> rights_source::read_acls(const context& shared)
     acls_ = std::make_shared<broker::security::acl_set>();
     for (auto& each : rules)
         acls_->add({.low = acls_->size()}, std::move(each));
-    if (base::steady_ms() >= authorizer_due_ms_) read_authorizer();
+    if (base::steady_ms() < authorizer_due_ms_) return {};
+    if (!read_authorizer())
+        return std::unexpected("no broker answers a request for its super.users");
+    authorizer_due_ms_ = base::steady_ms() + authorizer_cache_ms;
     return {};
 }
 
 // Both options only grant rights, so it is safe to continue if the broker hides them.
-void rights_source::read_authorizer() {
+// False if no broker answers.
+bool rights_source::read_authorizer() {
     authorizer_ = {};
     const auto cluster = client_->cluster();
-    if (!cluster) return;
+    if (!cluster) return false;
     for (const auto& node : cluster->nodes) {
         const auto described = tools::describe_configs(
             *client_, {{tools::resource_kind::broker, std::to_string(node.id.value())}});
-        if (!described || described->empty()) continue;
+        const auto failure = described ? std::string() : described.error().exception;
+        if (failure.ends_with("TimeoutException") || failure.ends_with("DisconnectException") ||
+            failure.ends_with("NetworkException"))
+            continue;
+        if (!described || described->empty()) return true;
         for (const auto& each : described->front().configs) {
             if (!each.value) continue;
             if (each.name == "allow.everyone.if.no.acl.found")
@@ -104,9 +112,9 @@ void rights_source::read_authorizer() {
             for (const auto name : base::split(*each.value, ';'))
                 authorizer_.super_users.emplace_back(base::java_trim(name));
         }
-        break;
+        return true;
     }
-    authorizer_due_ms_ = base::steady_ms() + authorizer_cache_ms;
+    return false;
 }
 
 std::shared_ptr<rights_source> make_rights_source() {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/log.hpp"
+#include "cli/console/job_table.hpp"
 #include "cli/console/page_files.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/pipeline/worker_setup.hpp"
@@ -171,8 +172,10 @@ void pipeline_service::reload() {
     base::log_info("reload: done");
 }
 
-// The member stops first, which ends the requests that wait for the cluster.
+// The member stops before the server, which ends the requests that wait for the cluster.
 void pipeline_service::stop() {
+    // A replay needs the broker to end its transaction.
+    if (console_) console_->jobs->close();
     if (member_) member_->stop();
     if (registry_) registry_->stop();
     if (server_) server_->stop(std::chrono::milliseconds(1000));

@@ -123,9 +123,9 @@ def reads_and_replays():
         produce(worker, "many", [{"n": 0}])
         live = jobs.follow("many")
         produce(worker, "many", [{"n": n} for n in range(1, 12_000)])
-        check_queries(jobs)
         jobs.wait(live, lambda job: job["items"][-1]["offset"] == 11_999)
         assert live["skipped"] > 0 and live["skipped"] + len(live["items"]) == 12_000
+        check_queries(jobs)
         check_records(jobs)
         check_dead_letters(jobs)
         left = children(worker)
@@ -198,8 +198,14 @@ def resumes_a_cancelled_replay():
         job = jobs.start("replay", topic="letters", to="t")
         jobs.cancel(jobs.wait(job, lambda job: "progress" in job))
         wait_for(lambda: not children(worker), SECONDS, "the replay stops")
+        jobs.wait(jobs.start("replay", topic="letters", to="t"), lambda job: "progress" in job)
+        worker.stop()
+        worker.start()
+        # An open transaction would hide this record for a minute.
+        produce(worker, "t", [b"last"])
+        wait_for(lambda: "last" in str(jobs.items("records", topic="t")), 20, "the last record")
         jobs.items("replay", topic="letters", to="t")
-        wait_for(lambda: jobs.items("sql", query="SELECT count(*) FROM t") == [["90000"]], SECONDS,
+        wait_for(lambda: jobs.items("sql", query="SELECT count(*) FROM t") == [["90001"]], SECONDS,
                  "each record has arrived once")
 
 

@@ -36,7 +36,15 @@ class User(Rest):
         self.jobs = Jobs(self)
 
     def call(self, method, path, body=None, headers=None):
-        return super().call(method, path, body, {**self.login, **(headers or {})})
+        """Repeats a GET while a slow broker causes 503."""
+        answers, headers = [], {**self.login, **(headers or {})}
+
+        def is_answered():
+            answers.append(Rest.call(self, method, path, body, headers))
+            return method != "GET" or answers[-1].status != 503
+
+        wait_for(is_answered, SECONDS, path)
+        return answers[-1]
 
     def names(self, kind):
         return [each["name"] for each in self.get(f"/{kind}")[kind]]
@@ -223,12 +231,16 @@ def external():
         tools.acl("allow", "app", "All", "--topic", "*", "--group", "*", "--transactional-id", "*")
         with Worker("", broker.address, HTTP_USERS, settings) as worker:
             ann = User(worker, "ann")
-            assert "Describe on the cluster" in ann.get("/session")["problem"]
+            wait_for(lambda: "Describe on the cluster" in ann.get("/session")["problem"], SECONDS,
+                     "the broker refuses to list the ACLs")
             ann.expect_denial("the ACLs are unknown", "sql", query='SELECT * FROM "shop.*"')
             tools.acl("allow", "app", "All", "--cluster")
             wait_for(lambda: ann.may("read", "shop.open"), SECONDS, "the worker reads the ACLs")
             check_reading(worker)
             worker.stop()
+            tools.acl("deny", "app", "DescribeConfigs", "--cluster")
+            worker.start()
+            wait_for(lambda: ann.may("read", "shop.open"), SECONDS, "ACLs without super.users")
 
 
 def without_logins():
@@ -237,7 +249,8 @@ def without_logins():
         assert "User:ANONYMOUS needs Read" in session["topics"]["a"]["read"], session
     with Worker() as broker, Worker("", broker.address) as worker:
         anyone = User(worker, "anyone")
-        assert anyone.may("read", "a") and not anyone.may("read", "__weir-configs")
+        wait_for(lambda: anyone.may("read", "a"), SECONDS, "the worker finds no authorizer")
+        assert not anyone.may("read", "__weir-configs")
         if not FULL:
             return
         broker.stop()
