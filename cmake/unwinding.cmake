@@ -16,10 +16,10 @@ set(libraries
 # These also run below the HTTP server's handler. They hold no lock or descriptor, so an exception,
 # which is a bug there, costs only the memory of the call.
 list(APPEND libraries
-  weir_client_core weir_converters weir_errors weir_herder_core weir_pipeline weir_protocol weir_smt
-  weir_avro_codec weir_avro_schema weir_registry_core
-  weir_job_core weir_console_cluster weir_console_figures
-  weir_trace weir_sql weir_streams weir_views weir_worker_core weir_config weir_configs weir_rest)
+  weir_avro_codec weir_avro_schema weir_client_core weir_config weir_configs weir_console_cluster
+  weir_console_figures weir_converters weir_errors weir_herder_core weir_job_core weir_pipeline
+  weir_protocol weir_registry_core weir_rest weir_smt weir_sql weir_streams weir_trace weir_views
+  weir_worker_core)
 # The same holds for these, which run below the plugin SDK's handler.
 list(APPEND libraries weir_data weir_column_types weir_json weir_postgres_core weir_text)
 list(TRANSFORM libraries APPEND _cold OUTPUT_VARIABLE cold_parts)

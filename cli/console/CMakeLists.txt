@@ -20,7 +20,9 @@ weir_library(weir_job_core COLD job_request.cpp job_result.cpp LINK weir_base we
 weir_library(weir_console
   COLD routes.cpp admin.cpp page_files.cpp rights_source.cpp session.cpp
        pipeline/handlers.cpp pipeline/monitor.cpp cluster/handlers.cpp
-  job_child.cpp job_process.cpp job_routes.cpp job_table.cpp
-  LINK weir_job_core
-  weir_console_cluster
-       weir_console_page weir_console_figures weir_pipeline_tools weir_rest weir_server)
+       job_child.cpp job_process.cpp job_routes.cpp job_table.cpp
+  LINK weir_console_cluster weir_console_figures weir_console_page weir_job_core
+       weir_pipeline_tools weir_rest weir_server)
+if(WEIR_SANITIZE)
+  set_source_files_properties(job_child.cpp PROPERTIES COMPILE_DEFINITIONS WEIR_SANITIZED)
+endif()

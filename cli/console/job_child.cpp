@@ -34,7 +34,7 @@ void limit_job() {
     // For the temporary file of a CSV result, which also holds each row's size.
     lower_limit(RLIMIT_FSIZE, 4 * job_output_bytes_max);
     // Sanitizers map terabytes.
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef WEIR_SANITIZED
     lower_limit(RLIMIT_DATA, 1 << 30);
 #endif
     std::set_new_handler([] {
