@@ -50,7 +50,7 @@ def query_and_download(page, shop):
 
     run_query(page, "SELECT '😀é' FROM ledger WHERE ORDER BY 1")
     page.find(".callout.bad", "syntax error")
-    assert page.script(SELECTION) == "ORDER"
+    page.until(lambda: page.script(SELECTION) == "ORDER", "the word at the error is selected")
 
 
 def large_and_failing_queries(page, shop):
