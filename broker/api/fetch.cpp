@@ -35,6 +35,7 @@ struct fetch_round {
     bool failed = false;            // an error is told at once
     bool committed_only = false;    // isolation level read_committed
     bool has_news = false;          // for a follower, without records
+    bool is_beyond_end = false;     // a consumer's offset, in any partition
 };
 
 // Who fetches, and how much.
@@ -54,6 +55,7 @@ struct read_outcome {
     replication::fetched found;
     log::epoch_end diverging;
     node_id preferred = no_node;
+    bool is_beyond_end = false;
 };
 
 // Wakes the fetch on its own shard when a partition on this or another shard advances. Shared with
@@ -148,7 +150,10 @@ read_outcome read_one(const replication::partition_ref& partition, const fetch_p
     }
     auto found = who.follower == no_node ? partition->fetch(read)
                                          : read_for_follower(*partition, wish, read, who, now);
-    if (!found) return {.error = found.error()};
+    if (!found) {
+        const bool is_beyond_end = wish.fetch_offset > partition->log().end_offset();
+        return {.error = found.error(), .is_beyond_end = is_beyond_end && who.follower == no_node};
+    }
     outcome.found = std::move(*found);
     return outcome;
 }
@@ -174,6 +179,7 @@ void tell_aborted(partition_data& answer, const std::vector<log::aborted_transac
 
 partition_data make_answer(const fetch_partition& wish, read_outcome& outcome, fetch_round& round) {
     auto answer = empty_answer(wish, outcome.error);
+    round.is_beyond_end |= outcome.is_beyond_end;
     if (outcome.error == error_code::none) {
         answer.high_watermark = outcome.found.high_watermark;
         answer.last_stable_offset = outcome.found.last_stable;
@@ -315,6 +321,17 @@ io::task<fetch_round> read_until_enough(request_context& context,
     co_return round;
 }
 
+// A leader that was replaced while it was paused lacks the latest records. OFFSET_OUT_OF_RANGE
+// would make a consumer reset its position, so the consumer is sent to look for the leader.
+io::task<void> doubt_log_end(services& node, fetch_round& round) {
+    if (node.image().brokers().size() < 2) co_return;
+    if (co_await io::submit(node.shard, node.controller_shard, node.has_session)) co_return;
+    for (auto& each : round.answers) {
+        if (each.error_code == error_code::offset_out_of_range)
+            each.error_code = error_code::not_leader_or_follower;
+    }
+}
+
 // Counts only the round that is sent. Neighbouring partitions of a topic share one lookup.
 void count_fetch(services& node, const std::vector<fetch_partition>& wishes,
                  const fetch_round& round) {
@@ -390,6 +407,7 @@ io::task<protocol::fetch_response> fetch(request_context& context,
     if (opened->session_id == 0 && !opened->changes_only) opened->session.reset();
     const auto who = fetcher_of(context, request);
     auto round = co_await read_until_enough(context, request, wishes, who);
+    if (round.is_beyond_end) co_await doubt_log_end(node, round);
     if (context.quota && who.follower == no_node && !context.quota->admit_fetch(round.bytes)) {
         // Over the quota: a session stays as it is, and none begins.
         if (opened->changes_only) {

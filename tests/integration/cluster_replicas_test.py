@@ -16,7 +16,7 @@ from raw_client import RawClient, batch
 from reading import read_to_end
 from tier import FULL
 
-NOT_LEADER, TOPIC_EXISTS, OUT_OF_ORDER = 6, 36, 45
+OUT_OF_RANGE, NOT_LEADER, TOPIC_EXISTS, OUT_OF_ORDER = 1, 6, 36, 45
 SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
 
 
@@ -115,9 +115,11 @@ def doubts_gaps(cluster):
     assert client.produce("gaps", 0, batch([b"a"], (*producer, 0))) == (0, 0)
     gap = batch([b"c"], (*producer, 2))
     assert client.produce("gaps", 0, gap)[0] == OUT_OF_ORDER
+    wait_for(lambda: client.fetch("gaps", 0, 2)[0] == OUT_OF_RANGE, 30, "the offset is refused")
     for number in (2, 3):
         cluster[number].process.send_signal(signal.SIGSTOP)
     wait_for(lambda: client.produce("gaps", 0, gap)[0] == NOT_LEADER, 30, "the session has ended")
+    assert client.fetch("gaps", 0, 2)[0] == NOT_LEADER
 
 
 def main():

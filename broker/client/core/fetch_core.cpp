@@ -23,6 +23,22 @@ constexpr std::int8_t read_committed = 1;
 // Of a request, however many brokers there are.
 constexpr std::size_t answer_bytes_min = 64 * 1024;
 
+// After this time without a successful fetch, an earlier epoch means a restored cluster.
+constexpr time_us stale_metadata_max = 60'000 * us_per_ms;
+
+// A broker that was paused or cut off still names the former leader, whose log ends before the
+// reader's position (KIP-320). Epochs are comparable only within one topic id.
+bool skips_stale_metadata(read_partition& known, base::uuid topic_id, std::int32_t epoch,
+                          time_us now) {
+    const bool is_comparable = !topic_id.is_zero() && topic_id == known.topic_id && epoch >= 0;
+    if (is_comparable && epoch < known.leader_epoch) {
+        if (!known.stale_since) known.stale_since = now;
+        if (now - *known.stale_since < stale_metadata_max) return true;
+    }
+    known.stale_since.reset();
+    return false;
+}
+
 auto place_of(const partition_ref& of) {
     return std::tuple<std::string_view, std::int32_t>(of->topic, of->index);
 }
@@ -105,6 +121,7 @@ void fetch_core::take_topic(const topic_metadata& from, time_us now) {
     for (const auto& each : from.partitions) {
         const auto known = find(name, each.partition_index.value());
         if (!known) continue;
+        if (skips_stale_metadata(*known, from.topic_id, each.leader_epoch.value(), now)) continue;
         // Fetch names the topic, so it would continue at the old offset in a new topic.
         if (const auto before = std::exchange(known->topic_id, from.topic_id);
             !before.is_zero() && !from.topic_id.is_zero() && before != from.topic_id) {
@@ -304,6 +321,7 @@ void fetch_core::take(const partition_ref& of, protocol::fetch_response::partiti
         return;
     }
     of->failures = 0;
+    of->stale_since.reset();
     of->end = data.high_watermark.value();
     const bool stable = how_.committed_only && data.last_stable_offset.value() >= 0;
     const auto end = stable ? data.last_stable_offset.value() : data.high_watermark.value();

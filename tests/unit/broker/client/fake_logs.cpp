@@ -90,6 +90,7 @@ base::bytes fake_logs::metadata(protocol::reader& in, std::int16_t version, std:
         topic.name = wanted.name;
         for (const auto& [where, known] : logs_) {
             if (where.first != *wanted.name) continue;
+            topic.topic_id = known.topic_id;
             auto& each = topic.partitions.emplace_back();
             each.partition_index = partition_index(where.second);
             each.leader_id = node_id(known.leader);

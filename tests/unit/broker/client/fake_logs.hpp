@@ -17,6 +17,7 @@ class fake_logs {
     struct log {
         int leader = 0;
         int leader_epoch = 0;
+        base::uuid topic_id = {};
         std::int64_t start = 0;
         std::int64_t end = 0;
         std::optional<std::int64_t> stable;  // less than the end while a transaction is open

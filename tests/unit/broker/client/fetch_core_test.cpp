@@ -197,6 +197,30 @@ TEST(fetch_core, follows_the_leader) {
     EXPECT_EQ(here.run(), (strings{"1=b"}));
 }
 
+TEST(fetch_core, returns_to_a_former_leader_only_after_a_minute) {
+    scene here;
+    auto& log = here.logs.at("events", 0);
+    log.topic_id = {.high = 1, .low = 1};
+    here.logs.append("events", 0, {"a"});
+    const auto former = log;
+    log.leader = 2;
+    log.leader_epoch = 1;
+    here.logs.append("events", 0, {"b"});
+    here.core.add("events", 0, 0);
+    EXPECT_EQ(here.run(), (strings{"0=a", "1=b"}));
+
+    const auto current = std::exchange(log, former);
+    EXPECT_EQ(here.run(500), strings{});
+    log = current;
+    here.logs.append("events", 0, {"c"});
+    EXPECT_EQ(here.run(500), (strings{"2=c"}));
+
+    log = former;
+    EXPECT_EQ(here.run(500), strings{});
+    here.now += 60'000 * us_per_ms;
+    EXPECT_EQ(here.run(500), (strings{"0=a"}));
+}
+
 TEST(fetch_core, reads_a_topic_that_was_made_again) {
     scene here;
     here.logs.at("events", 0).leader_epoch = 7;
