@@ -121,8 +121,9 @@ inline std::string to_valid_utf8(std::string_view data) {
     return out;
 }
 
-// At most `size` bytes of `text`, which is longer, without a part of a character at the end.
+// At most `size` bytes of `text`, without a part of a character at the end.
 constexpr std::string_view first_characters(std::string_view text, std::size_t size) {
+    if (text.size() <= size) return text;
     const auto continues = [&](std::size_t at) {
         return (static_cast<unsigned char>(text[at]) & 0xc0) == 0x80;
     };

@@ -10,7 +10,7 @@ namespace weir::connect::worker {
 converters::converter_options converter_options_of(const pipeline::component& component,
                                                    bool is_key, registry::directory* registries);
 
-// The converters and transforms of a component; the error is one that cannot heal.
+// The converters and transforms of a component; an error is permanent.
 struct record_tools {
     std::unique_ptr<converters::converter> key;
     std::unique_ptr<converters::converter> value;
