@@ -45,7 +45,7 @@ class key_filter {
     key_query query_;
     typed_rows rows_;
     connect::data::arena memory_;
-    std::string accepted_;  // for the tombstone that follows, which has no row
+    std::string accepted_;  // the last matching key; a tombstone has no row to match
     std::int64_t probes_left_ = 100;
     bool has_encoded_keys_ = false;
 };

@@ -13,7 +13,7 @@ enum class registry_match : std::uint8_t {
     topic,
     // Also any other known id whose schema uses up exactly the bytes, as in a dead letter.
     known_id,
-    // Every record; one that cannot be decoded is bad. The converter `avro`.
+    // Every record, as with the converter `avro`. A decoding error makes a bad record.
     all,
 };
 

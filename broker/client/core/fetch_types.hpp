@@ -31,7 +31,7 @@ struct read_partition {
     std::int32_t leader = -1;
     std::int32_t leader_epoch = -1;
     base::uuid topic_id = {};                 // zero until metadata has it
-    std::optional<time_us> stale_since = {};  // since then, metadata has had an earlier epoch
+    std::optional<time_us> stale_since = {};  // when metadata first had an earlier epoch
     partition_request asked = partition_request::none;
     link_id link = 0;  // where
     bool paused = false;
