@@ -21,9 +21,6 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2 -fno-sized-deallocation")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 # With sanitizers a build takes longer than its tests: optimization would cost more than it gives.
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
-# Template instances with equal code are generated once.
-add_compile_options(
-  "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-Xclang -fmerge-functions>")
 set(WEIR_COLD_OPTIONS -Oz)  # for code off the data path
 
 if(WEIR_SANITIZE)

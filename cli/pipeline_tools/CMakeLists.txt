@@ -5,18 +5,15 @@ weir_library(weir_pipeline_forms
   cluster_figures.cpp figures_json.cpp topic_rights.cpp
   LINK weir_base weir_json weir_exposition weir_security_core weir_sql)
 
-# A separate library because it catches exceptions (cmake/unwinding.cmake).
-weir_library(weir_verb_options COLD option_table.cpp LINK weir_base weir_help)
-
 weir_library(weir_pipeline_tools
   COLD command.cpp dlq.cpp dlq_list.cpp dlq_replay.cpp dlq_show.cpp sql.cpp
   tap.cpp top.cpp last_records.cpp terminal.cpp topic_reader.cpp topic_sample.cpp csv_spool.cpp
   later_records.cpp input_mark.cpp snapshot.cpp verify.cpp local_run.cpp operator_query.cpp
   avro_text.cpp local_steps.cpp registry_search.cpp job_mode.cpp job_access.cpp replayed_letters.cpp
-  typed_rows.cpp
+  typed_rows.cpp option_table.cpp
   query_printer.cpp http_port.cpp export.cpp stored_connectors.cpp
   import.cpp running_connect.cpp
-  LINK weir_pipeline_forms weir_config weir_verb_options weir_http weir_kafka weir_loading
+  LINK weir_pipeline_forms weir_config weir_help weir_http weir_kafka weir_loading
   weir_tool_support
        weir_regex weir_tools weir_worker weir_herder weir_migration)
 # The macro of base/ensure.hpp would replace worker::topic_maker::ensure().

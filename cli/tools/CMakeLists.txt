@@ -1,12 +1,9 @@
-# A separate library because it catches an exception (cmake/unwinding.cmake).
-weir_library(weir_tool_pattern COLD pattern.cpp LINK weir_protocol)
-
 weir_library(weir_tool_support
   COLD admin_client.cpp client_properties.cpp
   cluster_queries.cpp connection.cpp errors.cpp java/hash_order.cpp
   java/scala_set.cpp java/text.cpp java/time.cpp java/uncaught.cpp leader_calls.cpp
-  offset_json.cpp options.cpp subcommands.cpp table.cpp usage.cpp
-  LINK weir_tool_pattern weir_kafka weir_rpc weir_io_asio weir_config_files weir_records_json)
+  offset_json.cpp options.cpp pattern.cpp subcommands.cpp table.cpp usage.cpp
+  LINK weir_protocol weir_kafka weir_rpc weir_io_asio weir_config_files weir_records_json)
 target_compile_definitions(weir_tool_support PUBLIC WEIR_VERSION="${PROJECT_VERSION}")
 
 # The tools that handle each record of a topic or a file, and so have to be fast.

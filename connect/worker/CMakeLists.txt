@@ -1,22 +1,20 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
-  core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp
-  COLD core/cut_format.cpp core/cut_reader.cpp core/step_schedule.cpp core/stream_order.cpp
-       core/silence.cpp
+  core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp core/cut_reader.cpp
+  core/stream_order.cpp
+  COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp
   LINK weir_base)
-# Only the threads of tasks run these, with no exception handler (cmake/unwinding.cmake).
-weir_library(weir_task_runs
+weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp
   sink_run.cpp source_run.cpp source_writer.cpp group_reader.cpp record_limits.cpp topic_writer.cpp
   transform_output.cpp transform_run.cpp queued_message.cpp event_chunk.cpp record_feed.cpp
-  LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
-       weir_base weir_converters weir_pipeline weir_state)
-weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
+  cut_input.cpp cut_sink_run.cpp table_reader.cpp stream_reader.cpp view_input.cpp view_output.cpp
+  view_run.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
        topic_watch.cpp topic_subscription.cpp burst_memory.cpp given_offsets.cpp
        group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp
-       cut_input.cpp cut_input_queries.cpp cut_sink_run.cpp snapshot_calls.cpp signal_topic.cpp
-       transform_warnings.cpp view_run.cpp view_input.cpp view_output.cpp view_state.cpp
-       view_topics.cpp table_reader.cpp stream_reader.cpp task_figures.cpp
+       cut_input_queries.cpp snapshot_calls.cpp signal_topic.cpp
+       transform_warnings.cpp view_state.cpp view_topics.cpp task_figures.cpp
        record_tools.cpp registry_wait.cpp transform_avro.cpp
-  LINK weir_task_runs)
+  LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
+       weir_base weir_converters weir_pipeline weir_state)

@@ -5,52 +5,47 @@ pkg_check_modules(libpqxx REQUIRED IMPORTED_TARGET GLOBAL libpqxx)
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 
-# The sources that own no lock, thread, file or connection (cmake/unwinding.cmake).
-weir_plugin_library(weir_postgres_core
-  source/events/encoding_repair.cpp source/events/event_writer.cpp source/events/record_key.cpp
-  source/events/row_reader.cpp source/events/source_block.cpp source/pgoutput/decoder.cpp
-  source/pgoutput/relation_cache.cpp source/rules/column_rules.cpp source/snapshot/copy_text.cpp
-  source/snapshot/progress.cpp source/snapshot/row_order.cpp source/snapshot/window.cpp
-  source/stream/assembler.cpp source/stream/key_collisions.cpp types/decode.cpp
-  types/shape_values.cpp types/text_bytes.cpp types/text_decimal.cpp types/text_nested.cpp
-  types/text_time.cpp sink/reduction.cpp sink/row_mapping.cpp sink/row_parameters.cpp
-  sink/value_text.cpp
-  COLD sink/cautions.cpp sink/evolution_plan.cpp sink/options.cpp sink/outline.cpp
-  sink/record_shape.cpp sink/row_statement.cpp source/events/fixed_schemas.cpp
-  source/events/record_names.cpp source/events/table_notices.cpp source/events/table_schema.cpp
-  source/exact/column_numbers.cpp source/exact/definition.cpp source/exact/exact_tables.cpp
-  source/exact/keyless_pass.cpp source/metrics.cpp source/option_table.cpp source/options.cpp
+weir_connector(postgres
+  database/connection.cpp database/replication.cpp sink/record_router.cpp sink/reduction.cpp
+  sink/row_mapping.cpp sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp
+  sink/table_writer.cpp sink/value_text.cpp source/events/encoding_repair.cpp
+  source/events/event_writer.cpp source/events/record_key.cpp source/events/row_reader.cpp
+  source/events/source_block.cpp source/exact/exact_events.cpp source/pgoutput/decoder.cpp
+  source/pgoutput/relation_cache.cpp source/rules/column_rules.cpp source/rules/hashing.cpp
+  source/snapshot/backfill.cpp source/snapshot/block_queue.cpp source/snapshot/chunk_reader.cpp
+  source/snapshot/copy_text.cpp source/snapshot/progress.cpp source/snapshot/reader.cpp
+  source/snapshot/row_order.cpp source/snapshot/snapshot.cpp source/snapshot/window.cpp
+  source/source.cpp source/source_snapshot.cpp source/stream/assembler.cpp
+  source/stream/key_collisions.cpp source/stream/spill_disk.cpp source/stream/transaction_log.cpp
+  source/stream_events.cpp types/decode.cpp types/shape_values.cpp types/text_bytes.cpp
+  types/text_decimal.cpp types/text_nested.cpp types/text_time.cpp
+  COLD database/catalogue.cpp database/catalogue_publications.cpp database/catalogue_tables.cpp
+  database/confined_dsn.cpp database/dsn.cpp database/failure.cpp database/open_transactions.cpp
+  database/opening.cpp database/session.cpp sink/cautions.cpp sink/check.cpp sink/evolution.cpp
+  sink/evolution_plan.cpp sink/options.cpp sink/outline.cpp sink/record_shape.cpp
+  sink/row_statement.cpp sink/target_database.cpp sink/target_table.cpp source/check.cpp
+  source/events/fixed_schemas.cpp source/events/record_names.cpp source/events/table_notices.cpp
+  source/events/table_schema.cpp source/exact/column_numbers.cpp source/exact/definition.cpp
+  source/exact/exact_tables.cpp source/exact/keyless_pass.cpp source/heartbeat.cpp
+  source/metrics.cpp source/open_stream.cpp source/option_table.cpp source/options.cpp
   source/publication/column_memory.cpp source/publication/findings.cpp
-  source/publication/known_tables.cpp source/publication/name_findings.cpp
-  source/publication/publication_plan.cpp source/publication/server_findings.cpp
-  source/publication/signal_findings.cpp source/publication/table_drift.cpp
-  source/rules/name_pattern.cpp source/signals/selection.cpp source/signals/signal.cpp
-  source/signals/signal_settings.cpp source/slot/position.cpp source/slot/verdict.cpp
+  source/publication/handover.cpp source/publication/known_tables.cpp
+  source/publication/name_findings.cpp source/publication/publication_plan.cpp
+  source/publication/server_findings.cpp source/publication/signal_findings.cpp
+  source/publication/table_drift.cpp source/publication/table_survey.cpp
+  source/rules/name_pattern.cpp source/server_watch.cpp source/signals/selection.cpp
+  source/signals/signal.cpp source/signals/signal_settings.cpp source/slot/position.cpp
+  source/slot/statements.cpp source/slot/verdict.cpp source/slot_mark.cpp
   source/snapshot/backfill_queue.cpp source/snapshot/backfill_state.cpp
   source/snapshot/chunk_query.cpp source/snapshot/condition.cpp source/snapshot/key_order.cpp
   source/snapshot/mode.cpp source/snapshot/plan.cpp source/snapshot/request.cpp
-  source/table_reading.cpp types/codec.cpp types/exact_codec.cpp types/initial.cpp
-  types/placeholder.cpp types/schema_book.cpp types/sql_hints.cpp verify/common_form.cpp
-  verify/side_queries.cpp verify/suspect.cpp verify/table_plan.cpp
-  LINK weir_data weir_json weir_regex weir_time)
-
-weir_connector(postgres
-  database/connection.cpp database/replication.cpp sink/record_router.cpp
-  source/exact/exact_events.cpp source/rules/hashing.cpp source/snapshot/backfill.cpp
-  source/snapshot/block_queue.cpp source/snapshot/chunk_reader.cpp source/snapshot/reader.cpp
-  source/snapshot/snapshot.cpp source/source.cpp source/source_snapshot.cpp
-  source/stream/spill_disk.cpp source/stream/transaction_log.cpp source/stream_events.cpp
-  COLD database/catalogue.cpp database/catalogue_publications.cpp database/catalogue_tables.cpp
-  database/confined_dsn.cpp database/dsn.cpp database/failure.cpp database/open_transactions.cpp
-  database/opening.cpp database/session.cpp sink/check.cpp sink/evolution.cpp sink/sink.cpp
-  sink/table_set.cpp sink/table_writer.cpp sink/target_database.cpp sink/target_table.cpp
-  source/check.cpp source/heartbeat.cpp source/open_stream.cpp source/publication/handover.cpp
-  source/publication/table_survey.cpp source/server_watch.cpp source/slot/statements.cpp
-  source/slot_mark.cpp source/snapshot/table_probe.cpp source/source_hooks.cpp
-  source/source_loading.cpp source/source_offsets.cpp source/source_requests.cpp
-  source/source_signals.cpp source/source_tables.cpp verify/catch_up.cpp verify/source_tables.cpp
-  verify/table_comparison.cpp verify/verify.cpp
-  LINK weir_postgres_core OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
+  source/snapshot/table_probe.cpp source/source_hooks.cpp source/source_loading.cpp
+  source/source_offsets.cpp source/source_requests.cpp source/source_signals.cpp
+  source/source_tables.cpp source/table_reading.cpp types/codec.cpp types/exact_codec.cpp
+  types/initial.cpp types/placeholder.cpp types/schema_book.cpp types/sql_hints.cpp
+  verify/catch_up.cpp verify/common_form.cpp verify/side_queries.cpp verify/source_tables.cpp
+  verify/suspect.cpp verify/table_comparison.cpp verify/table_plan.cpp verify/verify.cpp
+  LINK weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

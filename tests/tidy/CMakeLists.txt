@@ -13,6 +13,4 @@ weir_add_test(lint LABELS lint COMMAND nice tests/lint.py TIMEOUT 3000 PROPERTIE
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   weir_add_test(code_size LABELS lint
                 COMMAND /usr/bin/python3 tests/tidy/code_size.py ${PROJECT_BINARY_DIR})
-  weir_add_test(weak_symbols LABELS lint
-                COMMAND /usr/bin/python3 tests/tidy/weak_symbols.py ${PROJECT_BINARY_DIR}/bin)
 endif()
