@@ -49,6 +49,14 @@ protocol::create_topics_request::creatable_topic with_defaults(const services& n
                 std::min(config.transactions_topic_min_insync_replicas, topic.replication_factor)));
         set("segment.bytes", std::to_string(config.transactions_topic_segment_bytes));
         set("unclean.leader.election.enable", "false");
+    } else if (is_worker_topic(name)) {
+        // As the worker creates it. Any client may be the first to name it, also after a deletion.
+        const auto registered = std::ssize(node.image().brokers());
+        topic.num_partitions = 1;
+        topic.replication_factor =
+            std::max(topic.replication_factor,
+                     static_cast<std::int16_t>(std::clamp<std::ptrdiff_t>(registered, 1, 3)));
+        set("cleanup.policy", "compact");
     }
     return topic;
 }
@@ -62,10 +70,6 @@ std::int32_t partitions_by_default(const services& node) {
 std::int16_t replicas_by_default(const services& node) {
     const bool is_set = node.config.written.find("default.replication.factor") != nullptr;
     return is_set ? node.config.default_replication_factor : std::int16_t{-1};
-}
-
-bool is_internal_topic(std::string_view name) {
-    return name == offsets_topic || name == transactions_topic;
 }
 
 io::task<std::map<std::string, error_code>> create_missing_topics(services& node,

@@ -8,18 +8,17 @@
 
 #include "broker/io/task.hpp"
 #include "broker/protocol/error_codes.hpp"
+#include "broker/protocol/own_topics.hpp"
 
 namespace weir::broker::api {
 
 struct services;
 
-bool is_internal_topic(std::string_view name);
-
 // The values that this node's settings give a new topic; -1 leaves them to the controller's.
 std::int32_t partitions_by_default(const services& node);
 std::int16_t replicas_by_default(const services& node);
 
-// Creates the topics with the broker's defaults (an internal one with its own settings), all in
+// Creates the topics with the broker's defaults (Weir's own with their own settings), all in
 // one step. Gives the error of each that could not be created; "exists already" is none.
 io::task<std::map<std::string, error_code>> create_missing_topics(services& node,
                                                                   std::vector<std::string> names);

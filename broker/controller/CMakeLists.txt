@@ -1,6 +1,6 @@
 weir_library(weir_controller_core COLD core/metadata_image.cpp core/image_records.cpp
   core/metadata_record.cpp core/kafka_record.cpp core/metadata_replay.cpp core/controller_core.cpp
-  core/topics.cpp core/features.cpp core/elections.cpp core/brokers.cpp
+  core/topics.cpp core/topic_guards.cpp core/features.cpp core/elections.cpp core/brokers.cpp
   core/partial_loss.cpp core/isr_changes.cpp
   core/reassignments.cpp core/partition_change.cpp core/placement.cpp
   core/image_security.cpp core/acls.cpp core/credentials.cpp core/quotas.cpp

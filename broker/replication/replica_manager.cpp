@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "base/log.hpp"
+#include "broker/protocol/own_topics.hpp"
 #include "broker/replication/throttle.hpp"
 
 namespace weir::broker::replication {
@@ -119,6 +120,7 @@ void replica_manager::set_deposed(bool is_deposed) {
 
 bool replica_manager::is_ours(const controller::topic_image& topic, partition_index index) const {
     if (shard_of(topic.id, index) != options_.shard_index) return false;
+    if (is_metadata_log(topic.name, index)) return false;
     const auto& replicas = topic.partitions[static_cast<std::size_t>(index.value())].replicas;
     return std::ranges::find(replicas, options_.self) != replicas.end();
 }
@@ -353,6 +355,10 @@ void replica_manager::remove_replica(partition_ref& replica) {
     to_flush_.erase(gone);
     gone->close();
     const auto from = gone->log().directory();
+    // The name may be that of a commit journal, which is a file and must stay.
+    if (gone->log().is_offline()) {
+        if (const auto files = disk_.list(from); !files && files.error().code == ENOTDIR) return;
+    }
     const auto to = log::deleted_directory(from, gone->id());
     if (auto renamed = disk_.rename(from, to)) {
         remove_directory(to);

@@ -4,6 +4,8 @@
 
 #include "broker/controller/broker_lifecycle.hpp"
 #include "broker/controller/core/features.hpp"
+#include "broker/protocol/own_topics.hpp"
+#include "broker/raft/metadata_log.hpp"
 #include "broker/server/topic_policies.hpp"
 
 namespace weir::broker::server {
@@ -16,6 +18,8 @@ std::string partitions_where(const controller::metadata_image& image, Test is_me
     std::size_t count = 0;
     image.for_each_topic([&](const auto& topic) {
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
+            if (is_metadata_log(topic->name, partition_index(static_cast<std::int32_t>(index))))
+                continue;
             if (!is_meant(topic->partitions[index])) continue;
             if (count++ == 0) first = fmt::format("{}-{}", topic->name, index);
         }
@@ -63,6 +67,15 @@ std::string describe_risk(const controller::metadata_image& image,
         return std::ranges::any_of(each.replicas, [&](node_id id) { return lags(each, id); });
     });
     return found.empty() ? text : text + fmt::format("a replica is not in sync in {}\n", found);
+}
+
+std::string describe_stray_topic(const controller::metadata_image& image) {
+    if (!image.topic(raft::metadata_topic)) return {};
+    return fmt::format(
+        "the topic {0} has the name of the metadata log, so its partition 0 is not served. Upgrade "
+        "every node first, then run kafka-topics.sh --delete --topic {0}. Clients may have read "
+        "the ACLs and the keys of stored users through it; change their passwords",
+        raft::metadata_topic);
 }
 
 std::vector<std::string> topic_defaults(const config::broker_config& config) {

@@ -20,6 +20,8 @@ std::string describe_shared_address(const controller::metadata_image& image,
 // What could stop working if any one node were stopped now.
 std::string describe_risk(const controller::metadata_image& image,
                           const config::broker_config& config);
+// A topic that an earlier release created with the name of the metadata log. Has no line feed.
+std::string describe_stray_topic(const controller::metadata_image& image);
 
 // As node_profile::defaults.
 std::vector<std::string> topic_defaults(const config::broker_config& config);

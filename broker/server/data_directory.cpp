@@ -67,7 +67,8 @@ bool read_offsets(io::disk& disk, const char* file, std::map<std::string, offset
     if (!rows) return false;
     for (const auto& row : *rows) {
         const auto at = log::parse_number(row[2]);
-        if (at && *at >= 0) into[row[0] + "-" + row[1]] = offset(*at);
+        // The metadata log's row comes first. Earlier releases added one for a topic of its name.
+        if (at && *at >= 0) into.emplace(row[0] + "-" + row[1], offset(*at));
     }
     return true;
 }

@@ -402,6 +402,8 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
         return std::chrono::milliseconds(has_peers ? std::min(usual, often) : usual);
     });
     has_started_ = true;
+    for (const auto& each : problems())
+        base::log_warn("{}", each);
     review_status(member_->loader().image(), true);
     co_return outcome();
 }
@@ -521,6 +523,13 @@ io::task<std::string> engine::trouble(status_check check) {
     if (entry && (check != status_check::health || !has_caught_up_))
         text += describe_lag(image, self_.node);
     co_return check == status_check::cluster ? text + describe_risk(image, startup_) : text;
+}
+
+std::vector<std::string> engine::problems() const {
+    std::vector<std::string> found;
+    if (auto stray = describe_stray_topic(member_->loader().image()); !stray.empty())
+        found.push_back(std::move(stray));
+    return found;
 }
 
 io::task<std::vector<checkpoint_row>> engine::gather_rows() {

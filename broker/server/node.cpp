@@ -389,6 +389,9 @@ io::task<network::page> node::parts::metrics_page() {
 io::task<network::page> node::parts::status(status_check check) {
     const auto trouble = co_await engine->trouble(check);
     network::page made{.text = trouble.empty() ? "ok\n" : trouble, .unavailable = !trouble.empty()};
+    if (check != status_check::health) co_return made;
+    for (const auto& each : engine->problems())
+        made.text += each + "\n";
     co_return made;
 }
 
@@ -439,6 +442,12 @@ std::vector<base::metric_family> node::metrics() const {
 
 std::string node::trouble(status_check check) const {
     return parts_->is_running ? parts_->run(parts_->engine->trouble(check)) : std::string();
+}
+
+std::vector<std::string> node::problems() const {
+    auto& in = *parts_;
+    if (!in.is_running) return {};
+    return run_here(in.home(), [&in] { return in.engine->problems(); });
 }
 
 bool node::offer_jobs(std::vector<std::string> names) {

@@ -73,6 +73,8 @@ class node {
     // Lists the logs that cannot be written, and what else fails the check; empty if nothing does.
     // Blocks like metrics().
     std::string trouble(status_check check = status_check::health) const;
+    // Lasting problems that fail no check, one line each. Blocks like metrics().
+    std::vector<std::string> problems() const;
     // Whether other nodes can be part of this node's cluster.
     bool is_clustered() const;
     // Offers to run the named jobs, instead of those named before. False if the controller has not

@@ -1,5 +1,9 @@
 #include "broker/server/topic_policies.hpp"
 
+#include <algorithm>
+
+#include "broker/protocol/own_topics.hpp"
+
 namespace weir::broker::server {
 namespace {
 
@@ -67,6 +71,13 @@ replication::topic_policy policy_of(const config::broker_config& config,
         .timestamp_after_max_ms = settings.number("message.timestamp.after.max.ms"),
         .codec = chosen,
         .compression_level = level_of(settings, chosen)};
+    // The controller refuses other values, but not in the brokers' defaults or in older metadata.
+    if (is_internal_topic(topic)) {
+        policy.log.compacted = true;
+        policy.log.deletes = false;
+        policy.log.max_message_bytes =
+            std::max(policy.log.max_message_bytes, internal_message_bytes_min);
+    }
     policy.min_insync_replicas = static_cast<std::int32_t>(settings.number("min.insync.replicas"));
     policy.throttled_leaders = settings.text("leader.replication.throttled.replicas");
     policy.throttled_followers = settings.text("follower.replication.throttled.replicas");

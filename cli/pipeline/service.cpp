@@ -31,6 +31,7 @@ rest::backend backend_of(connect::herder::herder& herder, connect::herder::membe
         return out;
     }
     out.broker_metrics = [node] { return node->metrics(); };
+    out.broker_problems = [node] { return node->problems(); };
     out.trouble = [node](rest::probe probe) {
         using enum broker::status_check;
         if (probe == rest::probe::health) return node->trouble(health);

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <limits>
 
+#include "broker/controller/core/topic_guards.hpp"
+
 namespace weir::broker::controller {
 namespace {
 
@@ -187,6 +189,10 @@ plan<protocol::incremental_alter_configs_response> controller_core::incremental_
             changes.push_back({.name = each.name, .value = each.value});
         auto refusal =
             image_.feature_level(elr_feature) > 0 ? check_min_isr(resource, changes) : failure{};
+        for (const auto& each : changes) {
+            if (!refusal && resource.type == resource_type::topic)
+                refusal = guard_config(resource.name, each);
+        }
         if (resource.type == resource_type::topic && !image_.topic(resource.name)) {
             refusal = {.code = error_code::unknown_topic_or_partition,
                        .message = "The topic '" + resource.name + "' does not exist."};

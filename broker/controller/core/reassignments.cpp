@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/controller/core/controller_core.hpp"
+#include "broker/controller/core/topic_guards.hpp"
 
 namespace weir::broker::controller {
 namespace {
@@ -65,6 +66,7 @@ failure controller_core::reassign(const std::string& name, const reassignment& w
             into);
         return {};
     }
+    if (auto refusal = guard_reassignment(name)) return refusal;
     if (auto checked = check_replicas(*wanted.replicas); !checked) return checked.error();
     const auto factor = without(partition->replicas, partition->removing).size();
     if (!may_change_factor && wanted.replicas->size() != factor) {

@@ -7,6 +7,8 @@
 #include "base/text/ascii.hpp"
 #include "broker/controller/core/controller_core.hpp"
 #include "broker/controller/core/placement.hpp"
+#include "broker/controller/core/topic_guards.hpp"
+#include "broker/protocol/own_topics.hpp"
 
 namespace weir::broker::controller {
 namespace {
@@ -22,6 +24,10 @@ std::unexpected<failure> refuse(error_code code, std::string message) {
 std::string without_dots(std::string name) {
     std::ranges::replace(name, '.', '_');
     return name;
+}
+
+bool is_own_topic(std::string_view name) {
+    return is_internal_topic(name) || is_worker_topic(name);
 }
 
 }  // namespace
@@ -47,6 +53,7 @@ std::optional<std::string> invalid_topic_name(std::string_view name) {
 }
 
 std::expected<void, failure> controller_core::check_name(const std::string& name) const {
+    if (auto refusal = guard_creation(name)) return std::unexpected(std::move(refusal));
     if (image_.topic(name)) {
         return refuse(error_code::topic_already_exists,
                       fmt::format("Topic '{}' already exists.", name));
@@ -56,7 +63,8 @@ std::expected<void, failure> controller_core::check_name(const std::string& name
     }
     if (name.find_first_of("._") == std::string::npos) return {};
     const auto* twin = image_.colliding_topic(without_dots(name));
-    if (!twin) return {};
+    // A client's topic, such as __consumer.offsets, must not keep Weir from creating its own.
+    if (!twin || (is_own_topic(name) && !is_own_topic(twin->name))) return {};
     return refuse(error_code::invalid_topic_exception,
                   fmt::format("Topic '{}' collides with existing topic: {}", name, twin->name));
 }
@@ -185,6 +193,8 @@ std::expected<metadata_records, failure> controller_core::plan_topic(
         if (auto reason = options_.check_topic_config(config.name, *config.value)) {
             return refuse(error_code::invalid_config, std::move(*reason));
         }
+        if (auto refusal = guard_config(wanted.name, {.name = config.name, .value = config.value}))
+            return std::unexpected(std::move(refusal));
     }
     const auto placed = place_topic(wanted);
     if (!placed) return std::unexpected(placed.error());
@@ -194,7 +204,11 @@ std::expected<metadata_records, failure> controller_core::plan_topic(
     topic.name = wanted.name;
     topic.topic_id = next_topic_id();
     records.emplace_back(topic);
-    for (const auto& config : wanted.configs) {
+    auto configs = wanted.configs;
+    const auto is_policy = [](const auto& each) { return each.name == "cleanup.policy"; };
+    if (is_internal_topic(wanted.name) && std::ranges::none_of(configs, is_policy))
+        configs.push_back({.name = "cleanup.policy", .value = "compact"});
+    for (const auto& config : configs) {
         protocol::config_record record;
         record.resource_type = static_cast<std::int8_t>(resource_type::topic);
         record.resource_name = wanted.name;
@@ -287,8 +301,10 @@ std::expected<const topic_image*, failure> controller_core::find_deletable(
     if (!topic) {
         return refuse(error_code::unknown_topic_id, "This server does not host this topic ID.");
     }
-    if (options_.delete_topics) return topic;
-    return refuse(error_code::topic_deletion_disabled, "Topic deletion is disabled.");
+    if (!options_.delete_topics)
+        return refuse(error_code::topic_deletion_disabled, "Topic deletion is disabled.");
+    if (auto refusal = guard_deletion(topic->name)) return std::unexpected(std::move(refusal));
+    return topic;
 }
 
 plan<protocol::delete_topics_response> controller_core::delete_topics(
@@ -352,6 +368,8 @@ std::expected<controller_core::assignment, failure> controller_core::place_more(
                                   "increase.",
                                   wanted.name, current, wanted.count));
     }
+    if (auto refusal = guard_added_partitions(wanted.name))
+        return std::unexpected(std::move(refusal));
     const auto more = wanted.count - current;
     // As many replicas as the first partition has; a stored one may have none.
     const auto& first = topic->partitions.front();

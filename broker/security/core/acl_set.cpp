@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/protocol/own_topics.hpp"
+
 namespace weir::broker::security {
 
 namespace {
@@ -20,6 +22,12 @@ bool includes_operation(const acl_binding& rule, acl_operation wanted) {
 bool applies(const acl_binding& rule, const acl_request& request) {
     if (rule.host != wildcard && rule.host != request.host) return false;
     return includes_operation(rule, request.operation);
+}
+
+// Whoever wrote a rule for all topics, or for a prefix such as "_", did not mean this topic.
+bool is_too_broad(const acl_binding& rule, const acl_request& request) {
+    return rule.permission == acl_permission::allow && request.resource == resource_type::topic &&
+           is_connector_config_topic(request.name) && !rule.name.starts_with("__weir");
 }
 
 }  // namespace
@@ -67,7 +75,11 @@ void acl_set::match_pattern(index_key key, const acl_request& request, acl_match
         for (; at != index_.end() && at->first == key; ++at) {
             const auto& rule = *at->second;
             if (!applies(rule, request)) continue;
-            if (!match.rule || rule.permission != acl_permission::allow) match.rule = &rule;
+            if (is_too_broad(rule, request)) {
+                match.has_broad_allow = true;
+            } else if (!match.rule || rule.permission != acl_permission::allow) {
+                match.rule = &rule;
+            }
         }
     }
 }
@@ -89,9 +101,10 @@ void acl_set::match_prefixes(const acl_request& request, acl_match& match) const
 
 acl_match acl_set::find(const acl_request& request) const {
     acl_match match;
-    for (const auto name : {request.name, wildcard})
-        match_pattern({request.resource, pattern_type::literal, name, {}}, request, match);
+    // Of several ALLOW rules the first is kept, so the most specific come first.
+    match_pattern({request.resource, pattern_type::literal, request.name, {}}, request, match);
     match_prefixes(request, match);
+    match_pattern({request.resource, pattern_type::literal, wildcard, {}}, request, match);
     return match;
 }
 

@@ -23,6 +23,8 @@ struct acl_request {
 struct acl_match {
     const acl_binding* rule = nullptr;  // a DENY that applies, or else an ALLOW that applies
     bool resource_has_rules = false;    // for any principal
+    // An ALLOW would apply, but is too broad for a topic with the secrets of connectors.
+    bool has_broad_allow = false;
 };
 
 class acl_set {

@@ -1,4 +1,5 @@
 // authorizer: decides a request from the ACLs, as Kafka's StandardAuthorizer does. Pure.
+// It differs in one point: a rule for all topics does not cover the configurations of connectors.
 #pragma once
 
 #include <vector>

@@ -4,6 +4,7 @@
 
 #include "base/refusal_log.hpp"
 #include "base/text/ascii.hpp"
+#include "broker/protocol/own_topics.hpp"
 
 namespace weir::broker::security {
 
@@ -86,6 +87,8 @@ std::string describe_denial(const acl_request& request, const acl_binding* deny_
     } else if (request.operation == acl_operation::cluster_action) {
         line += "; if it is a node of this cluster, add it to super.users";
     } else if (names_only_itself(request.principal) && names_only_itself(request.name)) {
+        if (request.resource == resource_type::topic && is_connector_config_topic(request.name))
+            line += "; it holds the secrets of connectors, so rules for all topics do not cover it";
         line += grant_advice(request);
     }
     return line;

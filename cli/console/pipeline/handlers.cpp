@@ -21,8 +21,11 @@ void set_poll_times(json& into, std::size_t component_count, const pipeline_grap
 
 void add_worker_problems(const backend& from, problem_list& into) {
     auto& shared = context_of(from);
-    if (shared.node != nullptr)
+    if (shared.node != nullptr) {
         into.add(problem_kind::node, from.trouble(rest::probe::cluster_ready));
+        for (const auto& each : from.broker_problems())
+            into.add(problem_kind::node, each);
+    }
     for (const auto& each : shared.member.problems())
         into.add(problem_kind::group, each);
     for (const auto& each : from.registry_problems())

@@ -23,6 +23,7 @@ struct backend {
     std::function<std::string(probe)> trouble = {};  // empty: the probe succeeds
     std::function<std::vector<base::metric_family>()> broker_metrics = {};
     std::function<std::vector<base::metric_family>()> registry_metrics = {};
+    std::function<std::vector<std::string>()> broker_problems = {};
     std::function<std::vector<std::string>()> registry_problems = {};
     // Routes that the program adds, and the state of their handlers.
     std::span<const operation> (*further_operations)() = nullptr;

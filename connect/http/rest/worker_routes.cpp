@@ -56,8 +56,9 @@ response get_health(const backend& from, const request& asked) {
         json::object({{"status", is_healthy ? "healthy" : "unhealthy"}, {"message", message}});
     if (!asked.hides_details) {
         auto problems = from.connectors.problems();
-        if (from.registry_problems) {
-            for (auto& each : from.registry_problems())
+        for (const auto* list : {&from.broker_problems, &from.registry_problems}) {
+            if (!*list) continue;
+            for (auto& each : (*list)())
                 problems.push_back(std::move(each));
         }
         if (!problems.empty()) out.set("problems", json::array_of(problems));

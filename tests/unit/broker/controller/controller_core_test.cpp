@@ -64,6 +64,32 @@ class controllers : public testing::Test {
     controller_core core_;
 };
 
+TEST_F(controllers, the_names_of_the_nodes_files_are_reserved) {
+    EXPECT_EQ(error_of(topic("__cluster_metadata")), error_code::invalid_request);
+    EXPECT_EQ(error_of(topic("commit-journal")), error_code::invalid_request);
+    EXPECT_EQ(error_of(topic("__cluster_metadata-0")), error_code::none);
+}
+
+TEST_F(controllers, a_similar_name_does_not_block_an_own_topic) {
+    for (const auto* name : {"__consumer.offsets", "__consumer_offsets", ".schemas", "_schemas",
+                             "weir-state_a", "weir-state.a", "weir-state.a.b"})
+        EXPECT_EQ(error_of(topic(name)), error_code::none) << name;
+    EXPECT_EQ(error_of(topic("weir-state.a_b")), error_code::invalid_topic_exception);
+}
+
+TEST_F(controllers, the_topics_of_coordinators_stay_compacted_and_whole) {
+    for (const std::string name : {"__consumer_offsets", "__transaction_state"}) {
+        ASSERT_EQ(error_of(topic(name)), error_code::none);
+        EXPECT_EQ(core_.image().configs({.name = name}).at("cleanup.policy"), "compact");
+        EXPECT_EQ(grow(name, 9).response.results[0].error_code, error_code::invalid_request);
+        delete_topics_request by_id;
+        by_id.topics.push_back({.name = std::nullopt, .topic_id = core_.image().topic(name)->id});
+        const auto deletion = core_.delete_topics(by_id);
+        EXPECT_EQ(deletion.response.responses[0].error_code, error_code::invalid_request);
+        EXPECT_TRUE(deletion.records.empty());
+    }
+}
+
 TEST_F(controllers, a_topic_gets_the_defaults_and_is_there_at_once) {
     const auto plan = create({topic("a")});
     ASSERT_EQ(plan.records.size(), 4U);

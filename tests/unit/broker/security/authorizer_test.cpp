@@ -52,6 +52,44 @@ TEST(authorizer, some_topic_is_writable_unless_denials_cover_every_allowed_name)
     EXPECT_FALSE(is_writable("*", pattern_type::literal));
 }
 
+TEST(authorizer, only_a_rule_that_names_them_allows_the_configurations_of_connectors) {
+    using enum acl_operation;
+    const auto prefix = [](std::string name, acl_permission permission = acl_permission::allow) {
+        return topic_rule(std::move(name), all, permission, pattern_type::prefixed);
+    };
+    const authorizer lenient{.allows_if_no_acl = true};
+    for (const auto* topic : {"__weir-configs", "__weir-configs.blue"}) {
+        for (const auto operation : {read, write, describe, remove, alter_configs}) {
+            const auto request = topic_request(topic, operation);
+            for (const auto& rule : {topic_rule("*", all), prefix("_"), prefix("__we")})
+                EXPECT_FALSE(lenient.allows(acls_of({rule}), request)) << rule.name;
+            for (const auto& rule : {topic_rule(topic, all), prefix("__weir-")}) {
+                EXPECT_TRUE(lenient.allows(acls_of({topic_rule("*", all), rule}), request));
+                const auto denied = acls_of({rule, prefix("_", acl_permission::deny)});
+                EXPECT_FALSE(lenient.allows(denied, request));
+            }
+        }
+    }
+    EXPECT_TRUE(lenient.allows(acls_of({prefix("_")}), topic_request("__weir-configsx")));
+}
+
+TEST(authorizer, a_wildcard_still_serves_a_worker_and_an_administrator) {
+    const auto rule_of = [](resource_type resource, std::string name, pattern_type pattern) {
+        auto rule = topic_rule(std::move(name), acl_operation::all, acl_permission::allow, pattern);
+        rule.resource = resource;
+        return rule;
+    };
+    const auto topics = topic_rule("*", acl_operation::all);
+    const auto any_id = rule_of(resource_type::transactional_id, "*", pattern_type::literal);
+    const auto ids = rule_of(resource_type::transactional_id, "connect-", pattern_type::prefixed);
+    const auto cluster = rule_of(resource_type::cluster, "kafka-cluster", pattern_type::literal);
+    const auto request = topic_request("__weir-configs.blue", acl_operation::read);
+    EXPECT_FALSE(authorizer().allows(acls_of({topics, any_id}), request));
+    EXPECT_TRUE(authorizer().allows(acls_of({topics, any_id, ids}), request));
+    EXPECT_TRUE(authorizer().allows(acls_of({topics, cluster}), request));
+    EXPECT_FALSE(authorizer().allows(acls_of({ids, cluster}), request));
+}
+
 std::string random_resource_name(base::prng& random) {
     std::string name;
     for (auto size = 1 + random.next() % 4; size > 0; --size)
