@@ -1,1 +1,1 @@
-weir_test(security_test authorizer_test.cpp LINK weir_security)
+weir_test(security_test acl_advice_test.cpp authorizer_test.cpp LINK weir_security)
