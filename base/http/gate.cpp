@@ -3,32 +3,52 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "base/tls/context.hpp"
+#include "base/tls/validity.hpp"
 
 namespace weir::base::http {
+namespace {
 
-gate::gate(const policy& rules) : rules_(rules) {}
+tls::expiry_notices notices_at(const tls::context& context, std::int64_t now_ms) {
+    constexpr std::int64_t hour_ms = 3'600'000;
+    constexpr std::int64_t own_notice_ms = hour_ms * 24 * 14;
+    const auto found = context.validity_at(now_ms);
+    auto out = tls::notices_of(found, "the HTTP port", now_ms, own_notice_ms);
+    const auto left_ms = found.certificates.front().info.expires_ms - now_ms;
+    if (left_ms > own_notice_ms) return out;
+    // Operators may match this wording in their logs.
+    out.lines.front() = fmt::format(
+        "the certificate of the HTTP port {}; replacing its file needs no restart",
+        left_ms <= 0 ? "has expired" : fmt::format("expires in {} h", left_ms / hour_ms));
+    return out;
+}
+
+}  // namespace
+
+gate::gate(const policy& rules) : rules_(std::make_shared<const policy>(rules)) {}
 
 gate::~gate() = default;
 
 std::expected<void, std::string> gate::open() {
-    if (!rules_.tls.has_identity()) return {};
-    auto made = tls::context::for_server(rules_.tls);
+    if (!rules()->tls.has_identity()) return {};
+    auto made = tls::context::for_server(rules()->tls);
     if (!made) return std::unexpected(std::move(made.error()));
     tls_ = std::move(*made);
     return {};
 }
 
 void gate::note_listening(const std::string& host, std::string_view address) {
-    if (host != "*") rules_.hosts.push_back(host);
+    auto next = std::make_shared<policy>(*rules());
+    if (host != "*") next->hosts.push_back(host);
+    rules_ = std::move(next);
     if (tls_) return check_certificate();
-    if (rules_.users.empty() || is_loopback_address(address)) return;
+    if (rules()->users.empty() || is_loopback_address(address)) return;
     log_warn(
         "the HTTP port has no TLS, so passwords cross the network unencrypted; set node.http_tls "
         "(weir.http.tls.cert)");
 }
 
 verdict gate::admit(access needed, const caller& from, std::string_view request) {
-    auto out = decide(rules_, needed, from);
+    auto out = decide(*rules(), needed, from);
     if (out.is_allowed()) return out;
     const auto detail = out.detail.empty() ? "" : " (" + shown_name(out.detail) + ")";
     const auto cause = fmt::format("{}: {}", detail, out.message);
@@ -53,10 +73,8 @@ void gate::log_failure(std::string_view peer_address, const tls::failure& reason
 }
 
 void gate::check_certificate() {
-    constexpr std::int64_t day_ms = 86'400'000;
-    constexpr std::int64_t warning_days = 14;
     const auto now_ms = steady_ms();
-    if (now_ms < next_check_ms_) return;
+    if (!tls_ || now_ms < next_check_ms_) return;
     next_check_ms_ = now_ms + 1000;
     if (const auto changed = tls_->reload_if_changed(); !changed) {
         log_warn("the HTTP port keeps its previous certificate: {}", changed.error());
@@ -64,12 +82,36 @@ void gate::check_certificate() {
         log_info("the HTTP port has loaded a new certificate");
         next_warning_ms_ = 0;
     }
-    const auto left_ms = tls_->certificate().expires_ms - wall_ms();
-    if (left_ms > warning_days * day_ms || now_ms < next_warning_ms_) return;
-    next_warning_ms_ = now_ms + day_ms;
-    log_warn("the certificate of the HTTP port {}; replace {}",
-             left_ms < 0 ? "has expired" : fmt::format("expires in {} h", left_ms * 24 / day_ms),
-             rules_.tls.certificate.value);
+    const auto wall_now_ms = wall_ms();
+    if (wall_now_ms < next_warning_ms_) return;
+    const auto found = notices_at(*tls_, wall_now_ms);
+    next_warning_ms_ = found.next_ms;
+    for (const auto& line : found.lines)
+        log_warn("{}", line);
+}
+
+void gate::replace_users(std::vector<user> users) {
+    auto next = std::make_shared<policy>(*rules());
+    next->users = std::move(users);
+    rules_ = std::move(next);
+}
+
+std::string gate::trouble() const {
+    const auto failure = tls_ ? tls_->validity_at(wall_ms()).own_failure : "";
+    if (failure.empty()) return {};
+    return fmt::format("clients reject the HTTP port: {}; replace {}\n", failure,
+                       rules()->tls.certificate.name);
+}
+
+std::vector<std::string> gate::notices() const {
+    return tls_ ? notices_at(*tls_, wall_ms()).lines : std::vector<std::string>();
+}
+
+std::vector<metric_family> gate::metrics() const {
+    if (!tls_) return {};
+    return {{.name = "weir_http_certificate_expiry_timestamp_seconds",
+             .help = "Time at which a certificate in the chain of the HTTP port expires.",
+             .samples = tls::expiry_samples(tls_->validity_at(wall_ms()))}};
 }
 
 }  // namespace weir::base::http

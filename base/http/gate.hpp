@@ -1,11 +1,14 @@
 // gate: applies a policy to one HTTP port, holds its certificates, and logs refusals. One thread
-// uses it at a time.
+// serves the port. After open(), any thread may call the const members, and one other thread may
+// replace the users.
 #pragma once
 
+#include <atomic>
 #include <expected>
 #include <memory>
 
 #include "base/http/access.hpp"
+#include "base/metrics.hpp"
 #include "base/refusal_log.hpp"
 #include "base/tls/session.hpp"
 
@@ -26,11 +29,23 @@ class gate {
     // Null if the port has no TLS. Reads changed certificates first, at most once a second.
     std::unique_ptr<tls::session> begin_tls(std::string_view peer_address);
     void log_failure(std::string_view peer_address, const tls::failure& reason);
-
-  private:
+    bool has_tls() const { return tls_ != nullptr; }
+    // Reads changed certificates and warns of their end. The server calls it every second.
     void check_certificate();
 
-    policy rules_;
+    // Applies from the next request on.
+    void replace_users(std::vector<user> users);
+    std::shared_ptr<const policy> rules() const { return rules_.load(); }
+
+    // A line that says why clients reject the certificate; empty if they have no reason.
+    std::string trouble() const;
+    // The certificates that are near their end, or past it.
+    std::vector<std::string> notices() const;
+    // Empty without TLS.
+    std::vector<metric_family> metrics() const;
+
+  private:
+    std::atomic<std::shared_ptr<const policy>> rules_;
     std::shared_ptr<tls::context> tls_;
     refusal_log refusals_;
     std::int64_t next_check_ms_ = 0;

@@ -125,6 +125,7 @@ certificate_info describe(const X509* certificate) {
     if (certificate == nullptr) return {};
     return {.subject = name_text(X509_get_subject_name(certificate)),
             .issuer = name_text(X509_get_issuer_name(certificate)),
+            .serial = to_hex(text_of(X509_get0_serialNumber(certificate))),
             .names = alternative_names(certificate),
             .valid_from_ms = timestamp_ms(X509_get0_notBefore(certificate)),
             .expires_ms = timestamp_ms(X509_get0_notAfter(certificate))};

@@ -12,6 +12,7 @@ namespace weir::base::tls {
 struct certificate_info {
     std::string subject;  // RFC 2253, as Java prints it
     std::string issuer;
+    std::string serial;              // hexadecimal
     std::vector<std::string> names;  // the alternative host names and addresses
     std::int64_t valid_from_ms = 0;
     std::int64_t expires_ms = 0;  // 0: there is no certificate

@@ -7,6 +7,7 @@
 #include "base/ensure.hpp"
 #include "base/time/clock.hpp"
 #include "base/tls/algorithms.hpp"
+#include "base/tls/chains.hpp"
 #include "base/tls/store_files.hpp"
 
 namespace weir::base::tls {
@@ -17,6 +18,7 @@ struct snapshot {
     options wanted;
     std::shared_ptr<SSL_CTX> native;
     bool verifies_host = true;
+    bool has_trust_store = false;
     std::string loaded;    // the fingerprint of what `native` was made from
     std::string rejected;  // the fingerprint of the last attempt, if it failed
     bool is_reported = false;
@@ -45,12 +47,7 @@ outcome configure(SSL_CTX* native, const options& wanted, bool is_server) {
 }
 
 bool trusts_itself(SSL_CTX* native) {
-    STACK_OF(X509)* chain = nullptr;
-    SSL_CTX_ctrl(native, SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&chain));
-    const owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new());
-    return X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(native),
-                               SSL_CTX_get0_certificate(native), chain) == 1 &&
-           X509_verify_cert(check.get()) == 1;
+    return verify_own_chain(native, wall_ms()) == X509_V_OK;
 }
 
 // A certificate that works is not replaced by one that the peers would reject.
@@ -93,6 +90,7 @@ std::expected<bool, std::string> load(snapshot& next, bool is_server, bool repor
     }
     next.native = std::move(native);
     next.verifies_host = next.wanted.verifies_host;
+    next.has_trust_store = !next.wanted.trust_store.value.empty();
     next.loaded = std::move(fingerprint);
     next.rejected.clear();
     return true;
@@ -171,6 +169,23 @@ bool context::is_server() const {
 
 certificate_info context::certificate() const {
     return describe(SSL_CTX_get0_certificate(state_->current.load()->native.get()));
+}
+
+client_auth context::client_auth() const {
+    return state_->current.load()->wanted.client_auth;
+}
+
+validity context::validity_at(std::int64_t now_ms) const {
+    const auto current = state_->current.load();
+    auto* native = current->native.get();
+    return inspect_chains(native,
+                          {.has_trust_store = current->has_trust_store,
+                           .checks_peers = SSL_CTX_get_verify_mode(native) != SSL_VERIFY_NONE},
+                          now_ms);
+}
+
+std::string context::authorities() const {
+    return trusted_as_pem(state_->current.load()->native.get());
 }
 
 bool context::covers(std::string_view host) const {

@@ -14,6 +14,8 @@ struct ssl_st;
 
 namespace weir::base::tls {
 
+struct validity;
+
 class context {
   public:
     // These read the files. An error names the option and contains no secret.
@@ -32,8 +34,14 @@ class context {
     void keep_self_trust();
 
     bool is_server() const;
+    // On a client's side: what it expects of the server.
+    tls::client_auth client_auth() const;
     // This side's own certificate.
     certificate_info certificate() const;
+    // The own chain and the authorities in use, except for those of the system.
+    validity validity_at(std::int64_t now_ms) const;
+    // The trust store in PEM, for a library that makes its own connections.
+    std::string authorities() const;
     // Whether a client that connects to `host` accepts the certificate's names.
     bool covers(std::string_view host) const;
 

@@ -2,7 +2,11 @@
 
 #include <openssl/x509v3.h>
 
+#include <array>
+
 #include "base/bounded_file.hpp"
+#include "base/time/clock.hpp"
+#include "base/tls/certificate.hpp"
 
 namespace weir::base::tls {
 namespace {
@@ -17,12 +21,40 @@ bool may_be_key(std::string_view path) {
     return path.size() >= key_size_min && !path.starts_with('/') && !path.contains('.');
 }
 
+// A file may have an issuer together with its renewal.
 owned_certificate take_issuer(store& from, X509* subject) {
     if (X509_self_signed(subject, 0) == 1) return nullptr;
+    const auto now_ms = wall_ms();
+    const auto rank = [now_ms](const owned_certificate& issuer) {
+        const auto info = describe(issuer.get());
+        return std::pair(info.is_valid_at(now_ms), info.expires_ms);
+    };
+    owned_certificate* best = nullptr;
     for (auto& [each, is_trusted] : from.certificates) {
-        if (each && X509_check_issued(each.get(), subject) == X509_V_OK) return std::move(each);
+        if (!each || X509_check_issued(each.get(), subject) != X509_V_OK) continue;
+        // Issuers with different issuers are different paths, of which the file's first is meant.
+        const bool is_twin = best != nullptr && X509_issuer_name_cmp(best->get(), each.get()) == 0;
+        if (best == nullptr || (is_twin && rank(each) > rank(*best))) best = &each;
     }
-    return nullptr;
+    return best == nullptr ? nullptr : std::move(*best);
+}
+
+// The kind of a key with which no client completes a handshake; empty for a usable key.
+std::string unusable_server_key(const EVP_PKEY* key) {
+    for (const char* type : {"RSA", "RSA-PSS", "ED25519", "ED448"}) {
+        if (EVP_PKEY_is_a(key, type) == 1) return {};
+    }
+    if (EVP_PKEY_is_a(key, "EC") != 1) {
+        const char* type = EVP_PKEY_get0_type_name(key);
+        return fmt::format("a key of the type {}", type == nullptr ? "unknown" : type);
+    }
+    std::array<char, 64> name{};
+    EVP_PKEY_get_group_name(key, name.data(), name.size(), nullptr);
+    const std::string_view curve = name.data();
+    for (const char* known : {"prime256v1", "secp384r1", "secp521r1", "brainpool"}) {
+        if (curve.starts_with(known)) return {};
+    }
+    return fmt::format("a key on the curve {}", curve);
 }
 
 owned_certificate take_own(store& from) {
@@ -131,6 +163,13 @@ outcome store_files::install_trust(SSL_CTX* into, bool is_server) const {
 outcome store_files::install(SSL_CTX* into, bool is_server) const {
     if (options_.has_identity()) {
         if (auto installed = install_identity(into); !installed) return installed;
+        const auto kind = is_server ? unusable_server_key(SSL_CTX_get0_privatekey(into)) : "";
+        if (!kind.empty()) {
+            return invalid(
+                "{} has {}, with which every handshake fails; use RSA, EdDSA, or ECDSA with P-256, "
+                "P-384 or P-521",
+                key_.name.empty() ? chain_.name : key_.name, kind);
+        }
     } else if (is_server) {
         return invalid("TLS needs a key and a certificate; set {}", options_.key_store.name);
     }

@@ -28,6 +28,7 @@ struct client_options {
     std::string tls_ca;  // a PEM file; empty: those of the system
     // A PEM file with the only certificate that the server may have, under whatever name.
     std::string tls_server_cert = {};
+    std::string tls_ca_text = {};  // authorities in PEM, instead of `tls_ca`
     bool tls_verify = true;
     std::string tls_cert;  // a PEM file with the client's chain
     std::string tls_key;

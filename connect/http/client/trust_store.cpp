@@ -1,6 +1,7 @@
 #include "connect/http/client/trust_store.hpp"
 
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 
 #include <system_error>
@@ -17,6 +18,18 @@ std::unexpected<std::string> openssl_failure(const std::string& option) {
                                std::generic_category().message(ERR_GET_REASON(code)));
     const char* reason = ERR_reason_error_string(code);
     return std::unexpected(option + ": " + (reason == nullptr ? "invalid file" : reason));
+}
+
+// As in Java, these authorities need not be roots.
+void add_authorities(const std::string& pem, X509_STORE* into) {
+    const std::unique_ptr<BIO, decltype(&BIO_free)> text(
+        BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
+    while (auto* each = PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)) {
+        X509_STORE_add_cert(into, each);
+        X509_free(each);
+    }
+    ERR_clear_error();  // the end of the text
+    X509_STORE_set_flags(into, X509_V_FLAG_PARTIAL_CHAIN);
 }
 
 }  // namespace
@@ -41,6 +54,10 @@ std::expected<trust_store, std::string> trust_store::open(const client_options& 
     out.has_authorities_ = !options.tls_ca.empty();
     if (out.has_authorities_ && SSL_CTX_load_verify_file(context, options.tls_ca.c_str()) != 1)
         return openssl_failure("tls.ca");
+    if (!options.tls_ca_text.empty()) {
+        add_authorities(options.tls_ca_text, SSL_CTX_get_cert_store(context));
+        out.has_authorities_ = true;
+    }
     if (!cert.empty() && SSL_CTX_use_certificate_chain_file(context, cert.c_str()) != 1)
         return openssl_failure("tls.cert");
     if (key.empty()) return out;
