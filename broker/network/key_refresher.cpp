@@ -17,6 +17,7 @@ io::task<void> key_refresher::refresh() {
     auto load = [&] { loaded = tokens_.refresh(); };
     co_await io::run_blocking(shard_, thread_, load);
     refreshed_at_ = shard_.now();
+    failure_ = loaded ? "" : loaded.error();
     if (loaded) {
         if (warned_at_) base::log_info("listener {}: loaded the JWKS", listener_);
         warned_at_.reset();
@@ -35,6 +36,14 @@ io::task<void> key_refresher::run() {
         const auto elapsed_ms = io::to_ms(shard_.now()) - io::to_ms(refreshed_at_);
         if (!is_stopped_ && tokens_.is_refresh_due(elapsed_ms)) co_await refresh();
     }
+}
+
+std::string key_refresher::trouble() const {
+    if (failure_.empty() || has_keys()) return {};
+    return fmt::format(
+        "listener {} accepts no token: cannot load the JWKS (sasl.oauthbearer.jwks.endpoint.url): "
+        "{}\n",
+        listener_, failure_);
 }
 
 void key_refresher::stop() {

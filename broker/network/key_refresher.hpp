@@ -20,12 +20,17 @@ class key_refresher {
     io::task<void> run();
     void stop();
 
+    bool has_keys() const { return tokens_.has_keys(); }
+    // Why the listener has no keys. Empty if it has some, and during the first attempt.
+    std::string trouble() const;
+
   private:
     io::shard& shard_;
     security::sasl::token_validator& tokens_;
     std::string listener_;
     io::time_point refreshed_at_;
     std::optional<io::time_point> warned_at_;  // set while refreshes fail
+    std::string failure_;                      // of the last attempt
     bool is_stopped_ = false;
     io::condition stopped_;
     io::blocking_thread thread_;

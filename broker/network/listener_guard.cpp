@@ -13,6 +13,10 @@ listener_guard::listener_guard(io::shard& on,
 
 listener_guard::~listener_guard() = default;
 
+void listener_guard::replace_settings(std::shared_ptr<const security::listener_security> next) {
+    replaced_.push_back(std::exchange(settings_, std::move(next)));
+}
+
 bool listener_guard::begin_login(client_connection& connection) {
     const auto& client = connection.info();
     auto& count = per_address_[client.peer_host];

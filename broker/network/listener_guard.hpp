@@ -27,6 +27,8 @@ class listener_guard {
     ~listener_guard();
 
     const security::listener_security& settings() const { return *settings_; }
+    // For new connections.
+    void replace_settings(std::shared_ptr<const security::listener_security> next);
     bool has_sasl() const { return !settings_->mechanisms.empty(); }
     bool needs_login() const { return settings_->tls || has_sasl(); }
     login_counts& counts() { return counts_; }
@@ -60,6 +62,8 @@ class listener_guard {
 
     io::shard& shard_;
     std::shared_ptr<const security::listener_security> settings_;
+    // Open connections still refer to their mechanisms.
+    std::vector<std::shared_ptr<const security::listener_security>> replaced_;
     std::map<std::uint64_t, unfinished_login> unfinished_;  // by id, so the oldest is first
     std::map<std::string, std::size_t> per_address_;
     std::unique_ptr<io::timer> sweep_;  // only while there are unfinished logins

@@ -63,6 +63,14 @@ struct server::shard_part {
         for (auto& [id, each] : connections)
             each->close();
     }
+    // An unfinished login could still succeed with a revoked password.
+    void close_sessions(const std::set<std::string>& users) {
+        for (auto& [id, each] : connections) {
+            const auto* login = each->info().login;
+            if (login == nullptr) continue;
+            if (login->user().empty() || users.contains(login->user())) each->close();
+        }
+    }
     // What was appended is answered: a producer that is not told would have to send it again.
     void finish() {
         for (auto& [id, each] : connections)
@@ -200,6 +208,18 @@ io::task<void> server::stop() {
     for (auto& part : parts_) {
         auto ending = part->join();
         co_await io::run_on(home, part->shard, std::move(ending));
+    }
+}
+
+io::task<void> server::replace_users(std::shared_ptr<const security::listener_security> next,
+                                     std::set<std::string> revoked) {
+    options_.security = next;
+    for (auto& part : parts_) {
+        auto replace = [&part, &next, &revoked] {
+            part->guard.replace_settings(next);
+            if (!revoked.empty()) part->close_sessions(revoked);
+        };
+        co_await io::submit<decltype(replace)>(*shards_.front(), part->shard, std::move(replace));
     }
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <unordered_map>
@@ -68,6 +69,15 @@ class server {
     io::task<void> stop();
     // The sums over all shards; on the first shard.
     io::task<server_counts> counts();
+
+    // These are for the first shard too.
+    const server_options& options() const { return options_; }
+    // Null without OAUTHBEARER, and before start().
+    const key_refresher* token_keys() const { return key_refresher_.get(); }
+    // `next` differs from the current settings only in its users. Closes the connections of the
+    // `revoked` users, whose password no longer works.
+    io::task<void> replace_users(std::shared_ptr<const security::listener_security> next,
+                                 std::set<std::string> revoked);
 
   private:
     struct shard_part;

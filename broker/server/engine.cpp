@@ -353,11 +353,14 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
                                      .rack = startup_.rack};
     if (!startup_.controllers.empty() &&
         (startup_.has_other_voters() || !startup_.cluster.is_broker)) {
-        const auto& own = startup_.controllers.front();
-        profile.endpoints = {{.listener = own.name,
-                              .host = own.host,
-                              .port = own.port,
-                              .security_protocol = static_cast<std::int16_t>(own.protocol)}};
+        for (const auto& own : startup_.controllers) {
+            const bool is_any = own.host.empty() || own.host == "0.0.0.0" || own.host == "::";
+            profile.endpoints.push_back(
+                {.listener = own.name,
+                 .host = is_any ? startup_.controllers.front().host : own.host,
+                 .port = own.port,
+                 .security_protocol = static_cast<std::int16_t>(own.protocol)});
+        }
         member_->announce(profile);
     }
     if (startup_.cluster.is_broker) {
@@ -413,10 +416,7 @@ io::task<void> engine::publish(controller::metadata_snapshot image,
     const bool denies_clients = lacks_authorizer(startup_, *image);
     if (std::exchange(denies_clients_, denies_clients) != denies_clients) {
         if (denies_clients) base::log_error("{}", missing_authorizer);
-        auto guard = [&](shard_parts& part) {
-            part.services->access = api::make_access_control(startup_, denies_clients);
-        };
-        co_await on_each_shard(guard);
+        co_await renew_access();
     }
     if (delta.brokers_reconfigured) {
         co_await reconfigure(
@@ -437,6 +437,23 @@ io::task<void> engine::publish(controller::metadata_snapshot image,
         co_await checkpoint_removals();
     }
     if (has_started_) review_status(*image, delta.brokers_changed || delta.brokers_reconfigured);
+}
+
+io::task<void> engine::renew_access() {
+    for (const auto& part : shards_) {
+        auto install = [&part, access = api::make_access_control(startup_, denies_clients_)] {
+            part->services->access = access;
+        };
+        co_await io::submit<decltype(install)>(home(), part->home, std::move(install));
+    }
+}
+
+io::task<void> engine::replace_users(const config::broker_config& startup) {
+    startup_.written = startup.written;
+    startup_.security = startup.security;
+    co_await renew_access();
+    const auto stored = dynamic_values_of(member_->loader().image(), self_.node);
+    co_await reconfigure(config::apply_dynamic(startup_, stored).config);
 }
 
 void engine::review_status(const controller::metadata_image& image, bool have_settings_changed) {

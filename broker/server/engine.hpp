@@ -49,6 +49,9 @@ class engine {
     // Makes a waiting step of the start fail.
     void cancel();
 
+    // Takes the users and super users of `startup`, in which nothing else has changed.
+    io::task<void> replace_users(const config::broker_config& startup);
+
     // Hands over the partitions' leaderships and ends the requests that wait.
     io::task<void> leave();
     // Hands over the leadership of the quorum.
@@ -82,6 +85,7 @@ class engine {
     io::task<outcome> wait_until(std::function<bool()> is_done, std::string_view what);
     io::task<void> publish(controller::metadata_snapshot image, controller::metadata_delta delta);
     io::task<void> checkpoint_removals();
+    io::task<void> renew_access();
     io::task<void> reconfigure(config::broker_config next);
     io::task<outcome> begin_journals(bool were_read, bool had_content);
     void store_incarnations();

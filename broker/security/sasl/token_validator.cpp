@@ -72,6 +72,11 @@ std::expected<valid_token, std::string> token_validator::validate(std::string_vi
     return std::unexpected(std::move(claims.error().problem));
 }
 
+bool token_validator::has_keys() const {
+    const auto keys = keys_.load();
+    return keys && !keys->empty();
+}
+
 bool token_validator::is_refresh_due(std::int64_t elapsed_ms) const {
     return elapsed_ms >= source_.refresh_ms || (needs_keys_ && elapsed_ms >= source_.retry_ms);
 }

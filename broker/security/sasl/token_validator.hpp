@@ -42,6 +42,8 @@ class token_validator {
     // The error is for the log. It does not contain the token.
     std::expected<valid_token, std::string> validate(std::string_view token, std::int64_t wall_ms);
 
+    // False while every token is rejected for lack of a key.
+    bool has_keys() const;
     // `elapsed_ms` counts from the last refresh.
     bool is_refresh_due(std::int64_t elapsed_ms) const;
     // Blocks. If the JWKS cannot be read, the previous keys stay in use.
