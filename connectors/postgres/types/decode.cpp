@@ -158,8 +158,8 @@ class decoding {
 
     failure decimals(std::string_view text) {
         const bool fixed = with_.is == form::decimal_fixed;
-        const auto read =
-            fixed ? parse_decimal(text, with_.scale, memory_) : parse_decimal(text, memory_);
+        const auto read = fixed ? parse_decimal(text, with_.scale, memory_)
+                                : postgres::parse_decimal(text, memory_);
         if (!read) {
             if (text == "NaN" || text.ends_with("Infinity")) return not_a_number;
             return text.size() > decimal_digits_max ? too_long : not_read;
