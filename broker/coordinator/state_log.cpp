@@ -1,5 +1,6 @@
 #include "broker/coordinator/state_log.hpp"
 
+#include "base/ensure.hpp"
 #include "base/log.hpp"
 #include "broker/log/batch_walker.hpp"
 #include "broker/log/control_marker.hpp"
@@ -94,6 +95,7 @@ void state_log::append_unhurried(std::span<const log_record> records) {
 }
 
 void state_log::write(std::span<const log_record> records, const log_producer& of) {
+    ensure(!is_failed() && !is_read_only_);
     protocol::batch_builder builder;
     const auto now = home_.wall_ms();
     auto error = error_code::none;

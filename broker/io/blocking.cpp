@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
+#include <system_error>
 #include <thread>
 
 namespace weir::broker::io {
@@ -58,6 +59,12 @@ class thread_queue final : public call_queue {
     std::thread thread_;
 };
 
+class direct_queue final : public call_queue {
+  public:
+    void post(std::move_only_function<void()> call) override { call(); }
+    time_point now() const override { return std::chrono::steady_clock::now(); }
+};
+
 }  // namespace
 
 std::unique_ptr<call_queue> shard::start_thread(const std::string& name) {
@@ -66,5 +73,13 @@ std::unique_ptr<call_queue> shard::start_thread(const std::string& name) {
 
 blocking_thread::blocking_thread(const std::string& name)
     : queue_(std::make_unique<thread_queue>(name)) {}
+
+blocking_thread blocking_thread::or_shard(shard& home, const std::string& name) {
+    try {
+        return {home, name};
+    } catch (const std::system_error&) {
+        return blocking_thread(std::make_unique<direct_queue>());
+    }
+}
 
 }  // namespace weir::broker::io

@@ -16,6 +16,8 @@ class blocking_thread {
     explicit blocking_thread(const std::string& name);
     // A thread that `home` provides.
     blocking_thread(shard& home, const std::string& name) : queue_(home.start_thread(name)) {}
+    // For rare work of a running node. If the process has no thread left, calls run in post().
+    static blocking_thread or_shard(shard& home, const std::string& name);
 
     // Thread safe. `call` posts its outcome back to the shard that wants it.
     void post(std::move_only_function<void()> call) { queue_->post(std::move(call)); }
@@ -23,6 +25,8 @@ class blocking_thread {
     time_point now() const { return queue_->now(); }
 
   private:
+    explicit blocking_thread(std::unique_ptr<call_queue> queue) : queue_(std::move(queue)) {}
+
     std::unique_ptr<call_queue> queue_;
 };
 

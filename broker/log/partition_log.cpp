@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "base/ensure.hpp"
 #include "base/log.hpp"
 #include "base/prng.hpp"
 #include "broker/protocol/record_reader.hpp"
@@ -163,6 +164,8 @@ std::expected<appended, append_error> partition_log::append_marker(const marker_
 }
 
 io::disk_result<void> partition_log::write(const batch_view& batch, const append_context& context) {
+    // Callers assign or check the offset: none is ever written twice.
+    ensure(batch.base_offset() >= end_);
     const batch_extent next{.size = batch.size(),
                             .last_offset = batch.last_offset(),
                             .max_timestamp = batch.max_timestamp()};
@@ -246,6 +249,8 @@ bool partition_log::must_roll(const batch_extent& next, std::int64_t wall_ms) {
 }
 
 io::disk_result<void> partition_log::roll(std::int64_t wall_ms) {
+    // The successor of an empty segment would have the same file name.
+    ensure(active().size() > 0);
     auto current = active().file();
     if (!current) return std::unexpected(current.error());
     if (end_ > ledger_.synced()) unsynced_.push_back(*current);
@@ -464,6 +469,7 @@ flush_work partition_log::take_sync_work() {
     if (work.empty()) return work;
     const auto size = active().size();
     if (is_journal_enough()) {
+        ensure(!work.files.empty() && size >= ledger_.taken_size());
         work.appended = {.from = work.files.back(),
                          .position = ledger_.taken_size(),
                          .length = static_cast<std::uint32_t>(size - ledger_.taken_size())};
@@ -475,7 +481,10 @@ flush_work partition_log::take_sync_work() {
 }
 
 void partition_log::flushed(offset up_to, bool in_journal) {
-    if (!offline_) ledger_.settle(up_to, in_journal);
+    if (offline_) return;
+    // Otherwise the next appends would count as durable without a sync.
+    ensure(up_to <= end_);
+    ledger_.settle(up_to, in_journal);
 }
 
 io::disk_result<void> partition_log::sync_from(offset point) {

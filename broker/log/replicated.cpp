@@ -4,6 +4,7 @@
 
 #include <cerrno>
 
+#include "base/ensure.hpp"
 #include "base/log.hpp"
 #include "broker/log/commit_journal.hpp"
 #include "broker/log/recovery.hpp"
@@ -127,6 +128,7 @@ io::disk_result<void> partition_log::restart_at(offset start) {
 
 // Segments are removed from the last to the first, so a crash leaves a prefix of the log.
 io::disk_result<void> partition_log::remove_last_segment() {
+    ensure(!segments_.empty());
     active().give_up_writing();
     for (const auto* extension : segment_files) {
         if (auto removed = disk_.remove(active().path(extension)); !removed) return removed;

@@ -1,6 +1,7 @@
 // What leaves a log: retention by time and size, DeleteRecords, and the files that go with it.
 // A segment's files are renamed to `.deleted` at once and removed after file.delete.delay.ms:
 // whoever reads one by a slice still has it.
+#include "base/ensure.hpp"
 #include "base/log.hpp"
 #include "broker/log/partition_log.hpp"
 
@@ -19,6 +20,7 @@ io::disk_result<void> partition_log::doom(const segment& of, std::int64_t wall_m
 }
 
 io::disk_result<void> partition_log::remove_oldest_segment(std::int64_t wall_ms) {
+    ensure(segments_.size() > 1);
     if (auto gone = doom(*segments_.front(), wall_ms); !gone) return gone;
     segments_.erase(segments_.begin());
     start_ = std::max(start_, segments_.front()->base_offset());

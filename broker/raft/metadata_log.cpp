@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <limits>
 
+#include "base/ensure.hpp"
 #include "base/log.hpp"
 #include "broker/log/batch_walker.hpp"
 
@@ -100,10 +101,13 @@ void metadata_log::append_from_leader(base::bytes_view batches, leader_epoch epo
 }
 
 void metadata_log::truncate_to(offset end) {
+    // A running sync would mark the records that replace these as durable.
+    ensure(!is_syncing_);
     if (auto done = log_->truncate_to(end); !done) fail(done.error());
 }
 
 void metadata_log::install_snapshot(const snapshot_id& id, base::bytes_view content) {
+    ensure(!is_syncing_);
     auto done = io::replace_file(disk_, snapshot_path(id), content);
     if (done) done = log_->restart_at(id.end);
     done ? take_snapshot(id) : fail(done.error());
@@ -127,7 +131,7 @@ io::task<void> metadata_log::save_snapshot(snapshot_id id,
         saved =
             io::replace_file(disk_, snapshot_path(id), make_snapshot(id, make_values(), wall_ms));
     };
-    io::blocking_thread thread(home_, "snapshot");
+    auto thread = io::blocking_thread::or_shard(home_, "snapshot");
     io::run_blocking saving(home_, thread, std::move(save));
     co_await saving;
     if (!saved) {
@@ -202,6 +206,7 @@ void metadata_log::start_sync() {
 }
 
 void metadata_log::finish_sync(offset up_to, const io::disk_result<void>& outcome) {
+    ensure(is_syncing_);
     is_syncing_ = false;
     if (outcome) {
         log_->flushed(up_to);

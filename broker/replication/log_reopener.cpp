@@ -87,7 +87,7 @@ bool log_reopener::is_due() {
 
 io::task<io::disk_result<log::journal_content>> log_reopener::read_journals() {
     io::disk_result<log::journal_content> content;
-    io::blocking_thread thread(home_, "journals");
+    auto thread = io::blocking_thread::or_shard(home_, "journals");
     auto read = [this, &content] { content = log::read_journals(disk_); };
     io::run_blocking reading(home_, thread, std::move(read));
     co_await reading;

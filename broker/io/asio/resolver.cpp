@@ -4,8 +4,10 @@
 
 #include <array>
 #include <mutex>
+#include <system_error>
 #include <thread>
 
+#include "base/log.hpp"
 #include "broker/io/condition.hpp"
 
 namespace weir::broker::io {
@@ -55,7 +57,7 @@ task<std::optional<std::vector<std::string>>> resolver::resolve(std::string host
     auto& running = lookups_[host];
     if (!running || running->addresses) {
         running = std::make_shared<lookup>(home_);
-        std::thread([host, to = mailbox_, into = std::weak_ptr(running)] {
+        auto look_up = [host, to = mailbox_, into = std::weak_ptr(running)] {
             auto found = addresses_of(host);
             const std::lock_guard lock(to->mutex);
             if (to->home == nullptr) return;
@@ -65,7 +67,15 @@ task<std::optional<std::vector<std::string>>> resolver::resolve(std::string host
                 waiting->addresses = found;
                 waiting->done.notify_all();
             });
-        }).detach();
+        };
+        try {
+            std::thread(std::move(look_up)).detach();
+        } catch (const std::system_error& error) {
+            // Callers retry, as after any other failed lookup.
+            base::log_warn("cannot start a thread to resolve {}: {}", host, error.what());
+            running->addresses.emplace();
+            co_return running->addresses;
+        }
     }
     const auto mine = running;
     (void)co_await mine->done.wait_until(deadline);

@@ -5,6 +5,8 @@
 #include <functional>
 #include <limits>
 
+#include "base/ensure.hpp"
+
 namespace weir::broker::raft {
 namespace {
 
@@ -93,6 +95,8 @@ void quorum_core::become_unattached(time_ms now) {
 }
 
 void quorum_core::become_follower(node_id leader, time_ms now) {
+    // An epoch has one leader.
+    ensure(ballot_.leader == no_node || ballot_.leader == leader);
     ballot_.leader = leader;
     enter(role::follower, now + options_.fetch_timeout_ms);
 }
@@ -106,6 +110,7 @@ void quorum_core::become_prospective(time_ms now) {
 }
 
 void quorum_core::become_candidate(time_ms now) {
+    ensure(role_ == role::prospective && ballot_.epoch < epoch_max);
     ballot_ = {.epoch = ballot_.epoch + 1, .voted = options_.self};
     enter(role::candidate, election_deadline(now));
     granted_ = answered_ = {options_.self};
@@ -113,6 +118,8 @@ void quorum_core::become_candidate(time_ms now) {
 }
 
 void quorum_core::become_leader(time_ms now) {
+    ensure(role_ == role::candidate && granted_.size() >= majority());
+    ensure(ballot_.voted == options_.self && ballot_.leader == no_node);
     ballot_.leader = options_.self;
     enter(role::leader, never);
     attempts_ = 0;
@@ -131,6 +138,8 @@ void quorum_core::give_up_campaign(time_ms now) {
 }
 
 void quorum_core::count_votes(time_ms now) {
+    ensure(role_ == role::prospective || role_ == role::candidate);
+    ensure(granted_.size() <= answered_.size());
     const bool is_founding = role_ == role::prospective && log_.end == offset(0);
     const auto needed = is_founding && now < founding_until_ ? options_.voters.size() : majority();
     if (granted_.size() >= needed) {
@@ -170,6 +179,7 @@ void quorum_core::log_changed(log_tip log) {
 // "Order the voters' end offsets downwards and take element n/2. It counts only above the start of
 // the leader's own epoch."
 void quorum_core::advance() {
+    ensure(role_ == role::leader);
     std::vector<offset> ends = {log_.durable};
     for (const auto voter : options_.voters) {
         if (voter != options_.self) ends.push_back(replicas_.at(voter).end);
@@ -215,6 +225,8 @@ verdict quorum_core::on_vote(const vote_wish& wish, time_ms now) {
     }
     const bool is_granted = grants(wish);
     if (is_granted && !wish.is_pre_vote) {
+        // A voter has one vote in each epoch.
+        ensure(ballot_.voted == no_node || ballot_.voted == wish.candidate);
         ballot_.voted = wish.candidate;
         attempts_ = std::min(attempts_ + 2, doublings_max);  // the candidate needs time to sync
         become_unattached(now);

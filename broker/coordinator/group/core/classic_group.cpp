@@ -5,6 +5,7 @@
 #include <set>
 #include <string_view>
 
+#include "base/ensure.hpp"
 #include "broker/coordinator/group/core/leave_all.hpp"
 
 namespace weir::broker::coordinator::group {
@@ -270,6 +271,8 @@ void classic_group::sync(request_token token, const protocol::sync_group_request
     }
     member.awaiting_sync = token;
     if (member.id != leader_) return;
+    // A generation is assigned once.
+    ensure(state_ == group_state::completing_rebalance);
     for (auto& [id, each] : members_)
         each.assignment.clear();
     for (const auto& each : request.assignments) {
@@ -341,6 +344,7 @@ void classic_group::leave(request_token token, const protocol::leave_group_reque
 }
 
 void classic_group::remove_member(const std::string& member_id, time_ms, effects& out) {
+    ensure(members_.contains(member_id));
     auto member = std::move(members_.extract(member_id).mapped());
     count_out(member);
     if (member.instance_id) static_members_.erase(*member.instance_id);

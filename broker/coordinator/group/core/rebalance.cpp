@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/ensure.hpp"
 #include "broker/coordinator/group/core/classic_group.hpp"
 #include "broker/coordinator/group/core/group_records.hpp"
 #include "broker/protocol/records/consumer_protocol_subscription.hpp"
@@ -75,6 +76,7 @@ void classic_group::try_complete_join(time_ms now, effects& out) {
 }
 
 void classic_group::complete_join(time_ms now, effects& out) {
+    ensure(state_ == group_state::preparing_rebalance);
     rebalance_due_.reset();
     initial_delay_ = false;
     std::vector<std::string> absent;
@@ -128,8 +130,10 @@ void classic_group::complete_join(time_ms now, effects& out) {
         if (!each.awaiting_join) continue;
         out.replies.push_back({.to = *each.awaiting_join, .what = join_answer(each)});
         each.awaiting_join.reset();
+        --awaiting_join_;
     }
-    awaiting_join_ = 0;
+    // Every waiting JoinGroup has its response.
+    ensure(awaiting_join_ == 0);
     sync_due_ = now + patience;
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/arithmetic.hpp"
+#include "base/ensure.hpp"
 #include "broker/coordinator/transaction/core/transaction_records.hpp"
 
 namespace weir::broker::coordinator::transaction {
@@ -75,6 +76,8 @@ bool transaction_core::needs_producer_id(const std::string& transactional_id) co
 // one, or with a repeated request the one before (KIP-360).
 std::optional<answer> transaction_core::next_epoch(transaction& known,
                                                    const init_wish& wish) const {
+    // A new epoch must not inherit records of the previous one.
+    ensure(known.state != transaction_state::ongoing && !known.is_preparing());
     const bool named = wish.expected.id != no_producer_id;
     const bool current = !named || known.producer.epoch == no_producer_epoch ||
                          wish.expected.epoch == known.producer.epoch;

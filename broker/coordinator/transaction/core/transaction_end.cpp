@@ -2,6 +2,7 @@
 #include <limits>
 
 #include "base/arithmetic.hpp"
+#include "base/ensure.hpp"
 #include "broker/coordinator/transaction/core/transaction_core.hpp"
 
 namespace weir::broker::coordinator::transaction {
@@ -15,6 +16,7 @@ void bump(producer_epoch& epoch) {
 
 void transaction_core::write_markers(const std::string& transactional_id, const transaction& known,
                                      effects& out) {
+    ensure(known.is_preparing());
     out.markers.push_back({.transactional_id = transactional_id,
                            .producer = known.producer,
                            .commits = known.state == transaction_state::prepare_commit,
@@ -25,6 +27,7 @@ void transaction_core::write_markers(const std::string& transactional_id, const 
 // The decision: once this record is committed nothing can change it.
 void transaction_core::prepare(const std::string& transactional_id, transaction& known,
                                bool commits, producer_id fresh, time_ms now, effects& out) {
+    ensure(!known.is_preparing());
     known.state = commits ? transaction_state::prepare_commit : transaction_state::prepare_abort;
     if (known.started_at < 0) known.started_at = now;
     known.updated_at = now;
@@ -41,6 +44,7 @@ void transaction_core::prepare(const std::string& transactional_id, transaction&
 // of the abort is above the client's as that of every end is.
 void transaction_core::fence(const std::string& transactional_id, transaction& known,
                              producer_id fresh, time_ms now, effects& out) {
+    ensure(known.state == transaction_state::ongoing);
     known.client_version = version_ >= version_with_epochs ? version_ : std::int16_t{0};
     if (!known.has_epochs()) {
         bump(known.producer.epoch);
