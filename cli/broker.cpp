@@ -64,6 +64,7 @@ int run_broker(const arguments& given) {
     configure_logging(config.log_level, config.log_json);
 
     base::keep_memory_small();
+    log_fatal_exceptions();
     raise_descriptor_limit();
     const auto signals = block_signals(false);
     const bool has_toml = !given.empty() && given[0].ends_with(".toml");

@@ -4,10 +4,47 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <exception>
+
 #include "base/log.hpp"
 #include "cli/verb.hpp"
 
 namespace weir::cli {
+namespace {
+
+// The text lives as long as the current exception.
+const char* reason_of_termination() {
+    if (!std::current_exception()) return "std::terminate was called";
+    try {
+        throw;
+    } catch (const std::bad_alloc&) {
+        return "out of memory";
+    } catch (const std::exception& thrown) {
+        return thrown.what();
+    } catch (...) {
+        return "an exception of unknown type";
+    }
+}
+
+[[noreturn]] void log_and_abort() {
+    // The log may block, for example on a lock that this thread holds.
+    constexpr unsigned log_seconds_max = 5;
+    ::alarm(log_seconds_max);
+    std::array<char, 16> thread{};
+    (void)::prctl(PR_GET_NAME, thread.data());
+    try {
+        base::log_error("fatal error in thread {}, Weir stops: {}", thread.data(),
+                        reason_of_termination());
+    } catch (const std::bad_alloc&) {
+        (void)std::fputs("fatal error, Weir stops: out of memory\n", stderr);
+    }
+    std::abort();
+}
+
+}  // namespace
 
 void raise_descriptor_limit() {
     rlimit limit{};
@@ -33,6 +70,10 @@ void configure_logging(const std::string& level, bool json) {
     if (level == "off") options.level = base::log_level::off;
     if (json) options.format = base::log_format::json;
     base::configure_log(options);
+}
+
+void log_fatal_exceptions() {
+    std::set_terminate(log_and_abort);
 }
 
 sigset_t block_signals(bool hang_up) {

@@ -15,6 +15,10 @@ void enlarge_futex_table();
 // `level` as weir.log.level has it.
 void configure_logging(const std::string& level, bool json);
 
+// An exception that nothing catches is logged with the name of its thread before the process
+// aborts. The state that it interrupted cannot be trusted, and a restart recovers from the logs.
+void log_fatal_exceptions();
+
 // SIGINT, SIGTERM and, if asked for, SIGHUP: blocked in every thread from now on, so that only
 // sigwait sees them. SIGPIPE and SIGXFSZ are ignored, so that the write returns an error instead.
 sigset_t block_signals(bool hang_up);

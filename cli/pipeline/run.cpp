@@ -152,6 +152,7 @@ int run_pipeline(const arguments& given) {
         return exit_usage;
     }
     base::keep_memory_small();
+    log_fatal_exceptions();
     raise_descriptor_limit();
     enlarge_futex_table();
     return run(path, block_signals(true));
