@@ -30,7 +30,7 @@ endfunction()
 
 weir_integration_tests(console trace console_figures)
 weir_integration_tests("packaging;full_only" package)
-weir_integration_tests(packaging quickstart install header_upgrade help)
+weir_integration_tests(packaging quickstart install header_upgrade help optional_connector)
 weir_integration_tests(cluster
   cluster cluster_faults cluster_power cluster_replicas cluster_pipeline cluster_upkeep
   cluster_position compat_cluster)
@@ -64,6 +64,8 @@ weir_integration_tests(console console_jobs)
 weir_integration_tests(herder
   herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_tools)
 weir_integration_tests("herder;postgres" herder_classes import migration)
+weir_integration_tests(herder allocation_failure)
+weir_integration_tests("views;sync" compat_pipeline)
 weir_integration_tests(avro avro_capture avro_options avro_readers avro_transforms)
 weir_integration_tests(avro avro_serializer)
 weir_integration_tests(avro registry registry_client)
@@ -101,6 +103,10 @@ add_custom_target(integration_plugins ALL)
 add_dependencies(integration_plugins weir_test_plugins)
 add_custom_target(integration_installable ALL)
 add_dependencies(integration_installable weir_installable)
+
+add_library(allocation_shim MODULE allocation_shim.cpp)
+set_target_properties(allocation_shim PROPERTIES
+  PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 add_executable(sink_driver sink_driver.cpp)
 weir_unoptimized(sink_driver)
