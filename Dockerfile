@@ -2,7 +2,7 @@
 FROM debian:12 AS build
 WORKDIR /src
 COPY tests/setup.sh tests/setup.sh
-RUN tests/setup.sh
+RUN tests/setup.sh --with all
 COPY . .
 RUN cmake --preset release
 RUN cmake --build --preset release --target weir_installable

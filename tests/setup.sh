@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs the Debian 12 packages that build Weir and run the examples. With --tests, --sanitize or
-# --full, also those of that tier of tests. Packages that are already installed are not requested
-# again, so apt upgrades one only if a missing package depends on its newer version.
+# --full, also those of that tier of tests. With --with NAME, also those of an optional connector;
+# the tiers and --with all include every connector. Packages that are already installed are not
+# requested again, so apt upgrades one only if a missing package depends on its newer version.
 set -euo pipefail
 packages=(
   clang-19 lld-19 cmake ninja-build pkg-config python3 dpkg-dev file
@@ -18,13 +19,31 @@ tests=(
 )
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19)
-case ${1:-} in
-  "") ;;
-  --tests) packages+=("${tests[@]}") ;;
-  --sanitize) packages+=("${sanitizers[@]}") ;;
-  --full) packages+=("${tests[@]}" "${sanitizers[@]}" debootstrap systemd) ;;
-  *) echo "usage: tests/setup.sh [--tests | --sanitize | --full]" >&2; exit 2 ;;
-esac
+# The packages of each optional connector: [NAME]="PACKAGE...".
+declare -A optional=()
+
+add_connector() {
+  local names=("$1") name more
+  [ "$1" != all ] || names=("${!optional[@]}")
+  for name in "${names[@]}"; do
+    if [ -z "${optional[$name]+known}" ]; then
+      echo "there is no optional connector '$name'; available: all" "${!optional[@]}" >&2
+      exit 2
+    fi
+    read -ra more <<< "${optional[$name]}"
+    packages+=("${more[@]}")
+  done
+}
+while [ $# -gt 0 ]; do
+  case $1:${2:+value} in
+    --with:value) add_connector "$2"; shift ;;
+    --tests:*) packages+=("${tests[@]}"); add_connector all ;;
+    --sanitize:*) packages+=("${sanitizers[@]}"); add_connector all ;;
+    --full:*) packages+=("${tests[@]}" "${sanitizers[@]}" debootstrap systemd); add_connector all ;;
+    *) echo "usage: tests/setup.sh [--tests | --sanitize | --full] [--with NAME]..." >&2; exit 2 ;;
+  esac
+  shift
+done
 missing=()
 for package in "${packages[@]}"; do
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||

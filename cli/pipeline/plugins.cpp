@@ -121,7 +121,9 @@ int list_plugins(const arguments& given) {
         json ? print_options_json(each) : print_options(each);
     }
     if (found) return exit_ok;
-    fmt::print(stderr, "weir plugins: unknown connector type '{}'\n", type);
+    const auto remedy = all.how_to_build(type);
+    fmt::print(stderr, "weir plugins: unknown connector type '{}'{}{}\n", type,
+               remedy.empty() ? "" : ": ", remedy);
     return exit_usage;
 }
 

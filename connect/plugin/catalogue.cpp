@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <tuple>
 
+#include "base/bounded_file.hpp"
 #include "base/text/lists.hpp"
 #include "connect/plugin/plugin_check.hpp"
 #include "connect/sdk/outcome.hpp"
@@ -43,6 +44,7 @@ void catalogue::scan(const std::vector<std::string>& directories, const probe_op
             if (seen_.insert(each).second) files.push_back(std::move(each));
         }
     }
+    directories_.insert(directories.begin(), directories.end());
     const auto verdicts = probe(files, options);
     for (std::size_t index = 0; index < files.size(); ++index) {
         if (!verdicts[index].empty()) {
@@ -100,6 +102,19 @@ std::vector<std::string_view> catalogue::types(connector_kind kind) const {
         if (each.kind == kind) out.push_back(each.type);
     }
     return out;
+}
+
+// cmake/folder.cmake writes these files. An installation has every connector and none of them.
+std::string catalogue::how_to_build(std::string_view type) const {
+    constexpr std::uintmax_t command_bytes_max = 4096;
+    const bool is_built = std::ranges::count(connectors_, type, &known_connector::type) > 0;
+    if (is_built || type.contains('/')) return {};
+    for (const auto& directory : directories_) {
+        const auto file = fs::path(directory) / fmt::format("{}.optional", type);
+        if (const auto command = base::read_bounded(file, command_bytes_max))
+            return "this optional connector is not built; in the source directory, run " + *command;
+    }
+    return {};
 }
 
 std::vector<std::string> search_path(const char* from_environment,

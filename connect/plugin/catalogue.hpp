@@ -44,6 +44,9 @@ class catalogue {
     const std::vector<known_connector>& all() const { return connectors_; }
     const std::vector<broken_plugin>& broken() const { return broken_; }
     std::vector<std::string_view> types(connector_kind kind) const;
+    // For a type of an optional connector that is not built, a sentence with the command that
+    // builds it. Otherwise empty.
+    std::string how_to_build(std::string_view type) const;
 
   private:
     void take(const weir_plugin& from, const std::string& file);
@@ -51,6 +54,7 @@ class catalogue {
     std::vector<known_connector> connectors_;
     std::vector<broken_plugin> broken_;
     std::set<std::string> seen_;  // files
+    std::set<std::string> directories_;
 };
 
 // The directories to search for connectors: ../lib/weir/connectors and ./connectors relative to the
