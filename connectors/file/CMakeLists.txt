@@ -8,8 +8,8 @@ set(source_files
   source/batch.cpp source/bzip2.cpp source/container_line.cpp source/content.cpp source/disk.cpp
   source/file_source.cpp source/format.cpp source/glob.cpp source/gzip.cpp source/json_line.cpp
   source/log_time.cpp source/position.cpp source/reader.cpp source/text_encoding.cpp
-  source/tracker.cpp source/tracker_reading.cpp source/tracker_rest.cpp source/unfinished.cpp
-  source/xz.cpp source/zstd.cpp)
+  source/position_outbox.cpp source/scheduler.cpp source/scheduler_rest.cpp source/tracker.cpp
+  source/unfinished.cpp source/xz.cpp source/zstd.cpp)
 set(sink_files
   sink/compressor.cpp sink/file_sink.cpp sink/output_file.cpp
   sink/partition_files.cpp sink/path_template.cpp sink/rows.cpp

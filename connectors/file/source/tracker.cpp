@@ -30,18 +30,18 @@ std::tuple<bool, bool, bool> worth(const seen_file& seen, const catalog_entry& e
     return {seen.wanted, seen.current, entry.facts.link};
 }
 
-template <class Item>
-void remove(std::vector<Item*>& from, const Item* what) {
-    std::erase(from, what);
-}
-
 }  // namespace
 
 tracker::tracker(const settings_of_source& settings, sdk::host host, batch& into)
     : settings_(settings),
       host_(host),
       catalog_(settings, host),
-      reader_(settings, into),
+      scheduler_(settings, host, into,
+                 {.names = catalog_,
+                  .logs = logs_,
+                  .outbox = outbox_,
+                  .counts = counts_,
+                  .scan = [this] { scan_and_queue(); }}),
       drawn_(draw_number()) {}
 
 void tracker::adopt(const std::vector<position>& positions, const std::vector<watch_mark>& marks) {
@@ -50,7 +50,7 @@ void tracker::adopt(const std::vector<position>& positions, const std::vector<wa
         catalog_.set_mark(each.pattern, each.since_ns);
     for (const auto& each : positions) {
         if (is_of_another(each)) {
-            forgotten_.push_back(each);
+            outbox_.erase(each);
             continue;
         }
         auto made = std::make_unique<tracked>();
@@ -68,9 +68,8 @@ void tracker::adopt(const std::vector<position>& positions, const std::vector<wa
     const auto now = file_clock_ns();
     for (const auto& pattern : settings_.paths) {
         if (catalog_.has_mark(pattern)) continue;
-        marks_.push_back({tidy_path(pattern), now});
+        outbox_.store(watch_mark{tidy_path(pattern), now});
         catalog_.set_mark(pattern, now);
-        marks_due_ = true;
     }
 }
 
@@ -89,7 +88,7 @@ void tracker::take_apart(tracked& file) {
     if (at.rotated || at.path == at.log || !settings_.rotated.empty()) return;
     if (!catalog_.is_globbed(at.path) || is_rotated_name(name_of(at.path), name_of(at.log))) return;
     at.log = at.path;
-    touch(file);
+    outbox_.store(file);
 }
 
 void tracker::sort_into_log(tracked& file) {
@@ -109,7 +108,7 @@ void tracker::look(steady_time now) {
         }
         // A copy of it may be finished now, or turn out to be none.
         if (file.current && held_logs_.contains(file.at.log)) catalog_.set_changed();
-        queue(file);
+        scheduler_.queue(file);
     };
     catalog_.drain(grown);
     if (catalog_.is_scan_wanted() || now >= next_scan_) {
@@ -120,17 +119,15 @@ void tracker::look(steady_time now) {
         forget_gone(now);
         for (const auto& [id, each] : files_) {
             const bool lacks_trailer = each->inflated && !each->inflated->is_complete();
-            if (each->refused || lacks_trailer) queue(*each);
+            if (each->refused || lacks_trailer) scheduler_.queue(*each);
         }
     }
     if (first_round_) catalog_.report_missing();
     for (auto* each : std::exchange(made_anew_, {}))
-        truncated(*each);
+        scheduler_.truncated(*each);
     if (catalog_.take_changed() || first_round_ || (!held_logs_.empty() && now >= held_due_))
         decide(now);
-    check_unlisted(now);
-    check_resting(now);
-    check_waiting();
+    scheduler_.check(now);
 }
 
 // One for each file that is there, whatever names it has; open ones without a name, too.
@@ -162,7 +159,7 @@ std::vector<seen_file> tracker::list_files(std::vector<catalog_entry*>& entries)
             out[at->second] = std::move(seen);
         }
     }
-    for (auto* each : open_) {
+    for (auto* each : scheduler_.open_files()) {
         if (places.contains({each->at.file.device, each->at.file.inode})) continue;
         const auto facts = facts_of(each->open);
         if (!facts) continue;
@@ -195,13 +192,17 @@ void tracker::look_at_current() {
         catalog_.refresh(path, [](catalog_entry&) {});
 }
 
+void tracker::scan_and_queue() {
+    scan([&](catalog_entry& entry) { scheduler_.queue(*entry.owner); });
+}
+
 void tracker::complete_catalog() {
     std::vector<identity> followed;
     for (const auto& [id, each] : files_) {
         if (!each->at.gone || first_round_) followed.push_back(each->at.file);
     }
     do {
-        if (catalog_.is_scan_wanted()) scan([&](catalog_entry& entry) { queue(*entry.owner); });
+        if (catalog_.is_scan_wanted()) scan_and_queue();
         catalog_.find_renamed(followed);
     } while (catalog_.is_scan_wanted());
 }
@@ -224,7 +225,7 @@ void tracker::decide(steady_time now) {
     for (const auto each : decided.held)
         held_logs_.insert(files[each].log);
     held_due_ = now + std::max<std::chrono::milliseconds>(settings_.rotate_wait, held_interval_min);
-    unlisted_.clear();
+    scheduler_.clear_unlisted();
     for (const auto& each : decided.moved)
         move(*all[each.known], files[each.file], entries[each.file], each.spent, now);
     for (const auto& each : decided.kept)
@@ -260,8 +261,8 @@ void tracker::keep(tracked& file, const seen_file& seen, catalog_entry* entry, s
     file.listed = entry != nullptr;
     if (!file.listed) {
         file.current = false;
-        unlisted_.push_back(&file);
-        queue(file);
+        scheduler_.add_unlisted(file);
+        scheduler_.queue(file);
         return;
     }
     entry->owner = &file;
@@ -273,12 +274,12 @@ void tracker::keep(tracked& file, const seen_file& seen, catalog_entry* entry, s
         if (was_current || first) ++counts_.rotations;
         host_.debug(file.at.path + " was renamed to " + seen.path);
         file.at.path = seen.path;
-        touch(file);
-        queue(file);
+        outbox_.store(file);
+        scheduler_.queue(file);
     }
     if (file.at.target != seen.target && (file.current || !seen.target.empty())) {
         file.at.target = seen.target;
-        touch(file);
+        outbox_.store(file);
     }
     file.at.file = seen.file;
     file.at.size = seen.size;
@@ -289,7 +290,7 @@ void tracker::keep(tracked& file, const seen_file& seen, catalog_entry* entry, s
         file.grown_at = time_of_write(seen.modified_ns, now);
         file.at_end = file.at.as == encoding::plain && seen.size == file.at.offset;
     }
-    if (!file.at_end) queue(file);
+    if (!file.at_end) scheduler_.queue(file);
 }
 
 void tracker::move(tracked& file, const seen_file& seen, catalog_entry* entry, bool spent,
@@ -298,7 +299,7 @@ void tracker::move(tracked& file, const seen_file& seen, catalog_entry* entry, b
         auto ended = content_.at_end_of(file.at, seen);
         if (ended) file.at = std::move(*ended);
     }
-    close(file);
+    scheduler_.close(file);
     file.head.clear();
     file.inflated.reset();
     file.at.file = seen.file;
@@ -311,17 +312,17 @@ void tracker::move(tracked& file, const seen_file& seen, catalog_entry* entry, b
                std::to_string(file.at.offset) +
                (spent ? ", which has already been read to the end" : ""));
     keep(file, seen, entry, now);
-    touch(file);
-    queue(file);
+    outbox_.store(file);
+    scheduler_.queue(file);
 }
 
 // Those of a log from `generation` on become younger by one; they wait for the one between.
-void tracker::make_room(generations& all, std::uint64_t generation) {
+void tracker::make_room(log_files& all, std::uint64_t generation) {
     for (auto* each : all) {
         if (each->at.generation < generation) continue;
         ++each->at.generation;
         each->waiting = true;
-        touch(*each);
+        outbox_.store(*each);
     }
 }
 
@@ -353,7 +354,7 @@ void tracker::begin(seen_file seen, catalog_entry* entry, const tracked* before,
         file.waiting = true;
         // The older ones are looked at once more: their last lines come before the first of this.
         for (auto* each : all) {
-            if (each->here) queue(*each);
+            if (each->here) scheduler_.queue(*each);
         }
     }
     if (before != nullptr && before->at.log == file.at.log) {
@@ -366,11 +367,12 @@ void tracker::begin(seen_file seen, catalog_entry* entry, const tracked* before,
     kept.at_end = false;
     // Known from now on, even when the task dies before it reads: by the places of the others it is
     // known what became of each.
-    touch(kept);
-    queue(kept);
+    outbox_.store(kept);
+    scheduler_.queue(kept);
     host_.debug(seen.path + " is new: generation " + std::to_string(file.at.generation) + " of " +
                 file.at.log);
-    if (very_first_ && first_round_ && settings_.from_end && open(kept)) begin_at_end(kept, seen);
+    if (very_first_ && first_round_ && settings_.from_end && scheduler_.open(kept))
+        begin_at_end(kept, seen);
 }
 
 // Compressed files are left alone as they are; of others a last line without an end is read.
@@ -390,7 +392,7 @@ void tracker::begin_at_end(tracked& file, const seen_file& seen) {
     read_at(file.open, file.at.offset - length, tail.data(), tail.size());
     file.at.tail_length = static_cast<std::uint32_t>(length);
     file.at.tail_hash = content_hash(tail);
-    touch(file);
+    outbox_.store(file);
 }
 
 // What is not known by its content may still be in a file that is read from its beginning: in the
@@ -408,7 +410,7 @@ bool tracker::is_read_anew(const position& at, const std::vector<seen_file>& beg
 void tracker::lose(tracked& file, const std::vector<seen_file>& begun, steady_time now) {
     if (catalog_.is_out_of_sight(file.at.path)) {
         file.here = file.listed = file.trusted = false;
-        close(file);
+        scheduler_.close(file);
         return;
     }
     const auto* entry = catalog_.find(file.at.path);
@@ -438,12 +440,12 @@ void tracker::lose(tracked& file, const std::vector<seen_file>& begun, steady_ti
     file.rest = {};
     file.trusted = false;
     file.at_end = true;
-    close(file);
+    scheduler_.close(file);
     if (file.at.offset == 0) {
         forget(file);
     } else if (!file.at.gone) {
         file.at.gone = true;
-        touch(file);
+        outbox_.store(file);
     }
 }
 
@@ -462,16 +464,11 @@ void tracker::forget_gone(steady_time now) {
 }
 
 void tracker::forget(tracked& file) {
-    close(file);
-    if (file.stored) forgotten_.push_back(file.at);
+    scheduler_.forget(file);
+    outbox_.forget(file);
     auto& all = logs_[file.at.log];
-    remove(all, &file);
+    std::erase(all, &file);
     if (all.empty()) logs_.erase(file.at.log);
-    std::erase(ready_, &file);
-    remove(waiting_, &file);
-    remove(resting_, &file);
-    remove(unlisted_, &file);
-    remove(touched_, &file);
     files_.erase(std::string(file.at.id));
 }
 
@@ -485,42 +482,26 @@ std::uint64_t tracker::lag_bytes() const {
     return out;
 }
 
-std::span<const weir_position> tracker::take_positions() {
-    texts_.clear();
-    if (!first_texts_.empty()) texts_.swap(first_texts_);
-    positions_.clear();
-    for (auto* each : touched_) {
-        add_mark(each->at);
-        texts_.push_back(partition_of(each->at));
-        texts_.push_back(offset_of(each->at));
-        each->touched = false;
-        each->stored = true;
-    }
-    for (const auto& each : forgotten_) {
-        texts_.push_back(partition_of(each));
-        texts_.emplace_back();
-    }
-    if (marks_due_) {
-        for (const auto& each : marks_) {
-            texts_.push_back(partition_of(each));
-            texts_.push_back(offset_of(each));
+std::string tracker::problem() const {
+    auto first = catalog_.problem();
+    std::size_t others = 0;
+    for (const auto& [id, each] : files_) {
+        if (!each->here || each->problem.empty()) continue;
+        if (first.empty()) {
+            first = each->problem;
+        } else {
+            ++others;
         }
     }
-    touched_.clear();
-    forgotten_.clear();
-    marks_due_ = false;
-    for (std::size_t at = 0; at < texts_.size(); at += 2)
-        positions_.push_back({sdk::text(texts_[at]), sdk::text(texts_[at + 1])});
-    return positions_;
+    if (others == 0) return first;
+    return first + "; " + std::to_string(others) +
+           (others == 1 ? " more file cannot be read" : " more files cannot be read");
 }
 
 steady_time tracker::next_due(steady_time now) const {
     auto out = catalog_.is_scan_wanted() ? now : next_scan_;
     if (!held_logs_.empty()) out = std::min(out, held_due_);
-    if (!unlisted_.empty()) out = std::min(out, next_look_at_unlisted_);
-    for (const auto* each : resting_)
-        out = std::min(out, std::max(plan_of(*each, now).due, now + 1ms));
-    return out;
+    return scheduler_.next_due(now, out);
 }
 
 }  // namespace weir::connectors::file

@@ -25,9 +25,7 @@ void tracker::scan(const std::function<void(catalog_entry&)>& grown) {
     catalog_.scan(grown, known);
     if (catalog_.targets().empty()) return;
     move_to_links();
-    if (!link_mark_) return;
-    marks_.push_back(*std::exchange(link_mark_, {}));
-    marks_due_ = true;
+    if (link_mark_) outbox_.store(*std::exchange(link_mark_, {}));
 }
 
 // A file may have been read under its own name, or through another link, before a link led to it.
@@ -56,7 +54,7 @@ void tracker::move_to_links() {
         auto& all = logs_[at.log];
         at.generation = all.empty() ? 1 : all.back()->at.generation + 1;
         all.push_back(file);
-        touch(*file);
+        outbox_.store(*file);
         catalog_.set_changed();
     }
 }

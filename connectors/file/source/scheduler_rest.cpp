@@ -1,8 +1,8 @@
-// tracker_rest: the part of the tracker that times incomplete lines and events (see
+// scheduler_rest: the part of the scheduler that times incomplete lines and events (see
 // unfinished.hpp), and reports lines that were not delivered whole.
 #include <algorithm>
 
-#include "connectors/file/source/tracker.hpp"
+#include "connectors/file/source/scheduler.hpp"
 
 namespace weir::connectors::file {
 namespace {
@@ -12,7 +12,7 @@ constexpr std::size_t successors_max = 3;
 
 }  // namespace
 
-rest_plan tracker::plan_of(const tracked& file, steady_time now) const {
+rest_plan scheduler::plan_of(const tracked& file, steady_time now) const {
     const bool is_complete = file.inflated && file.inflated->is_complete();
     auto rest = file.rest;
     // The compressor is still writing.
@@ -27,14 +27,15 @@ rest_plan tracker::plan_of(const tracked& file, steady_time now) const {
                     now);
 }
 
-unfinished tracker::how_unfinished(const tracked& file, steady_time now) const {
+unfinished scheduler::how_unfinished(const tracked& file, steady_time now) const {
     if (file.rest.bytes == 0) return unfinished::wait;
     const auto plan = plan_of(file, now);
     return now >= plan.due ? plan.action : unfinished::wait;
 }
 
 // After a read. `facts` are from before it.
-void tracker::note_growth(tracked& file, const std::optional<file_facts>& facts, steady_time now) {
+void scheduler::note_growth(tracked& file, const std::optional<file_facts>& facts,
+                            steady_time now) {
     const auto end = file.at.offset + file.rest.bytes;
     if (end > file.read_to) {
         file.ends_buffer =
@@ -54,11 +55,11 @@ void tracker::note_growth(tracked& file, const std::optional<file_facts>& facts,
 }
 
 // The generations in which the file's last event may end, if it is time to look there.
-tracker::generations tracker::open_successors(const tracked& file, steady_time now) {
+log_files scheduler::open_successors(const tracked& file, steady_time now) {
     const auto how = how_unfinished(file, now);
     if (how != unfinished::join_next && how != unfinished::give_joined) return {};
-    generations out;
-    const auto& all = logs_[file.at.log];
+    log_files out;
+    const auto& all = logs_.at(file.at.log);
     auto next = std::ranges::find(all, &file);
     if (next == all.end()) return {};
     for (++next; next != all.end() && out.size() < successors_max; ++next) {
@@ -70,7 +71,7 @@ tracker::generations tracker::open_successors(const tracked& file, steady_time n
 }
 
 // Once for each file; the metrics count all lines.
-void tracker::report_lines(tracked& file, const read_counts& before) {
+void scheduler::report_lines(tracked& file, const read_counts& before) {
     const auto& after = reader_.counts();
     const bool is_lost = settings_.long_lines != long_line::dead_letter;
     if (after.long_lines > before.long_lines && is_lost && !std::exchange(file.told_long, true)) {
@@ -87,7 +88,7 @@ void tracker::report_lines(tracked& file, const read_counts& before) {
     }
 }
 
-void tracker::check_resting(steady_time now) {
+void scheduler::check_resting(steady_time now) {
     std::erase_if(resting_, [&](tracked* each) {
         // A file that cannot be read is tried again at each scan.
         if (each->rest.bytes == 0 || !each->here || each->refused) {

@@ -1,8 +1,9 @@
-// tracker_reading: the part of the tracker that opens files and reads them in order.
+#include "connectors/file/source/scheduler.hpp"
+
 #include <algorithm>
+#include <utility>
 
 #include "connectors/file/source/content_hash.hpp"
-#include "connectors/file/source/tracker.hpp"
 
 namespace weir::connectors::file {
 namespace {
@@ -23,25 +24,53 @@ std::string read_problem(const tracked& file) {
 
 }  // namespace
 
-void tracker::queue(tracked& file) {
+scheduler::scheduler(const settings_of_source& settings, sdk::host host, batch& into,
+                     context shared)
+    : settings_(settings),
+      host_(host),
+      catalog_(shared.names),
+      logs_(shared.logs),
+      outbox_(shared.outbox),
+      counts_(shared.counts),
+      scan_(std::move(shared.scan)),
+      reader_(settings, into) {}
+
+void scheduler::check(steady_time now) {
+    check_unlisted(now);
+    check_resting(now);
+    check_waiting();
+}
+
+steady_time scheduler::next_due(steady_time now, steady_time latest) const {
+    auto out = latest;
+    if (!unlisted_.empty()) out = std::min(out, next_look_at_unlisted_);
+    for (const auto* each : resting_)
+        out = std::min(out, std::max(plan_of(*each, now).due, now + 1ms));
+    return out;
+}
+
+void scheduler::forget(tracked& file) {
+    close(file);
+    std::erase(ready_, &file);
+    std::erase(waiting_, &file);
+    std::erase(resting_, &file);
+    std::erase(unlisted_, &file);
+}
+
+void scheduler::queue(tracked& file) {
     file.at_end = false;
     if (file.queued || !file.here) return;
     file.queued = true;
     ready_.push_back(&file);
 }
 
-void tracker::touch(tracked& file) {
-    if (!file.touched) touched_.push_back(&file);
-    file.touched = true;
-}
-
-void tracker::close(tracked& file) {
+void scheduler::close(tracked& file) {
     if (!file.open.is_open()) return;
     open_.erase(file.in_use);
     file.open.close();
 }
 
-bool tracker::open(tracked& file) {
+bool scheduler::open(tracked& file) {
     if (file.open.is_open()) {
         open_.splice(open_.begin(), open_, file.in_use);
         return file.at.offset > 0 || file.inflated || learn_format(file);
@@ -102,7 +131,7 @@ bool tracker::open(tracked& file) {
 
 // Of a file of which nothing was read yet: what is in it may have come after its name. False: it is
 // not for reading.
-bool tracker::learn_format(tracked& file) {
+bool scheduler::learn_format(tracked& file) {
     const auto format = format_of_file(file.open, file.at.path);
     if (!format.foreign.empty()) {
         catalog_.leave_out(file.at.path, format.foreign);
@@ -114,7 +143,7 @@ bool tracker::learn_format(tracked& file) {
     return true;
 }
 
-void tracker::load_head(tracked& file) {
+void load_head(tracked& file) {
     const auto wanted =
         static_cast<std::size_t>(std::min<std::uint64_t>(head_bytes, file.at.offset));
     file.head.resize(wanted);
@@ -124,7 +153,7 @@ void tracker::load_head(tracked& file) {
     file.at.head_hash = content_hash(file.head);
 }
 
-void tracker::read(steady_time now) {
+void scheduler::read(steady_time now) {
     for (std::size_t turns = ready_.size(); turns > 0 && !ready_.empty(); --turns) {
         auto& file = *ready_.front();
         ready_.pop_front();
@@ -135,7 +164,7 @@ void tracker::read(steady_time now) {
 }
 
 // False when the batch is full.
-bool tracker::read_one(tracked& file, steady_time now) {
+bool scheduler::read_one(tracked& file, steady_time now) {
     if (!file.here || file.cut_off) return true;
     if (file.waiting && must_wait(file)) {
         if (std::ranges::find(waiting_, &file) == waiting_.end()) waiting_.push_back(&file);
@@ -151,7 +180,7 @@ bool tracker::read_one(tracked& file, steady_time now) {
     const bool has_shrunk = facts && facts->size < file.at.size;
     const auto result = has_shrunk ? read_result::truncated : read_lines(file, facts, now, next);
     const bool has_moved = before != std::pair(file.at.offset, file.at.given);
-    if (has_moved) touch(file);
+    if (has_moved) outbox_.store(file);
     if (facts && file.at.offset != before.first) {
         file.at.size = facts->size;
         file.at.modified_ns = facts->modified_ns;
@@ -173,13 +202,13 @@ bool tracker::read_one(tracked& file, steady_time now) {
     if (!has_moved) return result != read_result::full;
     // Until they are read, nothing but their inodes identifies the files that gave up lines.
     for (auto* each : next)
-        touch(*each);
+        outbox_.store(*each);
     const auto read_now = [&](tracked* each) { return each->queued || read_one(*each, now); };
     return result != read_result::full && std::ranges::all_of(next, read_now);
 }
 
-read_result tracker::read_lines(tracked& file, const std::optional<file_facts>& facts,
-                                steady_time now, const generations& next) {
+read_result scheduler::read_lines(tracked& file, const std::optional<file_facts>& facts,
+                                  steady_time now, const log_files& next) {
     const auto how = how_unfinished(file, now);
     const auto counts = reader_.counts();
     const auto borrowed = file.rest.borrowed;
@@ -194,7 +223,7 @@ read_result tracker::read_lines(tracked& file, const std::optional<file_facts>& 
     return result;
 }
 
-void tracker::at_end(tracked& file, steady_time now) {
+void scheduler::at_end(tracked& file, steady_time now) {
     file.at_end = true;
     if (file.inflated) {
         if (const auto facts = facts_of(file.open)) {
@@ -217,7 +246,7 @@ void tracker::at_end(tracked& file, steady_time now) {
     if (how_unfinished(file, now) != unfinished::wait) queue(file);
 }
 
-bool tracker::must_wait(const tracked& file) const {
+bool scheduler::must_wait(const tracked& file) const {
     const auto all = logs_.find(file.at.log);
     if (all == logs_.end()) return false;
     for (const auto* each : all->second) {
@@ -227,7 +256,7 @@ bool tracker::must_wait(const tracked& file) const {
     return false;
 }
 
-void tracker::check_waiting() {
+void scheduler::check_waiting() {
     std::erase_if(waiting_, [&](tracked* each) {
         if (each->here && must_wait(*each)) return false;
         queue(*each);
@@ -236,7 +265,7 @@ void tracker::check_waiting() {
 }
 
 // Files without a name in the watched directories: no notice comes of them.
-void tracker::check_unlisted(steady_time now) {
+void scheduler::check_unlisted(steady_time now) {
     if (unlisted_.empty() || now < next_look_at_unlisted_) return;
     next_look_at_unlisted_ = now + unlisted_interval;
     for (auto* each : unlisted_) {
@@ -257,7 +286,7 @@ void tracker::check_unlisted(steady_time now) {
     }
 }
 
-void tracker::truncated(tracked& file) {
+void scheduler::truncated(tracked& file) {
     ++counts_.truncations;
     close(file);
     file.inflated.reset();
@@ -266,34 +295,18 @@ void tracker::truncated(tracked& file) {
     file.rest = {};
     file.at_end = true;
     // A copy that was made just before must be seen before it is decided what became of the lines.
-    scan([&](catalog_entry& entry) { queue(*entry.owner); });
+    scan_();
     catalog_.set_changed();
     host_.info(file.at.path + " was truncated after " + std::to_string(file.at.offset) +
                " bytes were read");
 }
 
-void tracker::failed(tracked& file, const std::string& why) {
+void scheduler::failed(tracked& file, const std::string& why) {
     file.at_end = true;
     if (file.refused) return;
     file.refused = true;
     ++counts_.failures;
     host_.warn(why + " (read up to offset " + std::to_string(file.at.offset) + ")");
-}
-
-std::string tracker::problem() const {
-    auto first = catalog_.problem();
-    std::size_t others = 0;
-    for (const auto& [id, each] : files_) {
-        if (!each->here || each->problem.empty()) continue;
-        if (first.empty()) {
-            first = each->problem;
-        } else {
-            ++others;
-        }
-    }
-    if (others == 0) return first;
-    return first + "; " + std::to_string(others) +
-           (others == 1 ? " more file cannot be read" : " more files cannot be read");
 }
 
 }  // namespace weir::connectors::file
