@@ -6,6 +6,7 @@
 
 #include "connect/sdk/avro_output.hpp"
 #include "connectors/file/source/family.hpp"
+#include "connectors/file/source/glob.hpp"
 #include "connectors/file/source/line_start.hpp"
 #include "connectors/file/source/text_encoding.hpp"
 #include "connectors/file/source/written_path.hpp"
@@ -142,6 +143,8 @@ std::span<const option> source_options() {
 settings_of_source read_settings(const sdk::settings& from) {
     settings_of_source out;
     out.home = home_directory();
+    // A component's own directory is DATA/connectors/NAME.
+    if (!from.data_dir().empty()) out.data_directory = directory_of(directory_of(from.data_dir()));
     out.written_paths = from.list("paths");
     out.paths = all_patterns(out.written_paths, out.home);
     out.exclude = all_patterns(from.list("exclude"), out.home);

@@ -30,6 +30,7 @@ enum class field_place : std::uint8_t { none, value, headers };
 struct settings_of_source {
     std::vector<std::string> written_paths;
     std::string home;
+    std::string data_directory;      // of the node
     std::vector<std::string> paths;  // patterns
     std::vector<std::string> exclude;
     std::vector<std::string> rotated;    // none: the usual names

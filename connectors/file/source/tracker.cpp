@@ -5,6 +5,7 @@
 
 #include "connectors/file/source/content_hash.hpp"
 #include "connectors/file/source/lineage.hpp"
+#include "connectors/file/source/relocation.hpp"
 
 namespace weir::connectors::file {
 namespace {
@@ -65,11 +66,48 @@ void tracker::adopt(const std::vector<position>& positions, const std::vector<wa
         files_[each.id] = std::move(made);
     }
     adopt_link_mark(positions);
+    detect_moved_data(marks);
     const auto now = file_clock_ns();
     for (const auto& pattern : settings_.paths) {
         if (catalog_.has_mark(pattern)) continue;
         outbox_.store(watch_mark{tidy_path(pattern), now});
         catalog_.set_mark(pattern, now);
+    }
+}
+
+// Marks are stored in the data directory, so only a copy of it is younger than all of them.
+void tracker::detect_moved_data(const std::vector<watch_mark>& marks) {
+    const auto facts = marks.empty() ? std::nullopt : facts_of(settings_.data_directory);
+    is_data_moved_ = facts && std::ranges::all_of(marks, [&](const watch_mark& each) {
+                         return each.since_ns < facts->file.born_ns;
+                     });
+    if (is_data_moved_)
+        outbox_.store(watch_mark{std::string(data_directory_mark), facts->file.born_ns});
+}
+
+void tracker::relocate(const std::vector<seen_file>& files) {
+    std::vector<tracked*> all;
+    std::vector<known_position> known;
+    for (const auto& [id, each] : files_) {
+        all.push_back(each.get());
+        known.push_back({.at = each->at});
+    }
+    for (const auto& each : find_relocated(known, files, content_, is_data_moved_)) {
+        auto& at = all[each.known]->at;
+        const auto& copy = files[each.file];
+        at.file = copy.file;
+        outbox_.store(*all[each.known]);
+        if (at.offset == 0) continue;
+        const auto message = copy.path + " is taken for a copy of the file that was read as " +
+                             at.path + ", and continues at offset " + std::to_string(at.offset);
+        if (each.has_kept_time || at.offset > head_bytes || at.path != at.log) {
+            host_.info(message);
+        } else {
+            host_.warn(message +
+                       ", because the data directory has moved. Its modification time differs, so "
+                       "it may be a new file that begins with the same lines. To read those lines, "
+                       "stop the source and set the file's offset to 0");
+        }
     }
 }
 
@@ -212,6 +250,7 @@ void tracker::decide(steady_time now) {
     complete_catalog();
     std::vector<catalog_entry*> entries;
     auto files = list_files(entries);
+    if (first_round_) relocate(files);
     lineage(files_, catalog_, content_, first_round_).settle(files, entries);
     std::vector<tracked*> all;
     std::vector<known_position> known;

@@ -54,6 +54,8 @@ class tracker {
   private:
     bool is_of_another(const position& at) const;
     void take_apart(tracked& file);
+    void detect_moved_data(const std::vector<watch_mark>& marks);
+    void relocate(const std::vector<seen_file>& files);
     void look_at_current();
     void scan_and_queue();
     void complete_catalog();
@@ -95,6 +97,7 @@ class tracker {
     std::optional<watch_mark> link_mark_;  // stored when the first link is found
     bool very_first_ = true;               // there were no positions at all
     bool first_round_ = true;
+    bool is_data_moved_ = false;  // since the positions were stored
     std::uint64_t drawn_ = 0;
     std::uint64_t files_drawn_ = 0;
     steady_time next_scan_ = {};

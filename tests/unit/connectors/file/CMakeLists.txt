@@ -4,7 +4,7 @@ weir_test(file_source_parts_test align_test.cpp glob_test.cpp family_test.cpp po
   text_encoding_test.cpp unfinished_test.cpp source_rig.cpp files_on_disk.cpp
   LINK weir_connector_file weir_plugin weir_base weir_converters)
 weir_test(file_source_test source_test.cpp rotation_test.cpp
-  formats_test.cpp links_test.cpp odd_files_test.cpp source_rig.cpp files_on_disk.cpp
+  formats_test.cpp links_test.cpp move_test.cpp odd_files_test.cpp source_rig.cpp files_on_disk.cpp
   LINK weir_connector_file weir_plugin)
 weir_test(file_source_torture_test torture_test.cpp source_rig.cpp files_on_disk.cpp
   LINK weir_connector_file weir_plugin weir_base)

@@ -26,6 +26,7 @@ struct listed_file {
     std::uint64_t inode = 0;
     std::uint64_t size = 0;
     std::int64_t modified_ns = 0;
+    std::int64_t born_ns = 0;  // 0 on a real disk
 };
 std::vector<listed_file> list_files(const std::filesystem::path& directory);
 

@@ -158,7 +158,8 @@ std::vector<listed_file> list_files(const fs::path& directory) {
         out.push_back({.name = fs::path(path).filename().string(),
                        .inode = file->inode,
                        .size = file->bytes.size(),
-                       .modified_ns = file->modified_ns});
+                       .modified_ns = file->modified_ns,
+                       .born_ns = file->born_ns});
     }
     return out;
 }

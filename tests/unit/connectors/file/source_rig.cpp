@@ -75,7 +75,8 @@ bool source_rig::start() {
     known.reserve(positions_.size());
     for (const auto& [partition, offset] : positions_)
         known.push_back({sdk::text(partition), sdk::text(offset)});
-    connect::plugin::component_settings all("test", (root_ / ".data").string(), settings_);
+    connect::plugin::component_settings all("test", (data_directory() / "connectors/test").string(),
+                                            settings_);
     all.set_own_files(own_files_);
     weir_error error = {};
     const auto status = all.with_abi([&](const weir_settings& given) {

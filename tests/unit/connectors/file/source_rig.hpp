@@ -28,6 +28,8 @@ class source_rig {
     ~source_rig();
 
     std::filesystem::path path(const std::string& name) const { return root_ / name; }
+    // It does not exist unless a test creates it.
+    std::filesystem::path data_directory() const { return root_ / ".data"; }
     // Settings, in the form of the option's type; before start().
     void set(const std::string& option, const std::string& text);
     void set(const std::string& option, std::int64_t number);

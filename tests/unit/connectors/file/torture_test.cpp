@@ -159,8 +159,9 @@ class history {
         std::vector<std::string> lines;
         for (const auto& each : list_files(rig_.path("")))
             lines.push_back("      " + each.name + ": inode " + std::to_string(each.inode) + ", " +
-                            std::to_string(each.size) + " bytes, " +
-                            std::to_string(each.modified_ns / 1000 % 1'000'000'000));
+                            std::to_string(each.size) + " bytes, written " +
+                            std::to_string(each.modified_ns / 1000 % 1'000'000'000) + ", born " +
+                            std::to_string(each.born_ns / 1000 % 1'000'000'000));
         for (const auto& [line, times] : headers_) {
             if (!is_told(line)) continue;
             const auto given = std::ranges::count(rig_.records(), line, &taken::text);
