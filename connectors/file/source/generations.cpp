@@ -14,6 +14,30 @@ std::uint64_t place_of(const identity& file) {
     return file.inode * 0x9e3779b97f4a7c15ULL ^ file.device;
 }
 
+struct counted {
+    const age_name* name;
+    std::uint64_t order;
+};
+
+bool has_counter(const age_name& name) {
+    return name.style == naming::counter || name.style == naming::date;
+}
+
+// How many more neighbours are in the order of their counters than in the other one.
+int rise(std::vector<counted> all) {
+    std::ranges::sort(all, {}, [](const counted& each) {
+        return std::tuple(each.name->date, each.name->counter, each.order);
+    });
+    int out = 0;
+    for (std::size_t at = 1; at < all.size(); ++at) {
+        const auto& [lower, earlier] = all[at - 1];
+        const auto& [higher, later] = all[at];
+        if (lower->date != higher->date || lower->counter == higher->counter) continue;
+        out += earlier < later ? 1 : earlier > later ? -1 : 0;
+    }
+    return out;
+}
+
 }  // namespace
 
 generations::generations(std::span<const known_position> known, std::span<const seen_file> files)
@@ -36,7 +60,7 @@ generations::generations(std::span<const known_position> known, std::span<const 
         log.copied = log.copied || known_[each].at.copied;
     }
     for (auto& [name, log] : logs_) {
-        log.is_rising = finds_rising(log);
+        find_direction(log);
         sort_files(log);
         std::ranges::sort(log.positions, {}, [&](std::size_t each) {
             return std::pair(known_[each].at.generation, each);
@@ -72,28 +96,16 @@ void generations::sort_files(log_generations& log) const {
     if (log.current != nobody) log.files.push_back(log.current);
 }
 
+void generations::reverse(const std::string& log) {
+    auto& found = logs_.at(log);
+    found.is_rising = !found.is_rising;
+    sort_files(found);
+}
+
 // Whether the highest counter is the youngest generation: some tools count up (app.log.1 stays), or
 // delete the lowest and rename the others down. The times of the files tell, or else in which order
 // they were read; in doubt app.log.1 is the youngest, and what has a date counts up.
-bool generations::finds_rising(const log_generations& log) const {
-    struct counted {
-        const age_name* name;
-        std::uint64_t order;
-    };
-    // How many more neighbours are in the order of their counters than in the other one.
-    const auto rise = [](std::vector<counted> all) {
-        std::ranges::sort(all, {}, [](const counted& each) {
-            return std::tuple(each.name->date, each.name->counter, each.order);
-        });
-        int out = 0;
-        for (std::size_t at = 1; at < all.size(); ++at) {
-            const auto& [lower, earlier] = all[at - 1];
-            const auto& [higher, later] = all[at];
-            if (lower->date != higher->date || lower->counter == higher->counter) continue;
-            out += earlier < later ? 1 : earlier > later ? -1 : 0;
-        }
-        return out;
-    };
+void generations::find_direction(log_generations& log) const {
     // A tool may give a compressed file the time when it made it: these are compared with each
     // other.
     std::vector<counted> written;
@@ -103,10 +115,9 @@ bool generations::finds_rising(const log_generations& log) const {
     for (const auto each : log.files) {
         const auto& name = file_names_[each];
         const auto& file = files_[each];
-        if (name.style != naming::counter && name.style != naming::date) continue;
+        if (!has_counter(name)) continue;
         dated = dated || name.style == naming::date;
-        const auto original = without_compression(file.path);
-        if (original != file.path && paths_.contains(std::string(original))) continue;
+        if (is_beside_original(file)) continue;
         const bool own_time = file.as != encoding::plain && file.modified_ns >= file.file.born_ns;
         (own_time ? compressed : written)
             .push_back({&name, static_cast<std::uint64_t>(file.modified_ns)});
@@ -117,19 +128,48 @@ bool generations::finds_rising(const log_generations& log) const {
                 read.push_back({&name, at.generation});
         }
     }
-    const auto times = rise(written) + rise(compressed);
-    const auto order = rise(std::move(read));
-    auto found = times + order;
+    auto found = rise(written) + rise(compressed) + rise(std::move(read));
+    if (found == 0) found = rise_of_positions(log);
     if (found == 0 && !written.empty() && !compressed.empty()) {
-        // The youngest is compressed last.
+        // The youngest is compressed last. Equal times speak for neither direction.
+        const auto time = written.front().order;
+        const auto differs = [&](const counted& each) { return each.order != time; };
+        log.is_guessed = std::ranges::any_of(compressed, differs);
         for (auto& each : compressed)
             each.order = 0;
         for (auto& each : written)
             each.order = 1;
         compressed.insert(compressed.end(), written.begin(), written.end());
-        found = rise(std::move(compressed));
+        if (log.is_guessed) found = rise(std::move(compressed));
     }
-    return found > 0 || (found == 0 && dated);
+    log.is_rising = found > 0 || (found == 0 && dated);
+}
+
+// A file without a position is younger than those that have one. If a rotated file is missing, an
+// unknown one may be its compressed copy; then only the names that the positions stored count.
+int generations::rise_of_positions(const log_generations& log) const {
+    std::vector<counted> stored;
+    bool has_missing = false;
+    for (const auto each : log.positions) {
+        const auto& at = known_[each].at;
+        if (at.gone || !has_counter(known_names_[each])) continue;
+        stored.push_back({&known_names_[each], at.generation});
+        const auto file = file_of(at.file);
+        has_missing = has_missing || file == nobody || files_[file].unnamed;
+    }
+    if (has_missing) return rise(std::move(stored));
+    std::vector<counted> found;
+    for (const auto each : log.files) {
+        const auto& file = files_[each];
+        if (has_counter(file_names_[each]) && file.wanted && !is_beside_original(file))
+            found.push_back({&file_names_[each], is_known(file) ? 0U : 1U});
+    }
+    return rise(std::move(found));
+}
+
+bool generations::is_beside_original(const seen_file& file) const {
+    const auto original = without_compression(file.path);
+    return original != file.path && paths_.contains(std::string(original));
 }
 
 void generations::settle() {

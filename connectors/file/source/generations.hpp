@@ -23,8 +23,9 @@ struct log_generations {
     std::vector<std::size_t> positions;
     std::size_t youngest = nobody;  // of the rotated files
     std::size_t current = nobody;
-    bool is_rising = false;  // the highest counter is the youngest
-    bool copied = false;     // its files are copied and truncated, not renamed
+    bool is_rising = false;   // the highest counter is the youngest
+    bool is_guessed = false;  // is_rising rests only on which files are compressed
+    bool copied = false;      // its files are copied and truncated, not renamed
 };
 
 class generations {
@@ -33,6 +34,8 @@ class generations {
 
     const std::map<std::string, log_generations>& logs() const { return logs_; }
     const log_generations& of(const std::string& log) const { return logs_.at(log); }
+    // Corrects the direction of a log's counters.
+    void reverse(const std::string& log);
     std::size_t file_of(const identity& wanted) const;
     bool has_path(const std::string& path) const { return paths_.contains(path); }
 
@@ -49,7 +52,9 @@ class generations {
     bool has_unknown(const std::string& log) const;
 
   private:
-    bool finds_rising(const log_generations& log) const;
+    void find_direction(log_generations& log) const;
+    int rise_of_positions(const log_generations& log) const;
+    bool is_beside_original(const seen_file& file) const;
     void sort_files(log_generations& log) const;
     void settle();
 

@@ -66,10 +66,13 @@ class matching {
     decision run() {
         keep_open_files();
         for (const auto& [name, log] : all_.logs()) {
+            if (is_guessed_wrong(log)) all_.reverse(name);
             if (log.youngest != nobody) copying_[log.youngest] = is_being_copied(log);
             align_log(log);
         }
         keep_moved_away();
+        for (std::size_t each = 0; each < known_.size(); ++each)
+            take_misplaced_copy(each);
         for (std::size_t each = 0; each < known_.size(); ++each) {
             if (owned_[each] == nobody) out_.gone.push_back(each);
         }
@@ -99,6 +102,18 @@ class matching {
             if (all_.was_begun_again(from.at)) continue;
             if (bytes_.compare(from.at, files_[file]) == likeness::continues) give(each, file);
         }
+    }
+
+    // The file that continues the only position is the oldest one of those rotated since.
+    bool is_guessed_wrong(const log_generations& log) {
+        if (!log.is_guessed) return false;
+        auto live = log.positions;
+        std::erase_if(live, [&](std::size_t each) { return known_[each].at.gone; });
+        if (live.size() != 1) return false;
+        const auto& at = known_[live[0]].at;
+        const auto& youngest = files_[log.youngest];
+        return at.path == at.log && files_[log.files.front()].wanted &&
+               bytes_.compare(at, youngest) == likeness::continues && is_alone(at, youngest);
     }
 
     // Rule 2.
@@ -186,6 +201,7 @@ class matching {
             return is_copy_of_open(files_[owned_[each]], file) ? same_time : 0;
         if (all_.is_settled(each) && all_.settled_in(candidate) != nobody) return 0;
         if (file.current) return is_written_anew(each, file) ? copied : 0;
+        if (is_read_further(candidate, at)) return 0;
         // Read from its beginning it is as good as new, if new ones are read.
         if (at.offset == 0)
             return !file.wanted && may_be_later(file.modified_ns, at.modified_ns) ? doubtful : 0;
@@ -218,6 +234,12 @@ class matching {
         return (alone ? certain : 0) + (has_time_of(file, at) ? same_time : copied);
     }
 
+    // Whether the file is as another position left it, which has delivered at least as much.
+    bool is_read_further(std::size_t file, const position& at) const {
+        const auto owner = all_.settled_in(file);
+        if (owner == nobody || known_[owner].at.gone) return false;
+        return known_[owner].at.offset >= at.offset && at.offset > 0;
+    }
     // Another file at the log's own path, with all that was delivered: somebody wrote it anew.
     bool is_written_anew(std::size_t each, const seen_file& file) {
         const auto& at = known_[each].at;
@@ -267,9 +289,28 @@ class matching {
             if (owned_[each] != nobody || file == nobody || owner_[file] != nobody) continue;
             if (claimed_[file] != nobody || from.at.gone || from.at.offset == 0) continue;
             if (is_cut(from, files_[file]) || all_.was_begun_again(from.at)) continue;
-            if (bytes_.compare(from.at, files_[file]) == likeness::continues &&
-                is_alone(from.at, files_[file]))
-                give(each, file);
+            if (bytes_.compare(from.at, files_[file]) != likeness::continues) continue;
+            const bool is_unchanged = all_.is_settled(each) && !files_[file].current;
+            if (is_unchanged || is_alone(from.at, files_[file])) give(each, file);
+        }
+    }
+    // Rule 3 for a copy: a wrong idea of the order must not repeat its lines.
+    void take_misplaced_copy(std::size_t each) {
+        const auto& at = known_[each].at;
+        const auto own = owned_[each];
+        if (at.gone || at.offset == 0 || (own != nobody && !files_[own].unnamed)) return;
+        if (std::ranges::find(claimed_, each) != claimed_.end()) return;
+        for (const auto candidate : all_.of(at.log).files) {
+            const auto& file = files_[candidate];
+            if (owner_[candidate] != nobody || claimed_[candidate] != nobody) continue;
+            if (file.current || copying_[candidate] || has_original(file)) continue;
+            if (!all_.may_be(each, candidate) && !has_time_of(file, at)) continue;
+            const bool is_copy = own == nobody
+                                     ? worth_of_copy(at, file) >= certain
+                                     : is_copy_of_open(files_[own], file) && is_alone(at, file);
+            if (!is_copy) continue;
+            take(each, candidate);
+            return;
         }
     }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "connectors/file/source/age_name.hpp"
 #include "connectors/file/source/content_hash.hpp"
 #include "connectors/file/source/lineage.hpp"
 #include "connectors/file/source/relocation.hpp"
@@ -136,6 +137,12 @@ void tracker::sort_into_log(tracked& file) {
     all.insert(place, &file);
 }
 
+void tracker::leave_log(const tracked& file) {
+    auto& all = logs_[file.at.log];
+    std::erase(all, &file);
+    if (all.empty()) logs_.erase(file.at.log);
+}
+
 void tracker::look(steady_time now) {
     const auto grown = [&](catalog_entry& entry) {
         auto& file = *entry.owner;
@@ -245,13 +252,50 @@ void tracker::complete_catalog() {
     } while (catalog_.is_scan_wanted());
 }
 
+// The files that are there, each with its log.
+std::vector<seen_file> tracker::settle_files(std::vector<catalog_entry*>& entries) {
+    auto files = list_files(entries);
+    if (first_round_) relocate(files);
+    while (true) {
+        const auto found = lineage(files_, catalog_, content_, first_round_).settle(files, entries);
+        if (found.empty()) return files;
+        for (const auto& each : found)
+            reassign(*each.file, each.log);
+        entries.clear();
+        files = list_files(entries);
+    }
+}
+
+// Its time of last write gives its place among the generations; of equal times, the higher counter
+// is the older one.
+void tracker::reassign(tracked& file, const std::string& log) {
+    host_.info(file.at.path + " is a rotated file of " + log + ", not a separate log");
+    leave_log(file);
+    const auto age = [&](const tracked* each) {
+        return std::pair(each->at.modified_ns, ~age_name_of(each->at.path, log).counter);
+    };
+    auto& all = logs_[log];
+    const auto next = std::ranges::find_if(all, [&](const tracked* each) {
+        return !each->at.gone && (each->at.path == log || age(each) > age(&file));
+    });
+    if (next == all.end()) {
+        file.at.generation = all.empty() ? 1 : all.back()->at.generation + 1;
+    } else {
+        file.at.generation = (*next)->at.generation;
+        make_room(all, file.at.generation);
+    }
+    file.at.log = log;
+    file.at.rotated = true;
+    file.current = false;
+    sort_into_log(file);
+    outbox_.store(file);
+}
+
 void tracker::decide(steady_time now) {
     look_at_current();
     complete_catalog();
     std::vector<catalog_entry*> entries;
-    auto files = list_files(entries);
-    if (first_round_) relocate(files);
-    lineage(files_, catalog_, content_, first_round_).settle(files, entries);
+    const auto files = settle_files(entries);
     std::vector<tracked*> all;
     std::vector<known_position> known;
     for (const auto& [id, each] : files_) {
@@ -505,9 +549,7 @@ void tracker::forget_gone(steady_time now) {
 void tracker::forget(tracked& file) {
     scheduler_.forget(file);
     outbox_.forget(file);
-    auto& all = logs_[file.at.log];
-    std::erase(all, &file);
-    if (all.empty()) logs_.erase(file.at.log);
+    leave_log(file);
     files_.erase(std::string(file.at.id));
 }
 

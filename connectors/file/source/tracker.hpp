@@ -61,6 +61,8 @@ class tracker {
     void complete_catalog();
     void decide(steady_time now);
     std::vector<seen_file> list_files(std::vector<catalog_entry*>& entries);
+    std::vector<seen_file> settle_files(std::vector<catalog_entry*>& entries);
+    void reassign(tracked& file, const std::string& log);
     void keep(tracked& file, const seen_file& seen, catalog_entry* entry, steady_time now);
     void move(tracked& file, const seen_file& seen, catalog_entry* entry, bool spent,
               steady_time now);
@@ -73,6 +75,7 @@ class tracker {
     void forget_gone(steady_time now);
     void forget(tracked& file);
     void sort_into_log(tracked& file);
+    void leave_log(const tracked& file);
 
     // tracker_links.cpp
     void adopt_link_mark(const std::vector<position>& positions);

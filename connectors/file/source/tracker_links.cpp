@@ -46,8 +46,7 @@ void tracker::move_to_links() {
     }
     for (const auto& [file, link] : moved) {
         auto& at = file->at;
-        std::erase(logs_[at.log], file);
-        if (logs_[at.log].empty()) logs_.erase(at.log);
+        leave_log(*file);
         if (at.path == at.log) at.path = link->log;
         at.log = link->log;
         at.target = link->target;

@@ -6,7 +6,8 @@
 // killed. A model has every line and knows which ones were deleted before they were durable: only
 // those may be missing. The counts are printed. Nothing else is tolerated, but for headers of which
 // nobody can know whether they are new: those that a file begins with when nothing but the same
-// header was given of the one before it, which is gone.
+// header was given of the one before it, which is gone; and for the order of a log's first two
+// rotated files in the one case that lineage_test.cpp shows to be undecidable.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -39,6 +40,7 @@ struct verdict {
     std::size_t repeated = 0;
     std::size_t mangled = 0;
     std::size_t disordered = 0;
+    std::size_t undecidable = 0;  // lines out of an order that the disk does not show
     std::size_t kills = 0;
     std::size_t rotations = 0;
 
@@ -50,6 +52,7 @@ struct verdict {
         repeated += other.repeated;
         mangled += other.mangled;
         disordered += other.disordered;
+        undecidable += other.undecidable;
         kills += other.kills;
         rotations += other.rotations;
     }
@@ -176,6 +179,7 @@ class history {
     }
     void drain(std::chrono::milliseconds quiet) {
         const auto before = rig_.records().size();
+        excuse_unknown_order();
         rig_.drain(quiet);
         show_given(std::span(rig_.records()).subspan(before));
     }
@@ -241,6 +245,42 @@ class history {
                 ++alike_[line];
             }
         }
+    }
+    // The source is about to see two numbered files, and knows neither by inode nor by content. The
+    // younger one was compressed in the tick of its last write, so its time may be that of a later
+    // compression of the older generation. The older one may then be read second.
+    void excuse_unknown_order() {
+        for (const auto& log : logs_) {
+            if (log.dated || log.rotated.size() != 2 || !log.rotated[0].compressed) continue;
+            const auto younger = listed(log.rotated[0].path);
+            const auto older = listed(log.rotated[1].path);
+            if (younger.modified_ns != younger.born_ns || younger.modified_ns == older.modified_ns)
+                continue;
+            if (log.rotated[1].compressed && older.modified_ns == older.born_ns) continue;
+            if (is_known(log.rotated[0]) || is_known(log.rotated[1])) continue;
+            std::uint64_t last = 0;
+            for (const auto& line : log.rotated[0].lines)
+                last = place_.contains(line) ? place_[line].second : last;
+            for (const auto& line : log.rotated[1].lines)
+                may_follow_[line] = last;
+        }
+    }
+    listed_file listed(const fs::path& path) const {
+        const auto all = list_files(rig_.path(""));
+        const auto found = std::ranges::find(all, path.filename().string(), &listed_file::name);
+        return found == all.end() ? listed_file{} : *found;
+    }
+    bool is_known(const log_model::generation& file) const {
+        const auto facts = listed(file.path);
+        const auto has_identity = [&](const auto& stored) {
+            const auto at = connectors::file::decode_position(stored.first, stored.second);
+            return at && at->file.inode == facts.inode && at->file.born_ns == facts.born_ns;
+        };
+        const auto first = std::ranges::find_if(
+            file.lines, [&](const auto& line) { return place_.contains(line); });
+        return std::ranges::any_of(rig_.positions(), has_identity) ||
+               (first != file.lines.end() &&
+                std::ranges::count(rig_.records(), *first, &taken::text) > 0);
     }
     // With a number, or a day.
     fs::path rotated_path(const log_model& log, std::uint64_t number) const {
@@ -378,6 +418,7 @@ class history {
         }
         if (chosen < 6) {
             show_files();
+            excuse_unknown_order();
             tell("  poll");
             show_given(rig_.poll(std::chrono::milliseconds(0)));
         }
@@ -401,6 +442,7 @@ class history {
     verdict judge() {
         std::unordered_map<std::string, std::size_t> got;
         std::unordered_map<std::string, std::uint64_t> last;
+        std::unordered_map<std::string, std::uint64_t> last_late;
         for (const auto& each : rig_.records()) {
             const auto times = ++got[each.text];
             const auto known = place_.find(each.text);
@@ -410,7 +452,17 @@ class history {
             }
             if (times > 1) note(out_.repeated, "repeated: ", each.text);
             auto& before = last[known->second.first];
-            if (known->second.second < before) note(out_.disordered, "disordered: ", each.text);
+            if (known->second.second < before) {
+                auto& late = last_late[known->second.first];
+                const auto limit = may_follow_.find(each.text);
+                if (limit != may_follow_.end() && before <= limit->second &&
+                    late < known->second.second) {
+                    late = known->second.second;
+                    ++out_.undecidable;
+                } else {
+                    note(out_.disordered, "disordered: ", each.text);
+                }
+            }
             before = std::max(before, known->second.second);
         }
         out_.written = place_.size();
@@ -447,6 +499,7 @@ class history {
     std::unordered_map<std::string, std::size_t> excused_headers_;  // generations that are gone
     // Of generations of which nothing but the header was given: the next one may be the same file.
     std::unordered_map<std::string, std::size_t> alike_;
+    std::unordered_map<std::string, std::uint64_t> may_follow_;  // the lines up to this number
     std::unordered_map<std::string, std::size_t> durable_;
     std::size_t counted_ = 0;  // of the durable records
     std::uint64_t count_ = 0;
@@ -464,29 +517,44 @@ std::uint64_t number_of(const char* name, std::uint64_t otherwise) {
     return given != nullptr ? std::strtoull(given, nullptr, 10) : otherwise;
 }
 
+verdict check_history(std::uint64_t seed, bool with_story) {
+    history one(seed, with_story);
+    const auto found = one.run(80);
+    if (found.lost + found.repeated + found.mangled + found.disordered == 0) return found;
+    ADD_FAILURE() << "seed " << seed << ": " << found.lost << " lost, " << found.repeated
+                  << " repeated, " << found.mangled << " mangled, " << found.disordered
+                  << " disordered";
+    if (with_story) {
+        for (const auto& step : one.story())
+            std::printf("%s\n", step.c_str());
+    }
+    return found;
+}
+
+TEST(file_source_torture, histories_that_once_failed) {
+    if (!has_own_time()) GTEST_SKIP() << "a seed does not determine the times of a real disk";
+    // Rotated names like app-1.log.
+    for (const std::uint64_t seed : {159U, 249U, 642U, 1356U, 1374U, 1409U, 1485U, 2055U, 2087U,
+                                     2276U, 2359U, 2373U, 2509U, 2521U, 2565U, 2859U})
+        check_history(seed, false);
+    // The direction of counters.
+    for (const std::uint64_t seed : {572U, 754U, 2259U})
+        check_history(seed, false);
+}
+
 // WEIR_SEED: the first history; alone: it only, with its story. WEIR_SEEDS: how many.
 TEST(file_source_torture, no_history_loses_changes_repeats_or_disorders_a_line) {
     const auto first = number_of("WEIR_SEED", 1);
     const auto count = number_of("WEIR_SEEDS", first == 1 ? histories_by_default() : 1);
     verdict all;
-    for (auto seed = first; seed < first + count; ++seed) {
-        history one(seed, count == 1);
-        const auto found = one.run(80);
-        all.add(found);
-        if (found.lost + found.repeated + found.mangled + found.disordered == 0) continue;
-        ADD_FAILURE() << "seed " << seed << ": " << found.lost << " lost, " << found.repeated
-                      << " repeated, " << found.mangled << " mangled, " << found.disordered
-                      << " disordered";
-        if (count > 1) continue;
-        for (const auto& step : one.story())
-            std::printf("%s\n", step.c_str());
-    }
+    for (auto seed = first; seed < first + count; ++seed)
+        all.add(check_history(seed, count == 1));
     std::printf(
         "%llu histories, %zu lines, %zu rotations, %zu kills: lost %zu, repeated %zu, mangled %zu, "
         "disordered %zu; %zu were deleted before they could be durable, "
-        "%zu are headers that may be those of before\n",
+        "%zu are headers that may be those of before, %zu were in an undecidable order\n",
         static_cast<unsigned long long>(count), all.written, all.rotations, all.kills, all.lost,
-        all.repeated, all.mangled, all.disordered, all.gone, all.alike);
+        all.repeated, all.mangled, all.disordered, all.gone, all.alike, all.undecidable);
 }
 
 }  // namespace
