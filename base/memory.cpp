@@ -2,7 +2,21 @@
 
 #include <malloc.h>
 
+#include <fstream>
+
+#include "base/text/numbers.hpp"
+
 namespace weir::base {
+namespace {
+
+// Nothing if the file is missing or says "max".
+std::optional<std::uint64_t> read_limit(const std::string& path) {
+    std::string text;
+    std::ifstream(path) >> text;
+    return parse_number<std::uint64_t>(text);
+}
+
+}  // namespace
 
 void keep_memory_small() {
     // Below it a block is used again without the system's clearing new pages for it: requests of
@@ -15,6 +29,25 @@ void keep_memory_small() {
 
 void give_back_freed_memory() {
     ::malloc_trim(0);
+}
+
+std::optional<std::uint64_t> cgroup_memory_limit(const std::string& root) {
+    std::optional<std::uint64_t> lowest;
+    std::ifstream groups(root + "/proc/self/cgroup");
+    // A line is ID:CONTROLLERS:PATH. Version 2 names no controllers.
+    for (std::string line; std::getline(groups, line);) {
+        const bool is_version_2 = line.starts_with("0::/");
+        if (!is_version_2 && !line.contains(":memory:/")) continue;
+        const auto mount = root + (is_version_2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory");
+        const auto* file = is_version_2 ? "/memory.max" : "/memory.limit_in_bytes";
+        // In a container, the mount point itself may be the process's group.
+        for (auto group = line.substr(line.find('/'));; group.erase(group.rfind('/'))) {
+            const auto limit = read_limit(std::string(mount).append(group).append(file));
+            if (limit && (!lowest || *limit < *lowest)) lowest = limit;
+            if (group.empty()) break;
+        }
+    }
+    return lowest;
 }
 
 }  // namespace weir::base

@@ -85,7 +85,7 @@ std::string describe_unknown(std::string_view table, const std::string& key) {
     for (const auto& each : short_names) {
         if (each.table == table && each.key.contains("tls.")) keys.push_back(each.key);
     }
-    if (table == "node") keys.insert(keys.end(), {"rest_paths", "rest_env"});
+    if (table == "node") keys.insert(keys.end(), {"rest_paths", "rest_env", "memory_budget"});
     auto nearest = base::nearest_of(keys, key);
     if (nearest.empty()) nearest = nearest_name(broker_options(), key);
     return nearest.empty() ? "unknown key" : fmt::format("unknown key; did you mean {}?", nearest);

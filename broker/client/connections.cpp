@@ -8,6 +8,7 @@
 
 #include "base/endian.hpp"
 #include "base/log.hpp"
+#include "base/pages/discard.hpp"
 #include "base/time/clock.hpp"
 #include "broker/client/secure_socket.hpp"
 
@@ -29,6 +30,13 @@ struct large_frame {
     std::shared_ptr<base::bytes> bytes;  // at least of that size
     std::size_t size = 0;
     std::size_t filled = 0;
+};
+
+struct borrowed_frame {
+    std::unique_ptr<base::memory_loan> loan;
+    base::bytes bytes;
+
+    ~borrowed_frame() { base::discard_pages(bytes.data(), bytes.size()); }
 };
 
 std::vector<base::bytes_view> pieces_of(const protocol::writer& frame) {
@@ -61,6 +69,8 @@ struct connections::connection {
     std::array<std::byte, read_bytes> received;
     std::size_t filled = 0;
     large_frame large;
+    // Not granted yet, for the frame that begins in `received`. The socket is not read meanwhile.
+    std::unique_ptr<base::memory_loan> loan;
 
     connection(socket from, const client_settings& settings, const server_address& where)
         : on(std::move(from), settings, where.host), host(where.host), port(where.port) {}
@@ -73,6 +83,12 @@ connections::~connections() = default;
 time_us connections::look_at_clock() {
     now_ = base::steady_us();
     return now_;
+}
+
+void connections::limit_frames(std::size_t bytes, const base::borrow_function& borrow) {
+    frame_bytes_max_ = bytes;
+    borrow_ = borrow;
+    memory_.let_go_above(bytes);
 }
 
 // Effects may come out of effects: a connection that cannot be opened is closed at once.
@@ -206,6 +222,7 @@ bool connections::write_some(link_id link) {
 bool connections::read_some(link_id link) {
     for (;;) {
         auto& from = *connections_.at(link);
+        if (from.loan) return true;
         auto& large = from.large;
         const auto room =
             large.bytes ? base::mutable_bytes(*large.bytes).first(large.size).subspan(large.filled)
@@ -236,6 +253,29 @@ bool connections::read_some(link_id link) {
     }
 }
 
+// Null while the frame waits for its loan.
+std::shared_ptr<base::bytes> connections::large_buffer(connection& from, std::size_t size) {
+    if (!from.loan && size <= frame_bytes_max_) return memory_.take();
+    if (!from.loan) from.loan = borrow_(size);
+    if (!from.loan->is_granted()) return nullptr;
+    const auto frame = std::make_shared<borrowed_frame>();
+    frame->loan = std::move(from.loan);
+    return {frame, &frame->bytes};
+}
+
+// Continues the frames whose loans have been granted. Returns whether there was one.
+bool connections::read_granted() {
+    std::vector<link_id> granted;
+    for (const auto& [link, each] : connections_) {
+        if (each->loan && each->loan->is_granted()) granted.push_back(link);
+    }
+    for (const auto link : granted) {
+        const auto found = connections_.find(link);
+        if (found != connections_.end() && take_frames(link, *found->second)) (void)read_some(link);
+    }
+    return !granted.empty();
+}
+
 // Gives whole frames to the core. False when the connection is no more.
 bool connections::take_frames(link_id link, connection& from) {
     std::size_t at = 0;
@@ -251,7 +291,8 @@ bool connections::take_frames(link_id link, connection& from) {
         if (here < size && !large) break;
         // Whose answers are small has what there is.
         if (!large) memory_.let_go();
-        auto frame = large ? memory_.take() : std::make_shared<base::bytes>();
+        auto frame = large ? large_buffer(from, size) : std::make_shared<base::bytes>();
+        if (!frame) break;
         if (frame->size() < size) frame->resize(size);
         std::memcpy(frame->data(), from.received.data() + at + prefix_size, here);
         at += prefix_size + here;
@@ -284,10 +325,12 @@ void connections::settle() {
 }
 
 bool connections::wait(time_us at_most, int wake) {
+    if (read_granted()) at_most = 0;
     std::vector<waited_for> waits;
     std::vector<link_id> links;
     auto wake_at = core_.wake_at();
     for (const auto& [link, each] : connections_) {
+        if (each->loan) continue;
         wake_at = std::min(wake_at, each->answer_by);
         waits.push_back(each->on.wanted(each->waiting.empty() ? 0 : prefix_size));
         links.push_back(link);

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "base/memory_loan.hpp"
 #include "base/time/attempts.hpp"
 #include "broker/client/core/cluster_core.hpp"
 #include "broker/client/core/reused_memory.hpp"
@@ -28,6 +29,10 @@ class connections {
     // The time as of the last look at the clock: one for all that happens together.
     time_us now() const { return now_; }
     time_us look_at_clock();
+
+    // A frame of more than `bytes` is read only when `borrow` has granted it. The loan lasts as
+    // long as the frame is kept.
+    void limit_frames(std::size_t bytes, const base::borrow_function& borrow);
 
     void carry_out(effects& what, const std::shared_ptr<const void>& frame = {});
     // Lets the core do what can be done now.
@@ -66,6 +71,8 @@ class connections {
     bool write_some(link_id link);
     bool read_some(link_id link);
     bool take_frames(link_id link, connection& from);
+    std::shared_ptr<base::bytes> large_buffer(connection& from, std::size_t size);
+    bool read_granted();
     bool give(link_id link, connection& from, const std::shared_ptr<base::bytes>& frame,
               std::size_t size);
     void work(link_id link);
@@ -75,6 +82,8 @@ class connections {
     std::map<link_id, std::unique_ptr<connection>> connections_;
     std::map<std::string, base::address_turns> turns_;  // by name, among its addresses
     reused_memory memory_;                              // of large frames
+    std::size_t frame_bytes_max_ = SIZE_MAX;
+    base::borrow_function borrow_;
     std::optional<failure> refusal_;
     bool was_accepted_ = false;  // since the last refusal
     time_us now_;

@@ -115,6 +115,10 @@ bool producer::is_busy() const {
     return state_->core.is_under_way() || state_->core.batches_left() > 0;
 }
 
+void producer::limit_memory(std::size_t bytes) {
+    state_->core.limit_memory(bytes);
+}
+
 void producer::release_memory() {
     state_->core.release_memory();
 }

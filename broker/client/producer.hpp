@@ -36,6 +36,8 @@ class producer {
     const std::optional<failure>& fatal() const;
     // Records or answers are under way: poll() soon.
     bool is_busy() const;
+    // Lowers the setting buffer_bytes, or restores it.
+    void limit_memory(std::size_t bytes);
     // Frees the buffers that are kept for later batches.
     void release_memory();
 

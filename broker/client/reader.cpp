@@ -125,6 +125,11 @@ void reader::set_paused(std::string_view topic, std::int32_t index, bool paused)
     if (const auto known = state_->core.find(topic, index)) known->paused = paused;
 }
 
+void reader::limit_memory(std::size_t bytes, const base::borrow_function& borrow) {
+    state_->core.limit_memory(bytes);
+    state_->network.limit_frames(bytes, borrow);
+}
+
 std::optional<std::int64_t> reader::end_of(std::string_view topic, std::int32_t index) const {
     const auto known = state_->core.find(topic, index);
     return known ? known->end : std::nullopt;

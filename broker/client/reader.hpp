@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 
+#include "base/memory_loan.hpp"
 #include "broker/client/core/fetched_records.hpp"
 
 namespace weir::broker::client {
@@ -31,6 +32,9 @@ class reader {
     void forget(std::string_view topic, std::int32_t index);
     // Nothing of a partition that rests is given, or asked for; what came stays.
     void set_paused(std::string_view topic, std::int32_t index, bool paused);
+    // Lowers the setting buffer_bytes, or restores it. A response that is larger, as it may be if
+    // one batch is, stays in its socket until `borrow` has granted its memory.
+    void limit_memory(std::size_t bytes, const base::borrow_function& borrow);
     // The high watermark as of the last answer of the leader; nothing before the first one.
     std::optional<std::int64_t> end_of(std::string_view topic, std::int32_t index) const;
     // Asks the leader for the end of a partition that is not being read. After a timeout, the next

@@ -100,6 +100,7 @@ connect::herder::driver_options driver_options_of(const connect::pipeline::pipel
     worker.tools_bootstrap = bootstrap_of(pipeline);
     worker.producer = pipeline.producer;
     worker.consumer = pipeline.consumer;
+    worker.memory_budget_bytes = static_cast<std::size_t>(pipeline.memory_budget_bytes);
     worker.transforms = transforms::smt::make_chain;
     worker.streams = transforms::views::make_transform;
     worker.data_dir = worker_directory(pipeline);

@@ -285,6 +285,10 @@ typedef struct weir_host {
        committable() use this name. Empty if the sink has no steps. May be null, or beyond `size`.
      */
     weir_text (*input_topic)(void* context, uint64_t index);
+    /* The bytes that a batch or write buffer should hold at most under the worker's memory budget;
+       UINT64_MAX for no limit. It changes with the load, so ask in each poll() or put(). A single
+       record may be larger. May be null, or beyond `size`. */
+    uint64_t (*batch_bytes_max)(void* context);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole

@@ -52,12 +52,13 @@ struct group_consumer::state {
     bool rebalanced = false;
     bool starts_at_end = false;
     reset_log resets;
+    std::size_t batch_bytes_max = SIZE_MAX;
+    wake_signal wake;  // outlives `reader`, whose loans raise it
 
     // When it is not librdkafka that reads. `unplaced` are partitions of which it is not known yet
     // what the group has committed.
     std::unique_ptr<partition_reader> reader;
     std::vector<assignment> unplaced;
-    wake_signal wake;
     std::atomic<bool> is_interrupted = false;
 
     // Goes first: it calls into the others until it is gone.
@@ -166,6 +167,39 @@ struct group_consumer::state {
         return rebalanced;
     }
 
+    // How many more records to ask for, judging by the size of those in the batch; 0 if it is full.
+    std::size_t room_in(const message_batch& batch, std::size_t count_max) const {
+        constexpr std::size_t sample_count = 16;
+        if (batch_bytes_max == SIZE_MAX) return count_max;
+        if (batch.size() == 0) return std::min(count_max, sample_count);
+        const auto bytes = batch.bytes() + batch.size() * record_overhead_bytes;
+        if (bytes >= batch_bytes_max) return 0;
+        return std::min(count_max, (batch_bytes_max - bytes) / (bytes / batch.size()) + 1);
+    }
+
+    // poll() when librdkafka reads.
+    std::size_t consume(poll_times times, std::size_t count_max, message_batch& into) {
+        // The call for many messages waits until it has that many: the first is waited for alone.
+        auto* first = rd_kafka_consume_queue(queue, static_cast<int>(times.wait.count()));
+        report_resets();
+        if (first == nullptr || !is_record(first)) return 0;
+        into.take(first);
+        std::size_t count = 1;
+        const auto enough = std::min(times.enough == 0 ? count_max : times.enough, count_max);
+        const auto until = clock::now() + times.linger;
+        // What is no record, as the end of a partition, ends no lingering.
+        for (auto left = times.linger; left.count() > 0 && count < enough;
+             left = std::chrono::duration_cast<milliseconds>(until - clock::now())) {
+            const auto room = room_in(into, enough - count);
+            if (room == 0) break;
+            count += take_more(left, room, into);
+        }
+        if (const auto room = room_in(into, count_max - count); room > 0)
+            count += take_more(milliseconds(0), room, into);
+        report_resets();
+        return count;
+    }
+
     // poll() when another reads.
     std::size_t read(poll_times times, std::size_t count_max, message_batch& into) {
         const auto enough = std::min(times.enough == 0 ? count_max : times.enough, count_max);
@@ -175,11 +209,18 @@ struct group_consumer::state {
             if (serve() || is_interrupted.exchange(false)) return count;
             place();
             const auto left = std::chrono::ceil<milliseconds>(until - clock::now());
-            const auto came = reader->poll(std::max(left, milliseconds(0)), wake.number(),
-                                           count_max - count, into);
+            const auto room = std::max<std::size_t>(room_in(into, count_max - count), 1);
+            const auto came =
+                reader->poll(std::max(left, milliseconds(0)), wake.number(), room, into);
             if (count == 0 && came > 0) until = clock::now() + times.linger;
             count += came;
-            if (count >= enough || clock::now() >= until) return count;
+            if (came > 0 && room_in(into, count_max - count) == 0) return count;
+            // After a sample, more records may be ready.
+            if (came == room) {
+                if (count >= enough) until = clock::now();
+            } else if (count >= enough || clock::now() >= until) {
+                return count;
+            }
         }
     }
 
@@ -288,24 +329,17 @@ std::size_t group_consumer::poll(poll_times times, std::size_t count_max, messag
     if (count_max == 0) return 0;
     if (auto refusal = state_->client->take_refusal())
         state_->report({.error = std::move(*refusal)});
-    if (state_->reader) return state_->read(times, count_max, into);
-    // The call for many messages waits until it has that many: the first one is waited for alone.
-    auto* first = rd_kafka_consume_queue(state_->queue, static_cast<int>(times.wait.count()));
-    state_->report_resets();
-    if (first == nullptr) return 0;
-    if (!state_->is_record(first)) return 0;
-    into.take(first);
-    std::size_t count = 1;
-    const auto enough = std::min(times.enough == 0 ? count_max : times.enough, count_max);
-    const auto until = clock::now() + times.linger;
-    // What is no record, as the end of a partition, ends no lingering.
-    for (auto left = times.linger; left.count() > 0 && count < enough;
-         left = std::chrono::duration_cast<milliseconds>(until - clock::now())) {
-        count += state_->take_more(left, enough - count, into);
-    }
-    if (count < count_max) count += state_->take_more(milliseconds(0), count_max - count, into);
-    state_->report_resets();
-    return count;
+    return state_->reader ? state_->read(times, count_max, into)
+                          : state_->consume(times, count_max, into);
+}
+
+void group_consumer::limit_memory(memory_limits limits) {
+    auto& self = *state_;
+    self.batch_bytes_max = limits.batch_bytes;
+    if (!self.reader || !self.events.borrow) return;
+    self.reader->limit_memory(limits.fetch_bytes, [&self](std::size_t bytes) {
+        return self.events.borrow(bytes, [&self] { self.wake.raise(); });
+    });
 }
 
 void group_consumer::interrupt() {

@@ -10,6 +10,10 @@
 
 namespace weir::connect::kafka {
 
+// Any thread may call `on_granted`, until the loan is granted or destroyed.
+using borrow_function = std::function<std::unique_ptr<base::memory_loan>(
+    std::size_t bytes, std::function<void()> on_granted)>;
+
 struct group_events {
     // Offsets are not known yet: -1.
     std::function<void(const std::vector<assignment>&)> on_assigned;
@@ -19,6 +23,8 @@ struct group_events {
     // because the group has no offset (-1).
     std::function<void(const assignment&)> on_reset;
     consumer::problem_function on_problem;
+    // Lends the memory of a response that exceeds limit_memory(); may be empty.
+    borrow_function borrow = {};
 };
 
 class group_consumer {
@@ -45,6 +51,11 @@ class group_consumer {
     // After its queue was full, librdkafka fetches nothing for a second unless another request
     // wakes it. This sends one to each leader.
     void wake_fetchers(milliseconds timeout);
+    struct memory_limits {
+        std::size_t fetch_bytes = SIZE_MAX;  // read ahead; librdkafka keeps the size of its queue
+        std::size_t batch_bytes = SIZE_MAX;  // poll() stops at it, but returns at least one record
+    };
+    void limit_memory(memory_limits limits);
     // Waits for the first record at most `wait`, then for `count_max` of them at most `linger`;
     // adds them to `into`. Returns how many.
     struct poll_times {

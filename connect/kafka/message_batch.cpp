@@ -10,11 +10,12 @@ void message_batch::swap(message_batch& other) {
     messages_.swap(other.messages_);
     taken_.swap(other.taken_);
     kept_.swap(other.kept_);
+    std::swap(bytes_, other.bytes_);
 }
 
 void message_batch::take(rd_kafka_message_s* what) {
     taken_.push_back(what);
-    messages_.push_back(view_of(*what));
+    add(view_of(*what));
 }
 
 void message_batch::clear() {
@@ -23,6 +24,7 @@ void message_batch::clear() {
         rd_kafka_message_destroy(each);
     taken_.clear();
     kept_.clear();
+    bytes_ = 0;
 }
 
 }  // namespace weir::connect::kafka

@@ -11,6 +11,9 @@ struct rd_kafka_message_s;
 
 namespace weir::connect::kafka {
 
+// The memory that a client and its caller need for a record, besides its key and value.
+inline constexpr std::size_t record_overhead_bytes = 256;
+
 class message_batch {
   public:
     // What messages are views of, when it is not librdkafka's.
@@ -23,11 +26,16 @@ class message_batch {
     void swap(message_batch& other);
 
     std::size_t size() const { return messages_.size(); }
+    // Of keys and values.
+    std::size_t bytes() const { return bytes_; }
     const message& at(std::size_t index) const { return messages_[index]; }
     void clear();
 
     // For those who fill it.
-    void add(const message& what) { messages_.push_back(what); }
+    void add(const message& what) {
+        messages_.push_back(what);
+        bytes_ += (what.key ? what.key->size() : 0) + (what.value ? what.value->size() : 0);
+    }
     memory& kept() { return kept_; }
     // Takes a message of librdkafka.
     void take(rd_kafka_message_s* what);
@@ -36,6 +44,7 @@ class message_batch {
     std::vector<message> messages_;
     std::vector<rd_kafka_message_s*> taken_;
     memory kept_;
+    std::size_t bytes_ = 0;
 };
 
 }  // namespace weir::connect::kafka

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/memory_loan.hpp"
 #include "connect/kafka/consumer.hpp"
 #include "connect/kafka/message_batch.hpp"
 
@@ -22,6 +23,8 @@ class partition_reader {
     // Nothing of these is given any more.
     virtual void remove(const std::vector<assignment>& partitions) = 0;
     virtual void set_paused(const std::vector<assignment>& partitions, bool paused) = 0;
+    // Fetches about this much ahead at most. A larger response is read when `borrow` grants it.
+    virtual void limit_memory(std::size_t bytes, const base::borrow_function& borrow) = 0;
     // Adds records to `into`, at most `count_max`; waits for the first one at most `wait`, or until
     // there is something to read from the descriptor `wake`. Returns how many.
     virtual std::size_t poll(milliseconds wait, int wake, std::size_t count_max,

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "connect/kafka/handle.hpp"
+#include "connect/kafka/message_batch.hpp"
 
 namespace weir::connect::kafka {
 
@@ -114,6 +115,7 @@ class rdkafka_producer final : public producer {
     client_result<void> abort_transaction(milliseconds timeout) override;
     std::optional<client_error> fatal_error() const override;
     void abandon() override;
+    void limit_memory(std::size_t bytes) override { bytes_max_ = bytes; }
     client_result<topic_info> topic(const std::string& name, milliseconds timeout) override;
     client_result<std::int32_t> broker_count(milliseconds timeout) override;
     client_result<void> create_topic(const topic_spec& topic, milliseconds timeout) override;
@@ -124,8 +126,14 @@ class rdkafka_producer final : public producer {
 
   private:
     bool drain(milliseconds timeout);
+    std::size_t admit(std::span<const record> records);
+    client_result<void> produce(const record& what, std::uint64_t tag);
 
     std::unique_ptr<producer_state> state_;
+    std::size_t bytes_max_ = SIZE_MAX;
+    // Of the records that were admitted since the queue was last seen empty.
+    std::size_t admitted_bytes_ = 0;
+    std::size_t admitted_count_ = 0;
 };
 
 }  // namespace
@@ -151,7 +159,32 @@ client_result<std::unique_ptr<producer>> producer::create(client_options options
     return std::make_unique<rdkafka_producer>(std::move(made));
 }
 
+// Returns how many records from the front fit into the queue. librdkafka's own limit is fixed, and
+// it reports only the number of queued records, so their bytes are estimated.
+std::size_t rdkafka_producer::admit(std::span<const record> records) {
+    if (bytes_max_ == SIZE_MAX) return records.size();
+    const auto queued = static_cast<std::size_t>(rd_kafka_outq_len(native()));
+    if (queued == 0) admitted_bytes_ = admitted_count_ = 0;
+    auto bytes = queued * (admitted_bytes_ / std::max<std::size_t>(admitted_count_, 1));
+    std::size_t count = 0;
+    for (const auto& each : records) {
+        const auto size = record_overhead_bytes + (each.key ? each.key->size() : 0) +
+                          (each.value ? each.value->size() : 0);
+        if (bytes > 0 && bytes + size > bytes_max_) break;
+        bytes += size;
+        admitted_bytes_ += size;
+        ++count;
+    }
+    admitted_count_ += count;
+    return count;
+}
+
 client_result<void> rdkafka_producer::send(const record& what, std::uint64_t tag) {
+    if (admit({&what, 1}) == 0) return std::unexpected(error_of(RD_KAFKA_RESP_ERR__QUEUE_FULL));
+    return produce(what, tag);
+}
+
+client_result<void> rdkafka_producer::produce(const record& what, std::uint64_t tag) {
     auto* topic = state_->topic_of(what.topic);
     if (topic == nullptr) return std::unexpected(error_of(rd_kafka_last_error()));
     std::array<rd_kafka_vu_t, 8> parts{};
@@ -220,11 +253,12 @@ std::size_t run_of(std::span<const record> records) {
 
 std::size_t rdkafka_producer::send_all(std::span<const record> records, std::uint64_t tag,
                                        std::optional<client_error>& error) {
+    records = records.first(admit(records));
     std::size_t done = 0;
     while (done < records.size()) {
         const auto count = run_of(records.subspan(done));
         if (count < 2) {
-            auto sent = send(records[done], tag);
+            auto sent = produce(records[done], tag);
             if (!sent && sent.error().kind != client_errc::queue_full) error = sent.error();
             if (!sent) return done;
             ++done;

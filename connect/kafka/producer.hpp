@@ -93,6 +93,8 @@ class producer {
 
     // Leaves the client's threads to the end of the process, instead of waiting for them.
     virtual void abandon() = 0;
+    // The queue is full at this size too, from now on. An empty queue takes a record of any size.
+    virtual void limit_memory(std::size_t bytes) = 0;
     // Frees the buffers that are kept for later batches.
     virtual void release_memory() {}
 

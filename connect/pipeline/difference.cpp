@@ -181,6 +181,7 @@ std::vector<std::string> node_changes(const pipeline& before, const pipeline& no
     compare("node.http", before.http, now.http);
     compare("node.producer", before.producer, now.producer);
     compare("node.consumer", before.consumer, now.consumer);
+    compare("node.memory_budget", before.memory_budget_bytes, now.memory_budget_bytes);
     compare("a converter in [node]", before.connector_defaults, now.connector_defaults);
     compare("[registry]", before.registry.settings.all(), now.registry.settings.all());
     compare("kafka.bootstrap", before.bootstrap, now.bootstrap);

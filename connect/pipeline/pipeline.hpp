@@ -151,6 +151,7 @@ struct pipeline {
     bool log_json = false;
     kafka::client_choice producer = kafka::client_choice::automatic;
     kafka::client_choice consumer = kafka::client_choice::automatic;
+    std::int64_t memory_budget_bytes = 0;  // 0: the default
     // [broker] and [node] as the broker's settings; nothing with [kafka].
     std::optional<config::settings> broker;
     // [kafka]: bootstrap and further settings of librdkafka's names. Empty bootstrap: [broker].

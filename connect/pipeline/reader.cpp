@@ -27,6 +27,7 @@ constexpr std::string_view rest_paths_key = "rest_paths";
 constexpr std::string_view rest_env_key = "rest_env";
 constexpr std::string_view producer_key = "producer";
 constexpr std::string_view consumer_key = "consumer";
+constexpr std::string_view memory_budget_key = "memory_budget";
 
 // Whether components are named in it: [source.NAME].
 bool holds_components(std::string_view table) {
@@ -81,7 +82,7 @@ class node_reader {
             std::erase_if(rest.entries, [](const auto& each) {
                 return each.key == plugin_path_key || each.key == producer_key ||
                        each.key == consumer_key || each.key == rest_paths_key ||
-                       each.key == rest_env_key;
+                       each.key == rest_env_key || each.key == memory_budget_key;
             });
             take_connector_defaults(rest, config::find_entry(from_.root, "registry") != nullptr,
                                     into_);
@@ -90,6 +91,7 @@ class node_reader {
             read_rest_limits(*node);
             read_client(*node, producer_key, into_.result.producer);
             read_client(*node, consumer_key, into_.result.consumer);
+            read_memory_budget(*node);
         }
         const auto* own = table("broker");
         const auto* cluster = table("kafka");
@@ -173,6 +175,16 @@ class node_reader {
             if (each.empty() || each.find_first_of("*=$, ") < each.size() - 1)
                 refuse(node, rest_env_key, "must list variable names, or prefixes such as APP_*");
         }
+    }
+
+    void read_memory_budget(const document_value& node) {
+        const auto* entry = config::find_entry(node, memory_budget_key);
+        if (entry == nullptr) return;
+        const auto value = plugin::read_value(
+            {.name = memory_budget_key, .type = WEIR_OPTION_BYTES, .valid = "1048576.."},
+            entry->value);
+        if (!value) return refuse(node, memory_budget_key, value.error());
+        into_.result.memory_budget_bytes = value->integer;
     }
 
     void read_client(const document_value& node, std::string_view key, kafka::client_choice& into) {

@@ -55,6 +55,13 @@ class host {
             input = from_->input_topic(from_->context, index);
         return view(input.size > 0 ? input : record.topic);
     }
+    // The bytes that a batch or write buffer should hold at most; ask in each poll() or put().
+    std::size_t batch_bytes_max() const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, batch_bytes_max))
+            return SIZE_MAX;
+        return from_->batch_bytes_max != nullptr ? from_->batch_bytes_max(from_->context)
+                                                 : SIZE_MAX;
+    }
 
   private:
     void log(uint32_t level, std::string_view line) const {

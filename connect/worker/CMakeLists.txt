@@ -1,7 +1,7 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
   core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp core/cut_reader.cpp
   core/stream_order.cpp
-  COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp
+  COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
   LINK weir_base)
 weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp
@@ -11,7 +11,7 @@ weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   view_run.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
-       topic_watch.cpp topic_subscription.cpp burst_memory.cpp given_offsets.cpp
+       topic_watch.cpp topic_subscription.cpp task_memory.cpp memory_budget.cpp given_offsets.cpp
        group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp
        cut_input_queries.cpp snapshot_calls.cpp signal_topic.cpp
        transform_warnings.cpp view_state.cpp view_topics.cpp task_figures.cpp

@@ -11,12 +11,14 @@
 #include "base/time/clock.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/queued_message.hpp"
+#include "connect/worker/task_memory.hpp"
 #include "connect/worker/topic_patterns.hpp"
 
 namespace weir::connect::worker {
 namespace {
 
 constexpr std::size_t queued_bytes_max = std::size_t{6} << 20;
+constexpr std::size_t queued_event_bytes_max = std::size_t{12} << 20;
 constexpr std::size_t client_queue_kbytes = 1024;
 // The owner then finds the records still in the processor's cache.
 constexpr std::size_t side_bytes_max = std::size_t{256} << 10;
@@ -71,7 +73,9 @@ read_result cut_input::open(const kafka::setting_list& defaults, side_input* sid
     };
     auto made = kafka::group_consumer::create(
         std::move(options),
-        {.on_reset = on_reset, .on_problem = [this](const auto& what) { on_problem(what); }},
+        {.on_reset = on_reset,
+         .on_problem = [this](const auto& what) { on_problem(what); },
+         .borrow = setup_.memory->lender()},
         {.client = setup_.options->consumer, .continues_after_reset = false});
     if (!made) return std::unexpected(cannot_heal(made.error().text));
     consumer_ = std::move(*made);
@@ -134,6 +138,10 @@ std::string cut_input::problem(std::int64_t waited_ms) const {
                        awaited());
 }
 
+std::size_t cut_input::event_bytes_max() const {
+    return std::min(queued_event_bytes_max, setup_.memory->limits().event_bytes);
+}
+
 read_result cut_input::read(milliseconds wait_max) {
     const auto busy_wait = std::min(busy_poll, wait_max);
     if (topics_.empty()) return fetch(burst_bytes_ > 0 ? busy_wait : wait_max);
@@ -153,8 +161,12 @@ read_result cut_input::read(milliseconds wait_max) {
 read_result cut_input::fetch(milliseconds wait) {
     constexpr int polls_max = 64;
     side_bytes_ = 0;
+    auto& memory = *setup_.memory;
+    memory.update();
+    const auto bytes_max = std::min(queued_bytes_max, memory.limits().table_bytes);
+    queues_.set_bytes_max(bytes_max);
     for (int polls = 0; polls < polls_max; ++polls) {
-        const auto count = consumer_->poll({.wait = wait}, poll_count_max, messages_);
+        const auto count = memory.poll(*consumer_, {.wait = wait}, poll_count_max, messages_);
         if (failed_) return std::unexpected(*failed_);
         const bool has_news = count > 0 || !ends_.empty();
         const auto bytes_before = queues_.bytes() + side_bytes_;
@@ -163,7 +175,7 @@ read_result cut_input::fetch(milliseconds wait) {
         const bool is_dry = !has_news && wait.count() > 0;
         if (is_dry && std::exchange(burst_bytes_, 0) >= client_queue_kbytes * 1024 / 2)
             consumer_->wake_fetchers(milliseconds(1000));
-        if (!has_news || queues_.bytes() >= queued_bytes_max / 2) break;
+        if (!has_news || queues_.bytes() >= bytes_max / 2) break;
         if (side_bytes_ >= side_bytes_max) break;
         wait = milliseconds(0);
     }

@@ -62,6 +62,9 @@ class cut_input {
     // Shows the owner's stored offsets in the lag metrics, and commits them to the group.
     void publish(std::span<const weir_partition> stored);
 
+    // The size of the queues of a side_input, which may hold twice as much.
+    std::size_t event_bytes_max() const;
+
     // The inputs that cuts have shown to hold tables.
     const core::topic_list& known_tables() const { return known_tables_; }
 

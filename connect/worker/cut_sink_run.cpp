@@ -9,6 +9,7 @@
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/side_thread.hpp"
 #include "connect/worker/sink_reader.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -36,7 +37,7 @@ class sink_session {
           letters_(setup),
           input_(setup, [this](auto partitions) { return resume(partitions); }) {
         batch_.count_max = wish.records_max;
-        if (wish.bytes_max > 0) batch_.bytes_max = wish.bytes_max;
+        if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
 
     // Runs until the task fails, is paused or has to end; with `only`, until that is committed.
@@ -100,6 +101,7 @@ class sink_session {
         const auto interval_ms = setup_.options->sink_commit_interval.count();
         if (now_ms - reported_at_ms_ >= interval_ms) report(now_ms);
         const auto count_before = batch_.records.size();
+        batch_.bytes_max = std::min(wished_bytes_max_, setup_.memory->limits().table_bytes);
         input_.queues().take(batch_);
         if (batch_.records.size() > count_before) advanced_at_ms_ = now_ms;
         if (batch_.is_full() || now_ms - put_at_ms_ >= idle_put_ms) {
@@ -284,6 +286,7 @@ class sink_session {
     dead_letter_writer letters_;
     cut_input input_;
     core::record_batch batch_;
+    std::size_t wished_bytes_max_ = SIZE_MAX;
     std::vector<core::input_step> steps_;              // begun since the last commit
     std::shared_ptr<const core::topic_list> loading_;  // null before the first step
     std::vector<weir_partition> stored_;

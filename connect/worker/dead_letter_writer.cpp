@@ -4,6 +4,7 @@
 
 #include "connect/errors/verdict.hpp"
 #include "connect/worker/record_failure.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -58,6 +59,7 @@ kafka::client_result<void> dead_letter_writer::write(const kafka::message& what,
     const auto most = topics_.rules_of(record.topic).batch_bytes_max;
     letter.complete(record, most > 0 ? static_cast<std::size_t>(most) : record_bytes_max);
     if (what.timestamp_ms >= 0) record.timestamp_ms = what.timestamp_ms;
+    producer_->limit_memory(setup_.memory->limits().produce_bytes);
     for (;;) {
         auto sent = producer_->send(record, 0);
         if (sent) break;

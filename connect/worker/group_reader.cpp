@@ -9,6 +9,7 @@
 #include "connect/kafka/short_timeouts.hpp"
 #include "connect/stores/component_store.hpp"
 #include "connect/worker/core/lost_input.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -19,6 +20,7 @@ constexpr milliseconds unnamed_poll{5};
 constexpr std::int64_t quiet_after_ms = 2000;
 constexpr milliseconds quiet_poll{500};
 constexpr milliseconds begin_query_timeout{1000};
+constexpr std::size_t librdkafka_queue_bytes_min = std::size_t{256} << 10;
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
     std::vector<kafka::assignment> out;
@@ -26,6 +28,15 @@ std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_
     for (const auto& [topic, partition] : from)
         out.push_back({.topic = topic, .partition = partition, .offset = -1});
     return out;
+}
+
+// librdkafka's queue cannot be resized, so it gets the share that is left when all tasks have a
+// backlog. It must hold a usual batch.
+kafka::setting_list queue_settings(std::size_t share_bytes) {
+    if (share_bytes >= core::share_bytes_max) return {};
+    const auto bytes = std::max(share_bytes, librdkafka_queue_bytes_min);
+    return {{"queued.max.messages.kbytes", std::to_string(bytes / 1024)},
+            {"queued.min.messages", std::to_string(bytes / kafka::record_overhead_bytes)}};
 }
 
 std::string denial_text(const std::vector<std::string>& topics) {
@@ -79,14 +90,15 @@ group_reader::~group_reader() {
 
 read_result group_reader::open() {
     const auto& component = *setup_.component;
-    auto options = reader_options_of(setup_, {});
+    auto options = reader_options_of(setup_, queue_settings(setup_.budget->even_share()));
     group_ = group_of(setup_);
     auto made = kafka::group_consumer::create(
         std::move(options),
         {.on_assigned = [this](const auto& what) { on_assigned(what); },
          .on_revoked = [this](const auto& what, bool lost) { on_revoked(what, lost); },
          .on_reset = [this](const auto& what) { on_reset(what); },
-         .on_problem = [this](const auto& what) { on_problem(what); }},
+         .on_problem = [this](const auto& what) { on_problem(what); },
+         .borrow = setup_.memory->lender()},
         {.client = setup_.options->consumer, .starts_at_end = !component.from_beginning});
     if (!made) return std::unexpected(cannot_heal(made.error().text));
     consumer_ = std::move(*made);
@@ -246,7 +258,10 @@ read_result group_reader::poll(kafka::group_consumer::poll_times times, std::siz
     follow_topics();
     // A member whose topics do not exist stays without a name, so the polls become longer.
     if (!had_name) times.wait = std::min(times.wait, unnamed_poll + subscription_.age() / 4);
-    if (consumer_->poll(times, count_max, into) > 0) active_at_ms_ = base::steady_ms();
+    // Paused partitions keep what was fetched, so the task keeps its share.
+    if (!is_paused_) setup_.memory->update();
+    if (setup_.memory->poll(*consumer_, times, count_max, into) > 0)
+        active_at_ms_ = base::steady_ms();
     if (!denied_.empty() && into.size() > 0) note_readable(into.at(into.size() - 1).topic);
     if (!resets_.empty()) report_resets();
     if (!had_name) {
@@ -267,10 +282,12 @@ milliseconds group_reader::idle_wait() const {
 }
 
 void group_reader::pause() {
+    is_paused_ = true;
     consumer_->pause(assignments_of(progress_.assigned()));
 }
 
 void group_reader::resume() {
+    is_paused_ = false;
     consumer_->resume(assignments_of(progress_.assigned()));
 }
 

@@ -100,6 +100,7 @@ class group_reader {
     std::uint64_t revocations_ = 0;
     std::int64_t active_at_ms_ = 0;  // when records last arrived
     bool assigned_ = false;          // in this poll()
+    bool is_paused_ = false;
 };
 
 // Calls visit(partition, begin, end, last offset) for each run of records of one partition.

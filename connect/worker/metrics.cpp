@@ -218,9 +218,19 @@ void add_worker(task_page& page, const std::vector<metered_component>& all) {
     }
 }
 
+void add_memory(task_page& page, const memory_usage& memory) {
+    page.gauge("weir_memory_budget_bytes", "Memory for the buffers of all tasks.",
+               static_cast<double>(memory.limit_bytes));
+    page.gauge("weir_memory_budget_used_bytes", "Part of the budget given to tasks with a backlog.",
+               static_cast<double>(memory.used_bytes));
+    page.gauge("weir_memory_budget_waiting_fetches", "Fetch responses that wait for memory.",
+               static_cast<double>(memory.waiting_count));
+}
+
 }  // namespace
 
-std::vector<base::metric_family> metric_families(const std::vector<metered_component>& all) {
+std::vector<base::metric_family> metric_families(const std::vector<metered_component>& all,
+                                                 const memory_usage& memory) {
     families into;
     task_page worker(into, {});
     for (const auto& component : all) {
@@ -246,6 +256,7 @@ std::vector<base::metric_family> metric_families(const std::vector<metered_compo
         }
     }
     add_worker(worker, all);
+    add_memory(worker, memory);
     add_assignment(worker, all);
     std::vector<base::metric_family> out;
     for (auto& [name, family] : into)

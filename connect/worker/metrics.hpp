@@ -9,6 +9,7 @@
 
 #include "base/metrics.hpp"
 #include "connect/pipeline/pipeline.hpp"
+#include "connect/worker/memory_budget.hpp"
 #include "connect/worker/task_metrics.hpp"
 
 namespace weir::connect::worker {
@@ -31,6 +32,7 @@ struct metered_component {
 
 // Reads the counters; thread safe. Statuses are "RUNNING"; their labels "running", as exporters
 // write them.
-std::vector<base::metric_family> metric_families(const std::vector<metered_component>& all);
+std::vector<base::metric_family> metric_families(const std::vector<metered_component>& all,
+                                                 const memory_usage& memory = {});
 
 }  // namespace weir::connect::worker

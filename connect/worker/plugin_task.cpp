@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -52,7 +53,10 @@ weir_sink sink_table(const weir_connector& of) {
 }
 
 plugin_host::plugin_host(const task_setup& setup)
-    : who_(task_name(setup)), metrics_(setup.metrics), control_(setup.control) {
+    : who_(task_name(setup)),
+      metrics_(setup.metrics),
+      control_(setup.control),
+      memory_(setup.memory) {
     host_ = {.size = sizeof(weir_host),
              .abi_version = WEIR_ABI_VERSION,
              .context = this,
@@ -61,7 +65,8 @@ plugin_host::plugin_host(const task_setup& setup)
              .retrying = &plugin_host::retrying,
              .set_problem = &plugin_host::set_problem,
              .is_loading = &plugin_host::is_loading,
-             .input_topic = &plugin_host::input_topic};
+             .input_topic = &plugin_host::input_topic,
+             .batch_bytes_max = &plugin_host::batch_bytes_max};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -99,6 +104,11 @@ std::uint8_t plugin_host::is_loading(void* context, std::uint64_t index) {
 weir_text plugin_host::input_topic(void* context, std::uint64_t index) {
     const auto topics = static_cast<const plugin_host*>(context)->facts_.input_topics;
     return index < topics.size() ? topics[index] : weir_text{};
+}
+
+std::uint64_t plugin_host::batch_bytes_max(void* context) {
+    const auto& memory = static_cast<const plugin_host*>(context)->memory_;
+    return memory ? memory->batch_bytes() : UINT64_MAX;
 }
 
 template <class Table>

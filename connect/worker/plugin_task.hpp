@@ -49,11 +49,13 @@ class plugin_host {
     static void set_problem(void* context, weir_text reason);
     static std::uint8_t is_loading(void* context, std::uint64_t index);
     static weir_text input_topic(void* context, std::uint64_t index);
+    static std::uint64_t batch_bytes_max(void* context);
 
     record_facts facts_;
     std::string who_;
     std::shared_ptr<task_metrics> metrics_;
     std::shared_ptr<run_control> control_;
+    std::shared_ptr<const task_memory> memory_;
     weir_host host_ = {};
 };
 

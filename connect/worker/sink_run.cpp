@@ -8,12 +8,12 @@
 #include "base/time/backoff.hpp"
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
-#include "connect/worker/burst_memory.hpp"
 #include "connect/worker/cut_sink_run.hpp"
 #include "connect/worker/record_decoder.hpp"
 #include "connect/worker/record_failure.hpp"
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/sink_reader.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -67,7 +67,7 @@ class sink_run {
         if (control_.is_paused()) return rest();
         messages_.clear();
         decoder_.clear();
-        if (burst_.is_release_due()) release_memory();
+        if (setup_.memory->is_release_due()) release_memory();
         messages_.swap(early_);
         if (messages_.size() > 0) return process(messages_);
         const kafka::group_consumer::poll_times times{
@@ -151,7 +151,6 @@ class sink_run {
         auto& batch = batch_;
         batch.clear();
         add(metrics_.records_in, from.size());
-        burst_.count_batch(from.size());
         decoder_.start_batch();
         auto decoded = decode(from);
         // Without its dead letters the batch may not be committed, so each run would repeat it.
@@ -351,7 +350,6 @@ class sink_run {
     kafka::message_batch messages_;
     kafka::message_batch early_;  // came while nothing was to be given
     batch_records batch_;
-    burst_memory burst_;
     std::map<core::partition_name, std::int64_t> first_waiting_;
     std::size_t count_max_ = 0;
     milliseconds linger_{0};
@@ -378,7 +376,8 @@ run_end with_backoff(const task_setup& setup, run_end ended) {
 
 }  // namespace
 
-run_end run_sink(const task_setup& setup) {
+run_end run_sink(const task_setup& task) {
+    const auto setup = with_memory(task);
     auto tools = make_tools(setup);
     if (!tools) return cannot_heal(tools.error());
     setup.metrics->clear_samples();

@@ -8,7 +8,6 @@
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/kafka/short_timeouts.hpp"
-#include "connect/worker/burst_memory.hpp"
 #include "connect/worker/captured_topics.hpp"
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/record_encoder.hpp"
@@ -16,6 +15,7 @@
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/signal_topic.hpp"
 #include "connect/worker/source_writer.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -77,7 +77,8 @@ class source_run {
     }
 
     write_result step() {
-        if (burst_.is_release_due()) {
+        setup_.memory->update();
+        if (setup_.memory->is_release_due()) {
             encoder_.release_memory();
             out_.release_memory();
         }
@@ -138,7 +139,6 @@ class source_run {
 
     void count_poll(const weir_batch& batch, clock::time_point began) {
         if (batch.record_count == 0) return;
-        burst_.count_batch(batch.record_count);
         metrics_.count_batch(batch.record_count, microseconds_since(began));
         add(metrics_.records_in, batch.record_count);
     }
@@ -172,6 +172,7 @@ class source_run {
         }
         if (auto encoded = encode(batch); !encoded) return encoded;
         if (auto taken = topics_.take(batch); !taken) return taken;
+        setup_.memory->count_batch(batch.record_count, encoder_.out_bytes());
         add(metrics_.records_out, encoder_.out().size());
         if (encoder_.left_out() > 0) metrics_.errors.records_skipped += encoder_.left_out();
         auto sent = writer_.send({.records = encoder_.out(),
@@ -354,7 +355,6 @@ class source_run {
     source_writer writer_;
     source_plugin plugin_;
     signal_topic signals_;
-    burst_memory burst_;
     clock::time_point pace_until_;  // no transaction begins before
     std::int64_t commit_ms_ = 0;    // of the last one
     bool has_committed_ = false;
@@ -362,7 +362,8 @@ class source_run {
 
 }  // namespace
 
-run_end run_source(const task_setup& setup) {
+run_end run_source(const task_setup& task) {
+    const auto setup = with_memory(task);
     auto tools = make_tools(setup);
     if (!tools) return cannot_heal(tools.error());
     setup.metrics->clear_samples();

@@ -7,8 +7,6 @@
 namespace weir::connect::worker {
 namespace {
 
-// The queues hold at most twice as much.
-constexpr std::size_t event_bytes_max = std::size_t{12} << 20;
 // A paused partition keeps its fetch response in memory. Further ones discard their part of it.
 constexpr std::ptrdiff_t paused_count_max = 4;
 
@@ -48,6 +46,7 @@ read_result stream_reader::set_mode(queue& of, fetch_mode mode) {
 }
 
 read_result stream_reader::limit_fetches() {
+    const auto event_bytes_max = input_.event_bytes_max();
     for (auto& each : queues_) {
         const auto share = event_bytes_max / queues_.size();
         auto mode = each.bytes <= share / 2 ? fetch_mode::active : each.mode;

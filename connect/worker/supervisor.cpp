@@ -1,4 +1,5 @@
 #include "connect/worker/supervisor.hpp"
+#include "connect/worker/memory_budget.hpp"
 
 #include <algorithm>
 
@@ -98,7 +99,8 @@ void supervisor::add_missing_tasks(supervised_component& component) {
                          .positions = positions_,
                          .topics = topics_,
                          .metrics = std::make_shared<task_metrics>(),
-                         .history = std::make_shared<task_history>()};
+                         .history = std::make_shared<task_history>(),
+                         .budget = options_->budget->add_task()};
         place = tasks.insert(place, std::make_shared<supervised_task>(std::move(setup)));
         set_goal(*place, wanted.goal);
     }

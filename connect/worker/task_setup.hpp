@@ -16,6 +16,7 @@
 
 namespace weir::connect::worker {
 
+class task_memory;
 class topic_watch;
 
 struct sink_origin {
@@ -50,6 +51,8 @@ struct task_setup {
     std::shared_ptr<run_control> control;
     sink_origin origin = {};  // set when a run of a sink begins
     std::shared_ptr<task_history> history = {};
+    std::shared_ptr<memory_budget> budget = {};  // counts this task; null if it never runs
+    std::shared_ptr<task_memory> memory = {};    // null outside a run
 };
 
 // Stands in for a component whose configuration is gone.
@@ -71,9 +74,9 @@ kafka::client_options client_options_of(const task_setup& of, const std::string&
 // The same without a log, for a client that belongs to no task.
 kafka::client_options client_options_of(const worker_options& worker, std::string client_id);
 
-run_end run_source(const task_setup& setup);
-run_end run_sink(const task_setup& setup);
-run_end run_transform(const task_setup& setup);
+run_end run_source(const task_setup& task);
+run_end run_sink(const task_setup& task);
+run_end run_transform(const task_setup& task);
 run_end run_view(const task_setup& setup, std::unique_ptr<data::stream_transform> transform);
 
 void wait_while_paused(const task_setup& setup);

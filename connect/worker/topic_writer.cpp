@@ -12,6 +12,7 @@
 #include "connect/pipeline/topic_creation.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/ownership.hpp"
+#include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -307,6 +308,7 @@ write_result topic_writer::send(std::span<const kafka::record> records, std::uin
     if (auto made = make_topics(records); !made) return made;
     if (records.empty()) return {};
     if (auto begun = begin(); !begun) return begun;
+    if (setup_.memory) producer_->limit_memory(setup_.memory->limits().produce_bytes);
     while (!records.empty()) {
         std::optional<kafka::client_error> error;
         const auto sent = producer_->send_all(records, tag, error);

@@ -8,9 +8,9 @@
 #include <algorithm>
 
 #include "base/time/clock.hpp"
-#include "connect/worker/burst_memory.hpp"
 #include "connect/worker/group_reader.hpp"
 #include "connect/worker/registry_wait.hpp"
+#include "connect/worker/task_memory.hpp"
 #include "connect/worker/transform_avro.hpp"
 #include "connect/worker/transform_warnings.hpp"
 
@@ -74,7 +74,7 @@ class transform_run {
     write_result step() {
         const auto limit = setup_.history->transactions.size_max();
         if (messages_.size() == 0) {
-            if (burst_.is_release_due()) {
+            if (setup_.memory->is_release_due()) {
                 kafka::message_batch().swap(messages_);
                 writer_.release_memory();
             }
@@ -112,7 +112,6 @@ class transform_run {
         const auto began = clock::now();
         if (uncommitted_ == 0) opened_at_ms_ = base::steady_ms();
         uncommitted_ += messages_.size();
-        burst_.count_batch(messages_.size());
         output_.start_batch();
         write_result done;
         for_runs(messages_, [&](const auto& partition, std::size_t begin, std::size_t end, auto) {
@@ -219,7 +218,6 @@ class transform_run {
     transform_output output_;
     group_reader reader_;
     kafka::message_batch messages_;
-    burst_memory burst_;
     std::uint64_t uncommitted_ = 0;  // input records
     std::int64_t opened_at_ms_ = 0;
     clock::time_point committed_at_;
@@ -228,7 +226,8 @@ class transform_run {
 
 }  // namespace
 
-run_end run_transform(const task_setup& setup) {
+run_end run_transform(const task_setup& task) {
+    const auto setup = with_memory(task);
     if (!setup.options->streams) return cannot_heal("this worker has no SQL engine");
     transform_avro avro(setup);
     auto transform = setup.options->streams(avro.definition());

@@ -1,4 +1,5 @@
 #include "connect/worker/worker.hpp"
+#include "base/memory.hpp"
 
 #include <fmt/format.h>
 
@@ -91,6 +92,9 @@ std::expected<std::unique_ptr<worker>, std::string> worker::create(worker_option
         options.security =
             kafka::builtin::make_security({.settings = options.client_settings}).value_or(nullptr);
     }
+    if (options.memory_budget_bytes == 0)
+        options.memory_budget_bytes = core::default_budget(base::cgroup_memory_limit());
+    options.budget = std::make_shared<memory_budget>(options.memory_budget_bytes);
     return std::unique_ptr<worker>(
         new worker(std::make_shared<supervisor>(std::move(options), std::move(*seen))));
 }
@@ -235,7 +239,7 @@ std::vector<base::metric_family> worker::metrics() const {
             if (!component.tasks.empty()) all.push_back(metered_of(component));
         }
     }
-    return metric_families(all);
+    return metric_families(all, supervisor_->options()->budget->usage());
 }
 
 }  // namespace weir::connect::worker

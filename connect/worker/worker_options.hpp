@@ -18,6 +18,8 @@ namespace weir::connect::worker {
 
 using milliseconds = std::chrono::milliseconds;
 
+class memory_budget;
+
 struct task_claim {
     std::string component;  // its name
     std::int32_t task = 0;
@@ -34,6 +36,9 @@ struct worker_options {
     // The clients that write and fetch records.
     kafka::client_choice producer = kafka::client_choice::automatic;
     kafka::client_choice consumer = kafka::client_choice::automatic;
+    // For the buffers of all tasks together; 0 selects the default.
+    std::size_t memory_budget_bytes = 0;
+    std::shared_ptr<memory_budget> budget;  // the worker makes it from `memory_budget_bytes`
     // Set if each task is assigned to one of several workers at a time. A task then replaces its
     // previous member in its consumer group, and a source that is fenced restarts.
     bool is_clustered = false;

@@ -2,12 +2,18 @@
 writes that topic to another file. All inputs are in one directory, as are all outputs."""
 import concurrent.futures
 import os
+import re
 
 from connect_configs import STRING
 from node import read_text
 from workers import connector_path
 
 REST_CLIENTS = 4
+
+
+def memory_mib(worker, field):
+    status = read_text(f"/proc/{worker.process.pid}/status")
+    return int(re.search(rf"{field}:\s+(\d+)", status)[1]) // 1024
 
 
 class FilePairs:

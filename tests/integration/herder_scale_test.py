@@ -11,7 +11,7 @@ import time
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient
 
-from file_pairs import FilePairs
+from file_pairs import FilePairs, memory_mib
 from node import read_text, wait_for
 from tier import by_tier, check_speed
 from workers import SECONDS, Worker, connector_path, run_scenarios
@@ -25,11 +25,6 @@ def await_copies(pairs):
     wait_for(pairs.is_copied, SECONDS, "every sink has written the last line")
     for number in pairs.numbers:
         assert pairs.output(number) == read_text(pairs.path("in", number)), pairs.output(number)
-
-
-def memory_mib(worker, field):
-    status = read_text(f"/proc/{worker.process.pid}/status")
-    return int(re.search(rf"{field}:\s+(\d+)", status)[1]) // 1024
 
 
 def check_resources(worker):

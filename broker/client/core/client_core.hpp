@@ -39,6 +39,7 @@ class client_core final : public cluster_core {
     // While set, no batch waits for company.
     void set_flushing(bool flushing) { flushing_ = flushing; }
     std::size_t batches_left() const { return queue_.batch_count(); }
+    void limit_memory(std::size_t bytes) { queue_.limit_memory(bytes); }
     void release_memory() { queue_.release_memory(); }
 
     // One question about topics at a time; its answer is taken once.

@@ -21,7 +21,7 @@ constexpr link::version_range fetch_versions{.min = 4, .max = 12};
 constexpr link::version_range offset_versions{.min = 1, .max = 7};
 constexpr std::int8_t read_committed = 1;
 // Of a request, however many brokers there are.
-constexpr std::size_t answer_bytes_min = 64 * 1024;
+constexpr std::size_t answer_bytes_min = std::size_t{32} << 10;
 
 // After this time without a successful fetch, an earlier epoch means a restored cluster.
 constexpr time_us stale_metadata_max = 60'000 * us_per_ms;
@@ -148,7 +148,7 @@ void fetch_core::pump(time_us now, effects& out) {
             leaders.push_back(each->leader);
     }
     for (const auto leader : leaders)
-        pump_leader(leader, how_.buffer_bytes / leaders.size(), now, out);
+        pump_leader(leader, buffer_bytes_ / leaders.size(), now, out);
 }
 
 void fetch_core::pump_leader(std::int32_t leader, std::size_t share, time_us now, effects& out) {

@@ -3,6 +3,8 @@
 // come out. Pure.
 #pragma once
 
+#include <algorithm>
+
 #include "broker/client/core/cluster_core.hpp"
 #include "broker/client/core/fetch_types.hpp"
 
@@ -11,9 +13,11 @@ namespace weir::broker::client {
 class fetch_core final : public cluster_core {
   public:
     fetch_core(client_settings settings, fetch_settings how)
-        : cluster_core(std::move(settings)), how_(how) {}
+        : cluster_core(std::move(settings)), how_(how), buffer_bytes_(how.buffer_bytes) {}
 
     const fetch_settings& how() const { return how_; }
+    // Lowers the setting buffer_bytes for later requests, or restores it.
+    void limit_memory(std::size_t bytes) { buffer_bytes_ = std::min(bytes, how_.buffer_bytes); }
     // One more partition, from this offset on; below 0: where the settings say.
     void add(std::string topic, std::int32_t index, std::int64_t next);
     // One less. What waits of it is of no use, and neither are answers that only it waits for.
@@ -52,6 +56,7 @@ class fetch_core final : public cluster_core {
     void tell(const partition_ref& of, failure why);
 
     const fetch_settings how_;
+    std::size_t buffer_bytes_;
     std::vector<partition_ref> partitions_;  // by topic and index
     std::vector<fetched_part> parts_;
     std::uint64_t turn_ = 0;

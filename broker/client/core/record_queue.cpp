@@ -151,6 +151,13 @@ void record_queue::recycle(batch& what) {
     }
 }
 
+void record_queue::limit_memory(std::size_t bytes) {
+    bytes_max_ = std::min(bytes, settings_.buffer_bytes);
+    std::size_t spare_bytes = 0;
+    std::erase_if(spare_,
+                  [&](const auto& each) { return (spare_bytes += each.capacity()) > bytes; });
+}
+
 void record_queue::restart_sequences() {
     for (auto& [name, topic] : topics_) {
         for (auto& each : topic->partitions)

@@ -78,7 +78,7 @@ struct topic_queue {
 class record_queue {
   public:
     explicit record_queue(const client_settings& settings)
-        : settings_(settings), random_(settings.seed) {}
+        : settings_(settings), random_(settings.seed), bytes_max_(settings.buffer_bytes) {}
 
     // The topic's queue; made when it is not there (`known` is false then).
     topic_queue& topic_of(std::string_view name, time_us now);
@@ -91,8 +91,11 @@ class record_queue {
 
     // `partition` is one of the topic's.
     bool has_room(std::size_t bytes) const {
-        return bytes_ == 0 || bytes_ + bytes <= settings_.buffer_bytes;
+        // One record may pass the lowered limit, so that a full queue is tight and does not linger.
+        return bytes_ == 0 || (bytes_ < bytes_max_ && bytes_ + bytes <= settings_.buffer_bytes);
     }
+    // Lowers the setting buffer_bytes, or restores it.
+    void limit_memory(std::size_t bytes);
     void append(partition_queue& to, const outgoing& what, time_us now);
     // Kafka's choice for a record: murmur2 of its key, or the partition that records without one go
     // to for a while (KIP-794).
@@ -113,7 +116,7 @@ class record_queue {
     bool is_under_way() const;
     std::size_t bytes() const { return bytes_; }
     // Nothing waits in memory that a batch could not use.
-    bool is_tight() const { return bytes_ * 2 > settings_.buffer_bytes; }
+    bool is_tight() const { return bytes_ * 2 > bytes_max_; }
     void release_memory() { spare_.clear(); }
 
   private:
@@ -121,6 +124,7 @@ class record_queue {
 
     const client_settings& settings_;
     base::prng random_;
+    std::size_t bytes_max_;
     std::map<std::string, std::unique_ptr<topic_queue>, std::less<>> topics_;
     topic_queue* last_ = nullptr;
     std::vector<partition_queue*> active_;  // those with batches, in the order they got one

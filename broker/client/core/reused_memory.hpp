@@ -20,6 +20,9 @@ class reused_memory {
         return buffers_.back();
     }
     void let_go() { std::erase_if(buffers_, is_free); }
+    void let_go_above(std::size_t bytes) {
+        std::erase_if(buffers_, [&](const auto& each) { return each->size() > bytes; });
+    }
 
   private:
     static bool is_free(const std::shared_ptr<base::bytes>& each) { return each.use_count() == 1; }

@@ -97,6 +97,7 @@ class producer_adapter final : public producer {
         return error_from(*client_.fatal());
     }
     void abandon() override {}  // it has no threads
+    void limit_memory(std::size_t bytes) override { client_.limit_memory(bytes); }
     void release_memory() override { client_.release_memory(); }
 
     client_result<topic_info> topic(const std::string& name, milliseconds timeout) override {

@@ -49,6 +49,9 @@ class reader_adapter final : public partition_reader {
         for (const auto& each : partitions)
             client_.set_paused(each.topic, each.partition, paused);
     }
+    void limit_memory(std::size_t bytes, const base::borrow_function& borrow) override {
+        client_.limit_memory(bytes, borrow);
+    }
 
     std::size_t poll(milliseconds wait, int wake, std::size_t count_max,
                      message_batch& into) override {

@@ -46,6 +46,8 @@ class step_queues {
 
     explicit step_queues(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
+    // Records that are queued stay.
+    void set_bytes_max(std::size_t bytes_max) { bytes_max_ = bytes_max; }
     void add(const partition_name& partition, std::int64_t offset);
     // Null if it was not added.
     queue* find(const partition_name& partition);

@@ -408,7 +408,7 @@ result<> file_sink::take(const weir_record& record, weir_result& answer) {
     }
     if (into.file == nullptr) {
         if (const auto done = begin(into, record); !done) return done;
-    } else if (into.file->is_full()) {
+    } else if (into.file->is_full(host_.batch_bytes_max())) {
         const auto before = into.file->written_bytes();
         if (const auto done = into.file->write(); !done) return done;
         bytes_count_ += into.file->written_bytes() - before;

@@ -3,6 +3,7 @@
 // lost or written twice.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -27,7 +28,9 @@ class output_file {
         return reason;
     }
     std::uint64_t row_count() const { return row_count_; }
-    bool is_full() const { return buffer_.size() >= buffer_bytes; }
+    bool is_full(std::size_t bytes_max) const {
+        return buffer_.size() >= std::min(buffer_bytes, bytes_max);
+    }
     // Hands what is buffered to the system.
     [[nodiscard]] result<> write();
     // Everything is on the medium then. A compressed file is whole with that and takes no more.

@@ -1,11 +1,10 @@
 #include "connectors/file/source/batch.hpp"
 
-#include <sys/mman.h>
-
 #include <algorithm>
 #include <limits>
 
 #include "base/json/value.hpp"
+#include "base/pages/discard.hpp"
 #include "base/text/utf8.hpp"
 
 namespace weir::connectors::file {
@@ -17,6 +16,7 @@ using sdk::string_value;
 constexpr std::string_view stream_field = "stream";
 // Brokers refuse records from the future: their clock and a log's may differ by so much.
 constexpr std::int64_t ahead_ms_max = 600'000;
+constexpr std::size_t count_min = 32;
 
 weir_too_large policy_of(long_line what) {
     return what == long_line::cut    ? WEIR_TOO_LARGE_CUT
@@ -30,14 +30,6 @@ std::vector<std::string> own_names(const settings_of_source& settings) {
     if (settings.with_host) out.emplace_back("host");
     if (settings.with_offset) out.emplace_back("offset");
     return out;
-}
-
-// Freeing the block would not do: its successor could get heap pages that are resident already.
-void discard_pages(void* block, std::size_t bytes) {
-    constexpr std::size_t page_bytes_max = std::size_t{64} << 10;
-    if (bytes < 2 * page_bytes_max) return;
-    std::align(page_bytes_max, page_bytes_max, block, bytes);
-    (void)::madvise(block, bytes - bytes % page_bytes_max, MADV_DONTNEED);
 }
 
 }  // namespace
@@ -66,7 +58,7 @@ batch::batch(const settings_of_source& settings, const std::string& host)
 
 [[gnu::cold]] bool batch::grow() {
     if (is_full()) return false;
-    const auto count = std::clamp<std::size_t>(2 * records_.size(), 32, records_max);
+    const auto count = std::clamp<std::size_t>(2 * records_.size(), count_min, count_max_);
     records_.resize(count, sdk::make_record(text_of({})));
     // Records point into these two, so they must never move.
     if (place_ == field_place::value) {
@@ -83,10 +75,22 @@ batch::batch(const settings_of_source& settings, const std::string& host)
     records_ = std::vector<weir_record>();
     values_.clear();
     headers_.clear();
-    discard_pages(buffer_.get(), buffer_bytes_);
-    discard_pages(values_.data(), values_.capacity() * sizeof(weir_value));
-    discard_pages(headers_.data(), headers_.capacity() * sizeof(weir_header));
+    base::discard_pages(buffer_.get(), buffer_bytes_);
+    base::discard_pages(values_.data(), values_.capacity() * sizeof(weir_value));
+    base::discard_pages(headers_.data(), headers_.capacity() * sizeof(weir_header));
     texts_.clear(0);
+    peak_limit_ = 0;
+}
+
+void batch::limit_bytes(std::size_t bytes) {
+    const auto record_bytes = sizeof(weir_record) + per_record_ * sizeof(weir_value);
+    // The host needs as much again for each record.
+    count_max_ = std::clamp(bytes / (2 * record_bytes), count_min, records_max);
+    bytes_limit_ = std::min(bytes, buffer_bytes_);
+    peak_limit_ = std::max(peak_limit_, bytes_limit_);
+    // The limit varies a little all the time.
+    if (bytes_limit_ < peak_limit_ / 3 * 2) release_memory();
+    if (records_.size() > count_max_) records_.resize(count_max_);
 }
 
 void batch::make_schema(const settings_of_source& settings, bool with_stream) {

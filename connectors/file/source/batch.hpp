@@ -38,7 +38,12 @@ class batch {
     void clear(std::int64_t now_ms);
     // Returns the memory that earlier batches have touched. The batch must be empty.
     void release_memory();
-    bool is_full() const { return count_ == records_max; }
+    // Makes the next batches about this small, for the host's memory budget. The batch must be
+    // empty. A longer line or event still fits.
+    void limit_bytes(std::size_t bytes);
+    std::size_t bytes_limit() const { return bytes_limit_; }
+    bool has_reached_limit() const { return used_ >= bytes_limit_; }
+    bool is_full() const { return count_ == count_max_; }
     bool empty() const { return count_ == 0; }
     std::size_t count() const { return count_; }
     std::span<const weir_record> records() const { return {records_.data(), count_}; }
@@ -88,6 +93,9 @@ class batch {
     std::size_t used_ = 0;
     connect::data::arena texts_;
     std::size_t count_ = 0;
+    std::size_t count_max_ = records_max;
+    std::size_t bytes_limit_ = SIZE_MAX;
+    std::size_t peak_limit_ = 0;  // since release_memory()
     std::size_t line_bytes_max_;
     weir_too_large too_large_;
     const weir_schema* line_schema_;  // of a value that is only the line; may be null

@@ -10,7 +10,9 @@
 namespace weir::connectors::file {
 namespace {
 
-constexpr std::size_t read_bytes = 512 * 1024;
+constexpr std::size_t read_bytes_max = std::size_t{512} << 10;
+// The first read of a file must suffice to recognize a hole.
+constexpr std::size_t read_bytes_min = std::size_t{64} << 10;
 // After so many bytes of one file others have their turn.
 constexpr std::size_t slice_bytes = 2 * 1024 * 1024;
 
@@ -27,6 +29,7 @@ reader::reader(const settings_of_source& settings, batch& into) : settings_(sett
 
 // False if the file cannot be read.
 bool reader::fill(tracked& file, segment& at) {
+    const auto read_bytes = std::clamp(into_.bytes_limit(), read_bytes_min, read_bytes_max);
     const auto wanted = std::min(into_.room_size() - at.filled, read_bytes);
     auto* into = at.data + at.filled;
     const auto from = at.offset + at.filled;
@@ -250,7 +253,7 @@ read_result reader::read_segment(tracked& file, segment& at, unfinished rest,
             if (at.filled - at.done() > joined_bytes_max(settings_)) flush(at);
             return read_result::full;
         }
-        if (at.done() >= slice_bytes) return read_result::slice;
+        if (at.done() >= std::min(slice_bytes, into_.bytes_limit())) return read_result::slice;
         if (!fill(file, at)) return read_result::failed;
         skip_hole(file, at);
     }
@@ -266,7 +269,8 @@ read_result reader::read(tracked& file, unfinished rest, std::span<tracked* cons
     const bool joins =
         at.joined || file.form.value_or(container_form::none) != container_form::none;
     const auto needed = joined_bytes_max(settings_) - (joins ? 0 : settings_.line_bytes_max);
-    if (into_.is_full() || into_.room_size() < needed) return read_result::full;
+    if (into_.is_full() || into_.has_reached_limit() || into_.room_size() < needed)
+        return read_result::full;
     into_.begin_file(file.at.path);
     if (file.text == nullptr && file.at.offset > 0) remember_text(file);
     if (!fill(file, at)) return read_result::failed;
