@@ -31,10 +31,14 @@ std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_
 }
 
 // librdkafka's queue cannot be resized, so it gets the share that is left when all tasks have a
-// backlog. It must hold a usual batch.
-kafka::setting_list queue_settings(std::size_t share_bytes) {
-    if (share_bytes >= core::share_bytes_max) return {};
-    const auto bytes = std::max(share_bytes, librdkafka_queue_bytes_min);
+// backlog. SIZE_MAX keeps its full size.
+std::size_t queue_bytes_of(std::size_t share_bytes) {
+    if (share_bytes >= core::share_bytes_max) return SIZE_MAX;
+    return std::max(share_bytes, librdkafka_queue_bytes_min);
+}
+
+kafka::setting_list queue_settings(std::size_t bytes) {
+    if (bytes == SIZE_MAX) return {};
     return {{"queued.max.messages.kbytes", std::to_string(bytes / 1024)},
             {"queued.min.messages", std::to_string(bytes / kafka::record_overhead_bytes)}};
 }
@@ -90,7 +94,8 @@ group_reader::~group_reader() {
 
 read_result group_reader::open() {
     const auto& component = *setup_.component;
-    auto options = reader_options_of(setup_, queue_settings(setup_.budget->even_share()));
+    queue_bytes_ = queue_bytes_of(setup_.budget->even_share());
+    auto options = reader_options_of(setup_, queue_settings(queue_bytes_));
     group_ = group_of(setup_);
     auto made = kafka::group_consumer::create(
         std::move(options),
@@ -250,6 +255,24 @@ void group_reader::follow_topics() {
     setup_.control->set_read_trouble(denial_text(denied_));
 }
 
+void group_reader::fetch(kafka::group_consumer::poll_times times, std::size_t count_max,
+                         kafka::message_batch& into) {
+    // Paused partitions keep what was fetched, so the task keeps its share.
+    if (!is_paused_) setup_.memory->update();
+    // After its queue was full, librdkafka rests for a second, which a small queue cannot bridge.
+    const bool may_rest = taken_bytes_ >= queue_bytes_ / 2 && !is_paused_;
+    if (may_rest) times.wait = milliseconds(0);
+    const auto bytes_before = into.bytes();
+    const auto count = setup_.memory->poll(*consumer_, times, count_max, into);
+    taken_bytes_ += into.bytes() - bytes_before + count * kafka::record_overhead_bytes;
+    if (count > 0) {
+        active_at_ms_ = base::steady_ms();
+    } else if (may_rest) {
+        taken_bytes_ = 0;
+        if (!is_caught_up()) consumer_->wake_fetchers(idle_poll);
+    }
+}
+
 read_result group_reader::poll(kafka::group_consumer::poll_times times, std::size_t count_max,
                                kafka::message_batch& into) {
     const auto before = revocations_;
@@ -258,10 +281,7 @@ read_result group_reader::poll(kafka::group_consumer::poll_times times, std::siz
     follow_topics();
     // A member whose topics do not exist stays without a name, so the polls become longer.
     if (!had_name) times.wait = std::min(times.wait, unnamed_poll + subscription_.age() / 4);
-    // Paused partitions keep what was fetched, so the task keeps its share.
-    if (!is_paused_) setup_.memory->update();
-    if (setup_.memory->poll(*consumer_, times, count_max, into) > 0)
-        active_at_ms_ = base::steady_ms();
+    fetch(times, count_max, into);
     if (!denied_.empty() && into.size() > 0) note_readable(into.at(into.size() - 1).topic);
     if (!resets_.empty()) report_resets();
     if (!had_name) {

@@ -81,6 +81,8 @@ class group_reader {
     void fail(run_end how);
     read_result take_failure();
     void follow_topics();
+    void fetch(kafka::group_consumer::poll_times times, std::size_t count_max,
+               kafka::message_batch& into);
     void note_member();
     void take_out_left_members();
 
@@ -101,6 +103,8 @@ class group_reader {
     std::int64_t active_at_ms_ = 0;  // when records last arrived
     bool assigned_ = false;          // in this poll()
     bool is_paused_ = false;
+    std::size_t queue_bytes_ = SIZE_MAX;  // of librdkafka
+    std::size_t taken_bytes_ = 0;         // since the last call of wake_fetchers()
 };
 
 // Calls visit(partition, begin, end, last offset) for each run of records of one partition.
