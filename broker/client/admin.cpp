@@ -94,13 +94,43 @@ outcome<void> admin::delete_offsets(const protocol::offset_delete_request& reque
     return {};
 }
 
-outcome<std::vector<base::uuid>> admin::topic_ids(const std::vector<std::string>& topics) {
+outcome<protocol::metadata_response> admin::describe_topics(
+    const std::vector<std::string>& topics) {
     protocol::metadata_request request;
     request.allow_auto_topic_creation = false;
     auto& wanted = request.topics.emplace();
     for (const auto& name : topics)
         wanted.emplace_back().name = name;
-    const auto response = state_->call<protocol::metadata_response>(std::move(request));
+    return state_->call<protocol::metadata_response>(std::move(request));
+}
+
+outcome<protocol::describe_configs_response> admin::describe_configs(
+    const std::vector<std::string>& topics, std::initializer_list<std::string> keys) {
+    constexpr std::int8_t topic_resource = 2;
+    protocol::describe_configs_request request;
+    for (const auto& name : topics) {
+        request.resources.push_back({.resource_type = topic_resource,
+                                     .resource_name = name,
+                                     .configuration_keys = std::vector(keys)});
+    }
+    return state_->call<protocol::describe_configs_response>(std::move(request));
+}
+
+outcome<protocol::list_offsets_response> admin::first_offsets(
+    const std::vector<std::string>& topics) {
+    constexpr std::int64_t earliest = -2;
+    protocol::list_offsets_request request;
+    request.replica_id = node_id(-1);
+    for (const auto& name : topics) {
+        auto& topic = request.topics.emplace_back();
+        topic.name = name;
+        topic.partitions.push_back({.partition_index = partition_index(0), .timestamp = earliest});
+    }
+    return state_->call<protocol::list_offsets_response>(std::move(request));
+}
+
+outcome<std::vector<base::uuid>> admin::topic_ids(const std::vector<std::string>& topics) {
+    const auto response = describe_topics(topics);
     if (!response) return std::unexpected(response.error());
     std::vector<base::uuid> ids(topics.size());
     for (const auto& each : response->topics) {

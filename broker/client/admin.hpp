@@ -8,6 +8,9 @@
 
 #include "base/uuid.hpp"
 #include "broker/client/core/client_types.hpp"
+#include "broker/protocol/messages/describe_configs_response.hpp"
+#include "broker/protocol/messages/list_offsets_response.hpp"
+#include "broker/protocol/messages/metadata_response.hpp"
 #include "broker/protocol/messages/offset_delete_request.hpp"
 #include "broker/protocol/messages/offset_fetch_response.hpp"
 
@@ -44,6 +47,12 @@ class admin {
     outcome<protocol::offset_fetch_response> fetch_offsets(const std::string& group);
     // An unknown group or partition is no error.
     outcome<void> delete_offsets(const protocol::offset_delete_request& request);
+    // Creates no topic.
+    outcome<protocol::metadata_response> describe_topics(const std::vector<std::string>& topics);
+    outcome<protocol::describe_configs_response> describe_configs(
+        const std::vector<std::string>& topics, std::initializer_list<std::string> keys);
+    // Of partition 0 of each topic. The bootstrap server must be its leader.
+    outcome<protocol::list_offsets_response> first_offsets(const std::vector<std::string>& topics);
     // In the order of `topics`. Zero for an unknown topic, and before Kafka 2.8.
     outcome<std::vector<base::uuid>> topic_ids(const std::vector<std::string>& topics);
     outcome<std::string> cluster_id();

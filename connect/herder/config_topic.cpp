@@ -229,6 +229,10 @@ void config_topic::send_offer() {
     if (offer_ == keys) offer_.reset();
 }
 
+std::string config_topic::topic() const {
+    return log_options_of(topic_role::configs, self_.scope, options_.worker, {}).topic;
+}
+
 std::string config_topic::cluster_id() const {
     const std::lock_guard lock(mutex_);
     return cluster_id_;

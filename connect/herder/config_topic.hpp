@@ -39,6 +39,10 @@ class config_topic {
     // Empty until the cluster has answered.
     std::string cluster_id() const;
 
+    // False for a lone worker that has never stored anything. It may lack rights on the topic.
+    bool is_needed() const { return is_needed_; }
+    std::string topic() const;
+
     void close();
 
   private:

@@ -1,11 +1,15 @@
-// topic_access: the names and client settings of the herder's two topics.
+// topic_access: the names and client settings of the herder's two topics, and the list of
+// all topics that hold the worker's state.
 #pragma once
 
 #include "connect/herder/core/model.hpp"
 #include "connect/stores/compacted_log.hpp"
+#include "connect/stores/own_topic_watch.hpp"
 #include "connect/worker/worker_options.hpp"
 
 namespace weir::connect::herder {
+
+class member;
 
 enum class topic_role : std::uint8_t { configs, status };
 
@@ -15,6 +19,8 @@ stores::log_options log_options_of(const worker::worker_options& worker,
 stores::log_options log_options_of(topic_role role, const std::string& scope,
                                    const worker::worker_options& worker,
                                    std::function<void(stores::log_update)> on_update);
+// All parts of `owner` must exist, and outlive the watch.
+stores::own_topic_watch::options watch_options_of(member& owner);
 std::vector<stores::log_record> log_records_of(core::records records);
 
 // Whether a cluster with logins shows this user no config topic. Reading it instead would log a

@@ -38,6 +38,8 @@ struct log_options {
     std::string transactional_id = {};
     // Runs on the log's thread, in offset order. Records without a key are skipped.
     std::function<void(log_update)> on_update;
+    // Set if no other program writes the topic. Weir uses only partition 0, so more do no harm.
+    bool ignores_other_partitions = false;
     bool starts_idle = false;  // no request is sent before the first call
 };
 

@@ -59,6 +59,10 @@ void admin_core::on_answer(link&, request_under_way& of, protocol::reader& in, t
             return on_response<protocol::leave_group_response>(in, of.version);
         case api_key::offset_fetch:
             return on_response<protocol::offset_fetch_response>(in, of.version);
+        case api_key::describe_configs:
+            return on_response<protocol::describe_configs_response>(in, of.version);
+        case api_key::list_offsets:
+            return on_response<protocol::list_offsets_response>(in, of.version);
         default:
             return on_response<protocol::metadata_response>(in, of.version);
     }

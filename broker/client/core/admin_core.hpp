@@ -9,11 +9,15 @@
 #include <variant>
 
 #include "broker/client/core/cluster_core.hpp"
+#include "broker/protocol/messages/describe_configs_request.hpp"
+#include "broker/protocol/messages/describe_configs_response.hpp"
 #include "broker/protocol/messages/describe_groups_request.hpp"
 #include "broker/protocol/messages/describe_groups_response.hpp"
 #include "broker/protocol/messages/find_coordinator_request.hpp"
 #include "broker/protocol/messages/leave_group_request.hpp"
 #include "broker/protocol/messages/leave_group_response.hpp"
+#include "broker/protocol/messages/list_offsets_request.hpp"
+#include "broker/protocol/messages/list_offsets_response.hpp"
 #include "broker/protocol/messages/offset_delete_request.hpp"
 #include "broker/protocol/messages/offset_delete_response.hpp"
 #include "broker/protocol/messages/offset_fetch_request.hpp"
@@ -24,12 +28,14 @@ namespace weir::broker::client {
 using admin_request =
     std::variant<protocol::find_coordinator_request, protocol::describe_groups_request,
                  protocol::leave_group_request, protocol::metadata_request,
-                 protocol::offset_fetch_request, protocol::offset_delete_request>;
+                 protocol::offset_fetch_request, protocol::offset_delete_request,
+                 protocol::describe_configs_request, protocol::list_offsets_request>;
 // In the order of admin_request. FindCoordinator is retried while its error is retriable.
 using admin_response =
     std::variant<node_id, protocol::describe_groups_response, protocol::leave_group_response,
                  protocol::metadata_response, protocol::offset_fetch_response,
-                 protocol::offset_delete_response>;
+                 protocol::offset_delete_response, protocol::describe_configs_response,
+                 protocol::list_offsets_response>;
 
 class admin_core final : public cluster_core {
   public:

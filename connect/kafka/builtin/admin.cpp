@@ -1,6 +1,8 @@
 #include "connect/kafka/builtin/admin.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <thread>
 
 #include "base/text/ascii.hpp"
@@ -58,6 +60,27 @@ std::vector<group_offset> offsets_in(const broker::protocol::offset_fetch_respon
         }
     }
     return out;
+}
+
+using broker::error_code;
+using presence = topic_facts::presence;
+using facts_by_name = std::map<std::string, topic_facts>;
+using leader_address = std::pair<std::string, std::uint16_t>;
+
+// Short, because a worker that stops waits for the request.
+constexpr milliseconds survey_timeout{1000};
+
+std::optional<leader_address> first_leader(
+    const broker::protocol::metadata_response& cluster,
+    const broker::protocol::metadata_response::metadata_response_topic& topic) {
+    for (const auto& partition : topic.partitions) {
+        if (partition.partition_index.value() != 0) continue;
+        for (const auto& each : cluster.brokers) {
+            if (each.node_id == partition.leader_id)
+                return leader_address(each.host, static_cast<std::uint16_t>(each.port));
+        }
+    }
+    return std::nullopt;
 }
 
 }  // namespace
@@ -171,6 +194,117 @@ client_result<std::vector<group_offset>> admin::committed_offsets(const std::str
         kept_.reset();
         return std::unexpected(error_from(error));
     }
+}
+
+struct topic_survey::state {
+    client_result<void> find_topics(facts_by_name& facts);
+    client_result<void> find_rules(facts_by_name& facts);
+    void find_first_offsets(facts_by_name& facts);
+
+    client_options options;
+    client::client_settings settings = {};
+    std::unique_ptr<client::admin> any_broker = {};
+    std::map<leader_address, std::unique_ptr<client::admin>> leaders = {};
+    std::map<leader_address, std::vector<std::string>> led_topics = {};
+    std::set<std::string> hidden_topics = {};
+    std::set<std::string> hidden_rules = {};
+    std::string cluster_id = {};
+};
+
+client_result<void> topic_survey::state::find_topics(facts_by_name& facts) {
+    std::vector<std::string> names;
+    for (const auto& [name, each] : facts)
+        names.push_back(name);
+    const auto cluster = any_broker->describe_topics(names);
+    if (!cluster) return std::unexpected(error_from(cluster.error()));
+    cluster_id = cluster->cluster_id.value_or("");
+    led_topics.clear();
+    for (const auto& topic : cluster->topics) {
+        const auto found = facts.find(topic.name.value_or(""));
+        if (found == facts.end()) continue;
+        auto& [name, into] = *found;
+        if (topic.error_code == error_code::topic_authorization_failed) hidden_topics.insert(name);
+        if (topic.error_code == error_code::unknown_topic_or_partition)
+            into.state = presence::missing;
+        if (topic.error_code != error_code::none) continue;
+        into = {.state = presence::present,
+                .id = short_id(topic.topic_id),
+                .partitions = static_cast<std::int32_t>(topic.partitions.size())};
+        if (const auto leader = first_leader(*cluster, topic)) led_topics[*leader].push_back(name);
+    }
+    return {};
+}
+
+client_result<void> topic_survey::state::find_rules(facts_by_name& facts) {
+    std::vector<std::string> names;
+    for (const auto& [name, each] : facts) {
+        if (each.state == presence::present && !hidden_rules.contains(name)) names.push_back(name);
+    }
+    if (names.empty()) return {};
+    const auto described = any_broker->describe_configs(
+        names, {"cleanup.policy", "retention.ms", "max.message.bytes"});
+    if (!described) return std::unexpected(error_from(described.error()));
+    for (const auto& topic : described->results) {
+        if (topic.error_code == error_code::topic_authorization_failed)
+            hidden_rules.insert(topic.resource_name);
+        const auto found = facts.find(topic.resource_name);
+        if (found == facts.end() || topic.error_code != error_code::none) continue;
+        auto& rules = found->second.rules.emplace();
+        for (const auto& each : topic.configs)
+            take_rule(rules, each.name, each.value.value_or(""));
+    }
+    return {};
+}
+
+void topic_survey::state::find_first_offsets(facts_by_name& facts) {
+    std::erase_if(leaders, [this](const auto& each) { return !led_topics.contains(each.first); });
+    for (const auto& [address, names] : led_topics) {
+        auto& leader = leaders[address];
+        if (!leader) {
+            auto direct = settings;
+            direct.bootstrap = {{.host = address.first, .port = address.second}};
+            leader = std::make_unique<client::admin>(std::move(direct));
+        }
+        const auto listed = leader->first_offsets(names);
+        if (!listed) return;
+        for (const auto& topic : listed->topics) {
+            const auto found = facts.find(topic.name);
+            if (found == facts.end() || topic.partitions.empty()) continue;
+            const auto& first = topic.partitions.front();
+            if (first.error_code == error_code::none)
+                found->second.first_offset = first.offset.value();
+        }
+    }
+}
+
+topic_survey::topic_survey(client_options options)
+    : state_(new state{.options = std::move(options)}) {}
+
+topic_survey::~topic_survey() = default;
+
+client_result<surveyed_topics> topic_survey::describe(const std::vector<std::string>& names) {
+    auto& self = *state_;
+    if (!self.any_broker) {
+        auto settings = admin_settings(self.options);
+        if (!settings) return std::unexpected(settings.error());
+        self.settings = std::move(*settings);
+        self.settings.request_timeout = us_of(survey_timeout);
+        self.any_broker = std::make_unique<client::admin>(self.settings);
+    }
+    facts_by_name facts;
+    for (const auto& name : names) {
+        if (!self.hidden_topics.contains(name)) facts[name];
+    }
+    if (!facts.empty()) {
+        auto found = self.find_topics(facts);
+        if (found) found = self.find_rules(facts);
+        if (!found) return std::unexpected(found.error());
+        self.find_first_offsets(facts);
+    }
+    surveyed_topics out{.cluster_id = self.cluster_id, .topics = {}};
+    for (const auto& name : names)
+        out.topics.push_back(facts[name]);
+    return out;
 }
 
 }  // namespace weir::connect::kafka::builtin

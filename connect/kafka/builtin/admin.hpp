@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "connect/kafka/client.hpp"
+#include "connect/kafka/topic_facts.hpp"
 
 namespace weir::connect::kafka::builtin {
 
@@ -50,6 +50,27 @@ class admin {
 
     client_options options_;
     std::shared_ptr<kept_client> kept_;
+};
+
+struct surveyed_topics {
+    std::string cluster_id;           // empty until a broker has been asked
+    std::vector<topic_facts> topics;  // in the order of the names
+};
+
+// Asks again and again for the ids, settings and first offsets of some topics. It keeps its
+// connections, so it belongs to one thread.
+class topic_survey {
+  public:
+    // Uses only bootstrap.servers and the security settings; see supports_admin().
+    explicit topic_survey(client_options options);
+    ~topic_survey();
+
+    // Creates no topic. A denied question is not repeated, because a broker logs each denial.
+    client_result<surveyed_topics> describe(const std::vector<std::string>& names);
+
+  private:
+    struct state;
+    std::unique_ptr<state> state_;
 };
 
 }  // namespace weir::connect::kafka::builtin

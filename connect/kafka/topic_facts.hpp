@@ -1,0 +1,18 @@
+// topic_facts: what the cluster says about a topic at one moment.
+#pragma once
+
+#include "connect/kafka/producer.hpp"
+
+namespace weir::connect::kafka {
+
+struct topic_facts {
+    enum class presence : std::uint8_t { unknown, missing, present };
+
+    presence state = presence::unknown;
+    std::uint32_t id = 0;  // 32 bits of it; 0 if the cluster has no ids
+    std::int32_t partitions = 0;
+    std::int64_t first_offset = -1;  // of partition 0; below 0 if its leader has not answered
+    std::optional<topic_rules> rules = {};  // only its cleanup, retention and batch size
+};
+
+}  // namespace weir::connect::kafka
