@@ -85,6 +85,7 @@ sdk::outcome file_source::poll(std::chrono::milliseconds timeout, sdk::source_ba
     const auto deadline = now + timeout;
     batch_.clear(base::wall_ms());
     if (burst_.take_end(now.time_since_epoch() / 1ms)) batch_.release_memory();
+    batch_.limit_bytes(host_.batch_bytes_max());
     while (true) {
         tracker_.look(now);
         // Bounded, so that a file without records cannot hide changes, the deadline or a stop.
