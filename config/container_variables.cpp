@@ -6,6 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "config/external_settings.hpp"
+#include "config/jaas.hpp"
 #include "config/listener_values.hpp"
 #include "config/substitution.hpp"
 
@@ -53,6 +54,10 @@ class container_reader {
         if (sasl_listeners_.empty()) return;
         const auto file = java_property("java.security.auth.login.config");
         set_default(jaas_sections_option, {.value = content_of(file).value, .place = file.value});
+        for (auto& [name, each] : into_.values) {
+            if (name.ends_with(jaas_sections_option))
+                each.value = with_java_properties(each.value, from_);
+        }
         read_bitnami_users();
     }
 
@@ -202,23 +207,40 @@ class container_reader {
     std::vector<std::string> sasl_listeners_;
 };
 
-}  // namespace
-
-setting java_property(std::string_view name, const substitution_sources& from) {
+std::optional<setting> find_property(std::string_view name, const substitution_sources& from) {
     const auto flag = fmt::format("-D{}=", name);
-    setting found;
+    std::optional<setting> found;
     for (const auto* variable : {"JAVA_TOOL_OPTIONS", "KAFKA_OPTS", "EXTRA_ARGS"}) {
         const auto text = from.environment(variable).value_or("");
         const auto at = text.rfind(flag);
         if (at == text.npos) continue;
         auto value = std::string_view(text).substr(at + flag.size());
-        value = base::trim(value.substr(0, value.find_first_of(base::whitespace)), "\"'");
-        for (const std::string_view prefix : {"=", "file:"}) {
-            if (value.starts_with(prefix)) value.remove_prefix(prefix.size());
-        }
-        found = {.value = std::string(value), .place = variable};
+        const auto closing = value.starts_with('"') || value.starts_with('\'')
+                                 ? value.find(value.front(), 1)
+                                 : value.npos;
+        value = value.substr(
+            0, value.find_first_of(base::whitespace, closing == value.npos ? 0 : closing));
+        found = {.value = std::string(base::trim(value, "\"'")), .place = variable};
     }
     return found;
+}
+
+}  // namespace
+
+setting java_property(std::string_view name, const substitution_sources& from) {
+    auto found = find_property(name, from).value_or(setting());
+    for (const std::string_view prefix : {"=", "file:"}) {
+        if (found.value.starts_with(prefix)) found.value.erase(0, prefix.size());
+    }
+    return found;
+}
+
+std::string with_java_properties(std::string_view jaas_file, const substitution_sources& from) {
+    return expand_jaas_properties(jaas_file, [&from](std::string_view name) {
+        return find_property(name, from).transform([](setting found) {
+            return std::move(found.value);
+        });
+    });
 }
 
 void resolve_container_variables(settings& into, const substitution_sources& from) {

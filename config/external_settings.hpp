@@ -18,5 +18,7 @@ void resolve_container_variables(settings& into, const substitution_sources& fro
 
 // The value of -DNAME=... in KAFKA_OPTS and similar variables; empty if there is none.
 setting java_property(std::string_view name, const substitution_sources& from);
+// The text of a JAAS file, with each ${NAME} replaced by that property if it is set.
+std::string with_java_properties(std::string_view jaas_file, const substitution_sources& from);
 
 }  // namespace weir::config

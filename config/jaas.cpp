@@ -36,8 +36,20 @@ class jaas_scanner {
         return !into.empty();
     }
 
+    // The value of the option `name`.
+    bool take_value(const std::string& name, std::string& into) {
+        const bool is_quoted = rest_.starts_with('"') || rest_.starts_with('\'');
+        const auto begin = position() + (is_quoted ? 1 : 0);
+        if (!take_text(into)) return false;
+        values_.all.push_back(
+            {name, into, begin, is_quoted ? closing_quote_ - begin : into.size()});
+        return true;
+    }
+
+    jaas_values release_values() { return std::move(values_); }
+
     std::unexpected<std::string> expected(std::string_view what) const {
-        const auto line = std::ranges::count(text_.substr(0, text_.size() - rest_.size()), '\n');
+        const auto line = std::ranges::count(text_.substr(0, position()), '\n');
         return std::unexpected(
             fmt::format("line {} of the JAAS text: expected {}", line + 1, what));
     }
@@ -47,6 +59,8 @@ class jaas_scanner {
         return base::is_alphanumeric(letter) || static_cast<unsigned char>(letter) >= 0x80 ||
                std::string_view("._-$*@").contains(letter);
     }
+
+    std::size_t position() const { return text_.size() - rest_.size(); }
 
     char next() {
         const char letter = rest_.front();
@@ -59,8 +73,10 @@ class jaas_scanner {
             if (static_cast<unsigned char>(rest_.front()) <= ' ') {
                 rest_.remove_prefix(1);
             } else if (rest_.starts_with("//")) {
+                values_.has_comment = true;
                 rest_.remove_prefix(std::min(rest_.find_first_of("\r\n"), rest_.size()));
             } else if (rest_.starts_with("/*")) {
+                values_.has_comment = true;
                 rest_.remove_prefix(std::min(rest_.find("*/", 2), rest_.size() - 2) + 2);
             } else {
                 return;
@@ -87,6 +103,7 @@ class jaas_scanner {
         const auto start = rest_;
         const char quote = next();
         while (!rest_.empty() && rest_.front() != '\n') {
+            closing_quote_ = position();
             if (take(quote)) return true;
             const char letter = next();
             if (letter == '\\' && !rest_.empty()) {
@@ -101,6 +118,8 @@ class jaas_scanner {
 
     std::string_view text_;
     std::string_view rest_;
+    std::size_t closing_quote_ = 0;  // of the last string
+    jaas_values values_;
 };
 
 std::expected<jaas_entry, std::string> parse_jaas_entry(jaas_scanner& from) {
@@ -114,9 +133,26 @@ std::expected<jaas_entry, std::string> parse_jaas_entry(jaas_scanner& from) {
     while (!from.take(';')) {
         if (!from.take_text(word)) return from.expected("name=\"value\" or the closing ';'");
         if (!from.take('=')) return from.expected("'=' after the name of an option");
-        if (!from.take_text(entry.options[word])) return from.expected("a value in quotes");
+        if (!from.take_value(word, entry.options[word])) return from.expected("a value in quotes");
     }
     return entry;
+}
+
+std::expected<std::vector<jaas_entry>, std::string> parse_jaas_sections(jaas_scanner& from) {
+    constexpr std::size_t section_size_max = 255;  // each entry has a copy
+    std::vector<jaas_entry> entries;
+    for (std::string section; !from.is_done();) {
+        if (!from.take_text(section) || section.size() > section_size_max || !from.take('{'))
+            return from.expected("a section, such as KafkaServer {");
+        while (!from.take('}')) {
+            auto entry = parse_jaas_entry(from);
+            if (!entry) return std::unexpected(entry.error());
+            entry->section = section;
+            entries.push_back(std::move(*entry));
+        }
+        if (!from.take(';')) return from.expected("';' after '}'");
+    }
+    return entries;
 }
 
 }  // namespace
@@ -135,23 +171,44 @@ std::expected<jaas_entry, std::string> parse_jaas(std::string_view text) {
 }
 
 std::expected<std::vector<jaas_entry>, std::string> parse_jaas_file(std::string_view text) {
-    constexpr std::size_t section_size_max = 255;  // each entry has a copy
     if (text.starts_with(base::byte_order_mark)) text.remove_prefix(base::byte_order_mark.size());
     jaas_scanner from(text);
     if (text.size() > jaas_size_max) return from.expected("at most 1 MiB of text");
-    std::vector<jaas_entry> entries;
-    for (std::string section; !from.is_done();) {
-        if (!from.take_text(section) || section.size() > section_size_max || !from.take('{'))
-            return from.expected("a section, such as KafkaServer {");
-        while (!from.take('}')) {
-            auto entry = parse_jaas_entry(from);
-            if (!entry) return std::unexpected(entry.error());
-            entry->section = section;
-            entries.push_back(std::move(*entry));
+    return parse_jaas_sections(from);
+}
+
+std::optional<jaas_values> find_jaas_values(std::string_view text) {
+    if (text.size() > jaas_size_max) return std::nullopt;
+    if (jaas_scanner file(text); parse_jaas_sections(file)) return file.release_values();
+    const auto closed = std::string(text) + "\n;";
+    jaas_scanner line(closed);
+    if (!parse_jaas_entry(line)) return std::nullopt;
+    line.take(';');
+    return line.is_done() ? std::optional(line.release_values()) : std::nullopt;
+}
+
+std::string expand_jaas_properties(
+    std::string_view file,
+    const std::function<std::optional<std::string>(std::string_view)>& property) {
+    if (file.starts_with(base::byte_order_mark)) file.remove_prefix(base::byte_order_mark.size());
+    std::string out;
+    std::size_t done = 0;
+    auto values = find_jaas_values(file).value_or(jaas_values());
+    for (auto& [name, value, begin, size] : values.all) {
+        if (!value.contains("${")) continue;
+        for (auto at = value.find("${"); at != value.npos; at = value.find("${", at)) {
+            const auto end = value.find('}', at);
+            if (end == value.npos) break;
+            const auto key = value.substr(at + 2, end - at - 2);
+            const auto found = key == "/" ? std::optional(key) : property(key);
+            if (found) value.replace(at, end + 1 - at, *found);
+            at = found ? at + found->size() : end;
         }
-        if (!from.take(';')) return from.expected("';' after '}'");
+        // Only a string in quotes can contain a brace.
+        out.append(file.substr(done, begin - 1 - done)).append(jaas_quoted(value));
+        done = begin + size + 1;
     }
-    return entries;
+    return out.append(file.substr(done));
 }
 
 std::string jaas_quoted(std::string_view value) {

@@ -155,6 +155,9 @@ std::optional<std::string> check_value(const option& of, std::string_view value)
         case list:
             return check_list(of.valid, value);
         case string:
+        case url:
+        case key_file:
+        case trust_file:
             return check_word(of.valid, value);
         case password:
             return std::nullopt;

@@ -17,7 +17,11 @@ enum class option_type : std::uint8_t {
     number,
     string,
     list,
-    password
+    password,
+    // Strings for Kafka's clients. value_types.hpp says what they can hold.
+    url,
+    key_file,
+    trust_file,
 };
 // served: acted on; accepted: known, so that existing files load, but without effect here, of which
 // whoever sets it is warned; tuning: the same for what nobody misses (Kafka's threads, buffers and

@@ -6,6 +6,7 @@
 #include "base/text/ascii.hpp"
 #include "config/jaas.hpp"
 #include "config/listener_values.hpp"
+#include "config/value_types.hpp"
 
 namespace weir::config {
 namespace {
@@ -33,6 +34,30 @@ std::map<std::string, std::string> configured_users(const listener_values& from)
     return users;
 }
 
+// Anybody who has seen a template of the file could log in with the text of the reference.
+void check_expanded(option_values& from, const std::string& key, const jaas_entry& entry) {
+    const bool is_file = !entry.section.empty();
+    // A TOML file has been checked, and can escape a ${. What it reads from elsewhere has not.
+    const bool is_checked = !is_file && is_from_toml(*from.find(key));
+    for (const auto& [name, value] : entry.options) {
+        if (name != "password" && name != "clientSecret" && !name.starts_with("user_")) continue;
+        if (is_checked ? !is_one_reference(value) : !has_reference(value)) continue;
+        const auto reference = is_file && is_one_reference(value) ? value : "a ${...}";
+        from.error(key, fmt::format("{} has {}, which was not resolved; {}", name, reference,
+                                    is_file ? "set the system property with -D in KAFKA_OPTS"
+                                            : "write the password, or use config.providers"));
+    }
+}
+
+// The reader has rejected the users, so their absence is no further error.
+bool has_rejected_users(const option_values& from) {
+    return std::ranges::any_of(from.written().errors, [](const problem& each) {
+        const auto key = "." + each.key + ".";
+        return key.contains(".users.") || each.place.contains("_PASSWORD") ||
+               each.place.contains("_USER");
+    });
+}
+
 void take_jaas_entry(option_values& from, const std::string& key, const jaas_entry& entry,
                      mechanism_config& into) {
     bool is_known = false;
@@ -42,6 +67,7 @@ void take_jaas_entry(option_values& from, const std::string& key, const jaas_ent
         return from.error(key, fmt::format("the login module {} is not supported; {} needs {}",
                                            entry.module, into.name, login_module_of(into.name)));
     }
+    check_expanded(from, key, entry);
     const bool matches = entry.module == login_module_of(into.name);
     if (entry.options.contains("username") && (matches || into.username.empty())) {
         into.username = entry.option("username");
@@ -133,6 +159,7 @@ void read_sasl(const listener_values& from, listener_config& into) {
     into.login_frame_size_max = from.number("sasl.server.max.receive.size");
     into.failed_login_delay_ms = from.number("connection.failed.authentication.delay.ms");
     if (!from.has(option) && configured_users(from).empty()) {
+        if (has_rejected_users(from.all)) return;
         return from.all.error("listeners",
                               fmt::format("listener {} needs users (broker.users in TOML) or {}; "
                                           "the default is GSSAPI, which is not supported",
@@ -152,7 +179,7 @@ void read_sasl(const listener_values& from, listener_config& into) {
         if (name == "OAUTHBEARER") read_tokens(from.for_mechanism(name), into);
     }
     for (const auto& each : into.mechanisms) {
-        if (each.name != "PLAIN" || !each.users.empty()) continue;
+        if (each.name != "PLAIN" || !each.users.empty() || has_rejected_users(from.all)) continue;
         const auto key = from.prefix + "plain.sasl.jaas.config";
         auto reason = fmt::format(
             "listener {} enables PLAIN but has no users; set {} ({}) with user_NAME=\"PASSWORD\", "

@@ -154,7 +154,22 @@ std::optional<login> login_at(std::string_view text, std::size_t mark) {
                     scheme.ends_with("postgresql") || scheme.ends_with("postgres"));
 }
 
+// The password of "me:secret@host:9200" or "me:secret@db.example", which have no scheme.
+std::optional<text_span> bare_login(std::string_view text) {
+    const auto colon = text.find(':');
+    const auto at = text.rfind('@');
+    if (at == text.npos || colon > at || text.contains(scheme_mark)) return std::nullopt;
+    if (text.find_first_of(" \t\r\n=") < colon) return std::nullopt;
+    const auto host = text.substr(at + 1, text.find_first_of("/?", at) - at - 1);
+    if (host.find_first_of(".:") == host.npos || !is_authority(host)) return std::nullopt;
+    return text_span{colon + 1, at - colon - 1};
+}
+
 void add_logins(std::string_view text, std::vector<std::string>& into) {
+    if (const auto found = bare_login(text); found && found->size > 0) {
+        into.emplace_back(text.substr(found->begin, found->size));
+        into.emplace_back(text.substr(found->begin - 1, found->size + 2));
+    }
     for (auto at = text.find(scheme_mark); at != text.npos; at = text.find(scheme_mark, at + 1)) {
         const auto begin = at + scheme_mark.size();
         const auto found = login_at(text, at);
@@ -210,22 +225,6 @@ std::optional<std::size_t> secret_name_in(std::string_view before, bool is_url) 
     return std::nullopt;
 }
 
-// password='...', token=..., of a DSN, a query or a JAAS configuration.
-void add_named_values(std::string_view text, std::vector<std::string>& into) {
-    const bool is_url = text.contains(scheme_mark);
-    for (auto at = text.find('='); at != text.npos; at = text.find('=', at + 1)) {
-        const auto begin = secret_name_in(text.substr(0, at), is_url);
-        if (!begin) continue;
-        const auto first = std::min(text.find_first_not_of(' ', at + 1), text.size());
-        auto value = value_at(text, first);
-        const bool is_placeholder = value.text.starts_with('{') || value.text.starts_with("${");
-        if (value.text.empty() || is_placeholder) continue;
-        into.emplace_back(text.substr(*begin, value.end - *begin));
-        into.push_back(std::move(value.text));
-        at = value.end - 1;
-    }
-}
-
 // The value at `begin`, without its quotes. Only a blank ends a bare value of a DSN.
 text_span value_span(std::string_view text, std::size_t begin, bool is_url) {
     const auto first = text.substr(begin, 1);
@@ -238,7 +237,28 @@ text_span value_span(std::string_view text, std::size_t begin, bool is_url) {
     return {begin, std::min(end, text.size()) - begin};
 }
 
+// password='...', token=..., of a DSN, a query or a JAAS configuration.
+void add_named_values(std::string_view text, std::vector<std::string>& into) {
+    const bool is_url = text.contains(scheme_mark);
+    for (auto at = text.find('='); at != text.npos; at = text.find('=', at + 1)) {
+        const auto begin = secret_name_in(text.substr(0, at), is_url);
+        if (!begin) continue;
+        const auto first = std::min(text.find_first_not_of(' ', at + 1), text.size());
+        auto value = value_at(text, first);
+        const bool is_placeholder = value.text.starts_with('{') || value.text.starts_with("${");
+        if (value.text.empty() || is_placeholder) continue;
+        into.emplace_back(text.substr(*begin, value.end - *begin));
+        into.push_back(std::move(value.text));
+        // In a DSN, and in a query, a comma or a semicolon does not end the value.
+        const auto whole = value_span(text, first, is_url);
+        if (whole.begin + whole.size > value.end)
+            into.emplace_back(text.substr(*begin, whole.begin + whole.size - *begin));
+        at = value.end - 1;
+    }
+}
+
 void add_login_spans(std::string_view text, std::vector<text_span>& into) {
+    if (const auto found = bare_login(text)) into.push_back(*found);
     for (auto at = text.find(scheme_mark); at != text.npos; at = text.find(scheme_mark, at + 1)) {
         const auto begin = at + scheme_mark.size();
         if (const auto found = login_at(text, at)) {
@@ -275,10 +295,6 @@ bool names_secret(std::string_view name) {
 
 bool names_secret_header(std::string_view name) {
     return source_names_secret(bare(name));
-}
-
-bool names_user(std::string_view key) {
-    return key.contains("users.") || key.contains("viewers.");
 }
 
 std::vector<text_span> secrets_within(std::string_view text) {
@@ -325,14 +341,6 @@ std::vector<std::string> secrets_of(std::string_view text, std::string_view opti
     }
     std::erase(out, std::string());
     return out;
-}
-
-bool is_address(std::string_view text) {
-    if (const auto scheme = text.find(scheme_mark); scheme != text.npos) {
-        return is_scheme(text.substr(0, scheme));
-    }
-    constexpr std::array<std::string_view, 4> names{"host=", "hostaddr=", "dbname=", "service="};
-    return has_one_of(text, names);
 }
 
 std::optional<std::string> unencoded_password(std::string_view text) {

@@ -1,5 +1,5 @@
-// secrets: which parts of the pipeline file's texts may not be shown: not in logs, errors, pages or
-// the headers of dead letters. Pure. The rules:
+// secrets: recognizes secrets by their names and forms, in the text of any option. It adds to what
+// value_types.hpp hides because of an option's type. Pure. The rules:
 //
 // - the password of a URL and of a DSN, and what stands behind token=, secret= and the like;
 // - all of an option, header or setting whose name says that it is a secret;
@@ -19,8 +19,6 @@ namespace weir::config {
 bool names_secret(std::string_view name);
 // Header names are short, so "X-Key" and "X-Auth" count too.
 bool names_secret_header(std::string_view name);
-// "http_users.ann" of [node] or [broker]: the key is a user's name, and the value a password.
-bool names_user(std::string_view key);
 
 struct text_span {
     std::size_t begin = 0;
@@ -39,10 +37,6 @@ struct resolved_part {
 // Of the text of `option`, whose name has neither its table's nor its component's in it.
 std::vector<std::string> secrets_of(std::string_view text, std::string_view option,
                                     std::span<const resolved_part> parts);
-
-// Whether it is a URL or a DSN: of such a text only the secrets in it are hidden, also when the
-// option is a secret by its type.
-bool is_address(std::string_view text);
 
 // What to do when the password of a URL has a character that ends it, as postgresql://me:pa/ss@host
 // does: such a URL names another host. Nothing when it is right, or no URL.

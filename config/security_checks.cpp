@@ -4,6 +4,7 @@
 #include "base/text/ascii.hpp"
 #include "config/http_config.hpp"
 #include "config/listener_values.hpp"
+#include "config/value_types.hpp"
 
 namespace weir::config {
 namespace {
@@ -57,13 +58,20 @@ void check_resolved(option_values& from, const std::string& name) {
     const auto* usual = is_from_toml(*from.find(name)) ? "" : "env,file,";
     for (const auto& provider : split_list(usual + from.text("config.providers"))) {
         if (!from.text(name).contains(fmt::format("${{{}:", provider))) continue;
-        from.error(
+        return from.error(
             name, fmt::format(
                       "${{{0}:...}} was not resolved; config.providers must list {0}, with Kafka's "
                       "FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider as "
                       "config.providers.{0}.class",
                       provider));
     }
+    // A wrong password of a key store fails the start, and JAAS entries are checked when parsed.
+    const bool is_login = find_broker_option(name)->name.ends_with(".NAME");
+    const auto& written = *from.find(name);
+    if (!is_login || is_from_toml(written) || !has_reference(written.value)) return;
+    from.error(name,
+               "the password has a ${...}, which was not resolved; write the password itself, or "
+               "use config.providers");
 }
 
 // Empty for an option that has nothing to do with security.

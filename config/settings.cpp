@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 #include "base/text/ascii.hpp"
@@ -62,9 +63,24 @@ std::string option_name(std::string_view variable) {
     return name;
 }
 
+// No line of a JAAS entry or of a PEM text is a dotted name with a value.
+bool looks_like_option(std::string_view name, std::string_view value) {
+    const auto is_in_name = [](char each) {
+        return base::is_alphanumeric(each) || each == '.' || each == '_' || each == '-';
+    };
+    return name.contains('.') && !value.empty() && std::ranges::all_of(name, is_in_name);
+}
+
+bool is_complete(std::string_view secret) {
+    return (secret.contains("LoginModule") && secret.ends_with(';')) ||
+           (secret.contains("-----END") && secret.ends_with("-----"));
+}
+
 // A value whose lines lack their backslashes is read as one unknown option for each line. So an
 // unknown name may be secret if the nearest known option above it is.
-bool may_continue_secret(const settings& all, const setting& unknown) {
+bool may_continue_secret(const settings& all, std::string_view unknown_name,
+                         const setting& unknown) {
+    if (looks_like_option(unknown_name, unknown.value)) return false;
     const auto line_of = [](std::string_view place) {
         return to_integer(place.substr(place.rfind(':') + 1));
     };
@@ -77,7 +93,8 @@ bool may_continue_secret(const settings& all, const setting& unknown) {
         const bool begins_pem = name.contains("-----BEGIN") || each.value.contains("-----BEGIN");
         if (known == nullptr && !begins_pem) continue;
         nearest = line;
-        is_secret = begins_pem || known->type == option_type::password;
+        is_secret =
+            (begins_pem || known->type == option_type::password) && !is_complete(each.value);
     }
     return is_secret;
 }
@@ -135,7 +152,7 @@ void check_settings(settings& of) {
         const auto* known = find_broker_option(name);
         if (!known) {
             const auto nearest = nearest_name(broker_options(), name);
-            if (nearest.empty() && may_continue_secret(of, each)) {
+            if (nearest.empty() && may_continue_secret(of, name, each)) {
                 of.warnings.push_back(
                     {.place = each.place,
                      .key = "[hidden]",

@@ -57,7 +57,6 @@ std::expected<std::string, std::string> file_content(std::string_view path,
 std::string_view option_of(std::string_view key) {
     const bool is_component =
         key.starts_with("source.") || key.starts_with("sink.") || key.starts_with("transform.");
-    if (!is_component && names_user(key)) return "password";
     for (int names = is_component ? 2 : 1; names > 0; --names)
         key = key.substr(std::min(key.find('.'), key.size() - 1) + 1);
     return key;
@@ -133,22 +132,43 @@ void substitute_all(document_value& value, const std::string& key, const substit
     for (auto& each : value.entries) {
         substitute_all(each.value, key.empty() ? each.key : key + "." + each.key, from, errors);
     }
-    const auto option = option_of(key);
     const bool is_number = value.kind == value_kind::integer || value.kind == value_kind::real;
     if (value.kind != value_kind::text && !is_number) return;
-    if (value.text.find("${") == std::string::npos) {
-        value.secrets = secrets_of(value.text, option, {});
-        return;
+    // The types of a component's options are known only when its connector is loaded.
+    const auto type = type_of_node_key(key);
+    const auto option = type == value_type::password ? "password" : option_of(key);
+    if (value.text.contains("${")) {
+        value.written = value.text;
+        auto made = substitute(value.written, from);
+        if (!made) {
+            errors.push_back({.place = value.place, .key = key, .reason = std::move(made.error())});
+            const bool is_named = type == value_type::other && names_secret(option);
+            return check_secret(value, key, is_named ? value_type::password : type, errors);
+        }
+        value.text = std::move(made->text);
+        value.parts = std::move(made->parts);
+        check_secret(value, key, type, errors);
     }
-    value.written = value.text;
-    auto made = substitute(value.written, from);
-    if (!made) {
-        errors.push_back({.place = value.place, .key = key, .reason = std::move(made.error())});
-        return;
-    }
-    value.text = std::move(made->text);
-    value.parts = std::move(made->parts);
     value.secrets = secrets_of(value.text, option, value.parts);
+    if (type == value_type::other) return;
+    for (auto& each : secret_texts({key, value.text, type}))
+        value.secrets.push_back(std::move(each));
+}
+
+void check_secret(const document_value& value, const std::string& key, value_type type,
+                  std::vector<problem>& errors) {
+    auto reason = check_references({key, value.written, type});
+    if (type == value_type::password && !value.parts.empty() && is_one_reference(value.text))
+        reason = "the variable or file contains a ${...} in place of the secret; expand it there";
+    if (!reason) return;
+    const auto earlier = std::ranges::find_if(errors, [&](const problem& each) {
+        return each.place == value.place && each.reason.contains("${");
+    });
+    if (earlier == errors.end()) {
+        errors.push_back({.place = value.place, .key = key, .reason = std::move(*reason)});
+    } else if (!is_one_reference(value.written)) {
+        earlier->reason = std::move(*reason);
+    }
 }
 
 std::vector<std::string> hidden_texts(std::vector<std::string> secrets) {

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "config/document.hpp"
-#include "config/secrets.hpp"
+#include "config/value_types.hpp"
 
 namespace weir::config {
 
@@ -42,6 +42,11 @@ std::expected<substituted, std::string> substitute(std::string_view written,
 // is gathered. `key` is how errors name it.
 void substitute_all(document_value& value, const std::string& key, const substitution_sources& from,
                     std::vector<problem>& errors);
+
+// After substitute_all(), for one text of a known type: rejects a reference that would become a
+// password, and replaces an error that quotes a part of one.
+void check_secret(const document_value& value, const std::string& key, value_type type,
+                  std::vector<problem>& errors);
 
 // Those that are long enough to be looked for in texts (a shorter one would make holes all over
 // them and hide nothing), the longest first, as one may be a part of another.

@@ -13,6 +13,9 @@ std::int8_t type_number(config::option_type type) {
         case config::option_type::boolean:
             return 1;
         case config::option_type::string:
+        case config::option_type::url:
+        case config::option_type::key_file:
+        case config::option_type::trust_file:
             return 2;
         case config::option_type::integer:
             return 3;

@@ -14,6 +14,7 @@
 #include "cli/config_files.hpp"
 #include "config/http_config.hpp"
 #include "config/own_login.hpp"
+#include "connect/configs/own_paths.hpp"
 #include "transforms/smt/chain.hpp"
 #include "transforms/views/view_transform.hpp"
 
@@ -110,10 +111,23 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
     auto plugin_directories = connect::plugin::search_path(
         std::getenv("WEIR_PLUGIN_PATH"), connect::pipeline::plugin_path(document));
     connectors_.scan(plugin_directories);
-    auto out = connect::pipeline::read_pipeline(document, reading_options_of(connectors_, reach));
-    out.files = std::move(plugin_directories);
-    out.files.push_back(path_);
-    out.files.insert(out.files.end(), names->begin(), names->end());
+    auto options = reading_options_of(connectors_, reach);
+    // JAAS files, config providers and the password files of container images.
+    std::vector<std::string> external_files;
+    options.external.file = [&external_files, read = options.external.file](const auto& path) {
+        external_files.push_back(path);
+        return read(path);
+    };
+    auto out = connect::pipeline::read_pipeline(document, options);
+    out.files.keys = std::move(external_files);
+    add_node_files(out);
+    out.files.merge({.keys = std::move(plugin_directories)});
+    out.files.keys.push_back(path_);
+    // A file that is added to the directory must not restart the connectors created by REST.
+    for (const auto& each : *names) {
+        if (fs::is_symlink(each, error) || fs::hard_link_count(each, error) != 1)
+            out.files.keys.push_back(each);
+    }
     for (auto& each : out.result.components)
         each.file = whole_path(weir::config::file_place::parse(each.place).file);
     if (auto written = out.result.broker) {
@@ -129,8 +143,20 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
 std::shared_ptr<const connect::configs::connector_loader> pipeline_loader::rest_loader(
     const connect::pipeline::reading& file) const {
     return std::make_shared<const connect::configs::connector_loader>(
-        file, reading_options_of(connectors_, false),
-        files_.directory.empty() ? fs::path(path_).parent_path().string() : path_);
+        file, reading_options_of(connectors_, false), directory());
+}
+
+void pipeline_loader::add_node_files(connect::pipeline::reading& read) {
+    if (!started_with_) {
+        started_with_ = connect::configs::files_of_node(read, directory());
+        started_with_->merge(read.files);
+        started_with_->keys.push_back(read.result.data_dir);
+    }
+    read.files.merge(*started_with_);
+}
+
+std::string pipeline_loader::directory() const {
+    return files_.directory.empty() ? fs::path(path_).parent_path().string() : path_;
 }
 
 void check_http_certificate(connect::pipeline::reading& read) {

@@ -38,13 +38,17 @@ std::expected<std::string, std::string> client_jaas(const std::string& path,
                                                     const config::substitution_sources& from) {
     auto text = from.file(path);
     if (!text) return text;
-    const auto entries = config::parse_jaas_file(*text);
+    const auto entries = config::parse_jaas_file(config::with_java_properties(*text, from));
     if (!entries) return std::unexpected(entries.error());
     for (const auto& entry : *entries) {
         if (entry.section != "KafkaClient") continue;
         auto line = entry.module + " required";
-        for (const auto& [name, value] : entry.options)
+        for (const auto& [name, value] : entry.options) {
+            if (config::has_reference(value))
+                return std::unexpected(name +
+                                       " names a system property that KAFKA_OPTS does not set");
             line += fmt::format(" {}={}", name, config::jaas_quoted(value));
+        }
         return line + ";";
     }
     return std::unexpected("there is no section KafkaClient");

@@ -79,6 +79,7 @@ class definition_list {
     key_definition& add_option(std::string_view name, const plugin::option_row& option) {
         auto& key = add(name, "");
         key.type = connect_types[option.type];
+        key.content = plugin::value_type_of(option);
         key.required = option.required;
         key.documentation = option.text;
         if (option.initial && !option.initial->empty()) key.default_value = *option.initial;
@@ -138,7 +139,13 @@ class definition_list {
         if (rule.initial != nullptr) key.default_value = std::string_view(rule.initial);
         if (rule.action == key_action::choose) key.valid = choices_of(rule);
         if (matches_any("true?false|false?true", key.valid)) key.type = "BOOLEAN";
-        if (matches_any("sensitive.*|*.authorization", key.name)) key.type = "PASSWORD";
+        if (option != nullptr) key.content = plugin::value_type_of(*option);
+        if (rule.form == value_form::headers || rule.form == value_form::comma_headers)
+            key.content = config::value_type::header_list;
+        if (matches_any("sensitive.*|*.authorization", key.name)) {
+            key.type = "PASSWORD";
+            key.content = config::value_type::password;
+        }
         if (option == nullptr) {
             key.documentation.append("Has no effect: ").append(rule.text) += '.';
         } else if (!is_same) {

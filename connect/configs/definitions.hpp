@@ -29,6 +29,7 @@ struct key_definition {
     std::string documentation = {};
     std::string group = {};  // empty: none
     std::string valid = {};  // the recommended values, as "a|b|c"
+    config::value_type content = config::value_type::other;
 };
 
 // Connect's classes whose connector is loaded, Weir's own classes ("weir.FileSink"), and the

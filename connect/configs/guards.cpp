@@ -3,26 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 
 #include "base/text/ascii.hpp"
-#include "base/text/lists.hpp"
 #include "base/text/percent.hpp"
+#include "connect/configs/own_paths.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/plugin/option_row.hpp"
 
 namespace weir::connect::configs {
 namespace {
-
-// Plugins that were written before REST could create connectors mark few options as files.
-bool names_file(std::string_view option) {
-    const auto name = "." + base::lower(option);
-    if (name.ends_with("profile")) return false;
-    constexpr std::string_view endings =
-        "path paths file files filename dir dirs directory folder location socket cert keystore "
-        "truststore keytab .ca tls.key ssl.key sslkey";
-    return std::ranges::any_of(base::split(endings, ' '),
-                               [&](auto each) { return name.ends_with(each); });
-}
 
 bool looks_like_path(std::string_view text) {
     return (text.starts_with('/') && text.size() > 1) || text.starts_with("./") ||
@@ -41,10 +32,6 @@ std::string with_home(std::string path, const std::string& home) {
     return path;
 }
 
-std::string path_below(const std::string& directory, const std::string& path) {
-    return path.starts_with('/') || directory.empty() ? path : directory + "/" + path;
-}
-
 // The file of a file: or unix: URL, or the text itself.
 std::string path_in(std::string_view text) {
     const auto scheme = base::lower(text.substr(0, 5));
@@ -54,18 +41,24 @@ std::string path_in(std::string_view text) {
     return path;
 }
 
-// The files that hold the node's passwords and private keys.
-void add_credential_files(const config::document_value& table, const std::string& directory,
-                          std::vector<std::string>& into) {
-    for (const auto& each : config::flattened(table)) {
-        if (names_file(each.name) && each.name.contains("key")) into.push_back(each.value->text);
-        for (const auto& part : each.value->parts) {
-            if (!part.from.starts_with("file:")) continue;
-            const auto reference = part.from.substr(part.from.find(':') + 1);
-            into.push_back(path_below(directory, reference));
-            into.push_back(path_below(directory, reference.substr(0, reference.find(':'))));
-        }
+// Absolute, with its links left in place. Empty if it is empty.
+std::string absolute_path(const std::string& path, const std::string& home) {
+    std::error_code error;
+    return path.empty() ? path : std::filesystem::absolute(with_home(path, home), error).string();
+}
+
+// Sorted, because a changed list restarts the connectors. `limits` has only rest_paths.
+std::vector<std::string> protected_paths(const std::vector<std::string>& given,
+                                         const sdk::confinement& limits, const std::string& home) {
+    std::set<std::string> paths;
+    for (const auto& each : given) {
+        const auto path = absolute_path(each, home);
+        if (path.empty()) continue;
+        paths.insert(path);
+        // The present target of a link may still hold a valid key when the link has moved on.
+        if (limits.path_refusal(path).empty()) paths.insert(sdk::resolved_path(path));
     }
+    return {paths.begin(), paths.end()};
 }
 
 void check_file_options(const pipeline::component& component, const sdk::confinement& limits,
@@ -76,13 +69,16 @@ void check_file_options(const pipeline::component& component, const sdk::confine
         const auto row = std::ranges::find(rows, setting.name, &plugin::option_row::name);
         if (row == rows.end() || row->accepted || !row->valid.empty()) continue;
         const auto check = [&](std::string_view name, std::string text) {
-            const bool is_file = row->reads_files || row->writes_files || names_file(name) ||
+            const bool is_authority = (row->content & WEIR_OPTION_TRUST_FILE) != 0;
+            const bool is_file = row->reads_files || row->writes_files || is_authority ||
+                                 (row->content & WEIR_OPTION_KEY_FILE) != 0 || names_file(name) ||
                                  (!is_bundled(component.type) && looks_like_path(text));
             if (!is_file || text.empty()) return;
             if (name == "database.sslrootcert" && text == "system") return;
             // The file source checks its patterns again after expanding them.
             if (row->reads_files && is_bundled(component.type)) std::erase(text, '\\');
-            auto why = limits.path_refusal(with_home(path_in(text), options.home));
+            const auto path = with_home(path_in(text), options.home);
+            auto why = is_authority ? limits.authority_refusal(path) : limits.path_refusal(path);
             if (!why.empty()) errors.push_back({.key = setting.name, .reason = std::move(why)});
         };
         check(setting.name, setting.text);
@@ -128,23 +124,18 @@ sdk::confinement confinement_of(const pipeline::reading& file,
                                 const std::string& directory) {
     sdk::confinement limits{
         .applies = true, .paths = file.result.rest_paths, .variables = file.result.rest_env};
+    std::erase(limits.paths, "");
+    if (limits.paths.empty()) return limits;
+    for (auto& each : limits.paths)
+        each = sdk::resolved_path(with_home(each, options.home));
     auto own = file.files;
-    own.insert(own.end(), options.own_files.begin(), options.own_files.end());
-    own.push_back(file.result.data_dir);
-    own.emplace_back("/proc");  // has the environment
-    for (const auto* name : {"node", "broker", "kafka", "registry"}) {
-        if (const auto* table = config::find_entry(file.document, name))
-            add_credential_files(table->value, directory, own);
-    }
-    for (auto* list : {&limits.paths, &own}) {
-        std::erase(*list, "");
-        for (auto& each : *list)
-            each = sdk::resolved_path(with_home(each, options.home));
-    }
-    // Only those that would be allowed are listed, because a changed list restarts the connectors.
-    for (auto& each : own) {
-        if (limits.path_refusal(each).empty()) limits.own_paths.push_back(std::move(each));
-    }
+    own.merge(files_of_node(file, directory));
+    own.merge(files_of_components(file, options, directory));
+    own.merge({.keys = options.own_files});
+    own.merge({.keys = {file.result.data_dir, "/proc"}});  // /proc has the environment
+    const auto unlimited = limits;
+    limits.own_paths = protected_paths(own.keys, unlimited, options.home);
+    limits.trust_paths = protected_paths(own.trusted, unlimited, options.home);
     return limits;
 }
 
@@ -172,6 +163,7 @@ std::vector<config::problem> confine(pipeline::component& component, const sdk::
     if (component.kind == pipeline::component_kind::transform) return errors;
     component.settings.set_list(sdk::confinement::paths_setting, limits.paths);
     component.settings.set_list(sdk::confinement::own_paths_setting, limits.own_paths);
+    component.settings.set_list(sdk::confinement::trust_paths_setting, limits.trust_paths);
     component.settings.set_list(sdk::confinement::variables_setting, limits.variables);
     return errors;
 }

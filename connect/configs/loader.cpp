@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/log_hiding.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/nearest_name.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/configs/component_graph.hpp"
 #include "connect/configs/definitions.hpp"
@@ -27,9 +29,39 @@ std::string_view given_value(const flat_config& given, std::string_view key) {
     return {};
 }
 
+// The types of a configuration's keys, according to its class.
+class key_types {
+  public:
+    key_types(const flat_config& given, const pipeline::reading_options& options) {
+        const auto plugin = find_plugin(given_value(given, "connector.class"), given, options);
+        if (!plugin) return;
+        for (auto& each : connector_keys(*plugin, given, options)) {
+            if (each.type == "PASSWORD" && each.content == config::value_type::other)
+                each.content = config::value_type::password;
+            types_.emplace(std::move(each.name), each.content);
+        }
+    }
+
+    written_value typed(const std::string& key, std::string_view text) const {
+        if (const auto found = types_.find(key); found != types_.end())
+            return {key, text, found->second};
+        // A class of Connect ignores a misspelt key, which is then stored with its secret.
+        for (const auto& [name, type] : types_) {
+            const bool is_near = type != config::value_type::other && name.size() > 10 &&
+                                 key.size() < name.size() + 3 &&
+                                 base::edit_distance(key, name) <= 2;
+            if (is_near) return {key, text, type};
+        }
+        return {key, text};
+    }
+
+  private:
+    std::map<std::string, config::value_type> types_;
+};
+
 // Checks the sizes, and the variables of all keys. A forbidden variable is an error even if the
 // reference has a default, which would otherwise apply silently.
-void check_given(const flat_config& given, const sdk::confinement& limits,
+void check_given(const flat_config& given, const key_types& types, const sdk::confinement& limits,
                  std::vector<config::problem>& errors) {
     std::size_t references = 0;
     std::size_t secrets = 0;
@@ -39,18 +71,12 @@ void check_given(const flat_config& given, const sdk::confinement& limits,
         const auto error = [&](std::string reason) {
             errors.push_back({.key = each.first, .reason = std::move(reason)});
         };
-        if (each.first.size() > config_key_size_max || !is_searchable(value))
+        if (each.first.size() > config_key_size_max || !config::is_searchable(value))
             return error("is too long: a key may have 1000 bytes, and a value 256 KiB or 500 URLs");
         if (!base::is_utf8(each.first) || !base::is_utf8(value)) error("is not valid UTF-8");
         secrets += config::secrets_within(value).size();
         if (secrets > config_secrets_max) return error("a connector may have up to 500 secrets");
-        for (const auto [begin, size] : literal_secrets({each.first, value})) {
-            // The usual message would quote a part of the secret.
-            if (config::substitute(value.substr(begin, size), {})) continue;
-            error(
-                "has a ${ of no supported provider; write ${env:NAME}, ${file:PATH:KEY}, or $${ "
-                "for a literal ${");
-        }
+        if (auto why = reference_error(types.typed(each.first, value))) error(std::move(*why));
         for (const auto [begin, size] : find_references(value)) {
             if (++references > config_references_max) return error(too_many_references);
             constexpr std::string_view opening = "${env:";
@@ -76,23 +102,6 @@ std::size_t count_references(const config::document_value& value) {
     for (const auto& each : value.entries)
         count += count_references(each.value);
     return count;
-}
-
-// The keys that the connector's class declares as passwords.
-std::vector<std::string> password_keys(const flat_config& given,
-                                       const pipeline::reading_options& options) {
-    std::vector<std::string> keys;
-    const auto plugin = find_plugin(given_value(given, "connector.class"), given, options);
-    if (!plugin) return keys;
-    for (auto& each : connector_keys(*plugin, given, options)) {
-        if (each.type == "PASSWORD") keys.push_back(std::move(each.name));
-    }
-    return keys;
-}
-
-written_value written(const std::string& key, std::string_view text,
-                      const std::vector<std::string>& passwords) {
-    return {key, text, std::ranges::count(passwords, key) > 0};
 }
 
 // Moves problems to `into`, under the keys that the user wrote. A key that an earlier step has
@@ -148,7 +157,7 @@ loaded_connector connector_loader::load(const std::string& name, const flat_conf
     if (auto why = pipeline::check_component_name(name); !why.empty())
         out.errors.push_back({.key = "name", .reason = std::move(why)});
     const auto name_errors = out.errors.size();
-    check_given(given, limits_, out.errors);
+    check_given(given, key_types(given, options_), limits_, out.errors);
     if (out.errors.size() == name_errors) {
         read(given, how, out);
     } else if (const auto plugin =
@@ -199,10 +208,14 @@ void connector_loader::read(const flat_config& given, const load_options& how,
 void connector_loader::collect_secrets(const flat_config& given,
                                        const config::document_value& table,
                                        pipeline::reading& found, loaded_connector& into) const {
-    const auto passwords = password_keys(given, options_);
+    const key_types types(given, options_);
     for (const auto& [key, value] : given) {
-        for (const auto [begin, size] : literal_secrets(written(key, value, passwords)))
-            found.secrets.push_back(value.substr(begin, size));
+        // The reader has listed those parts of addresses and headers that the whole log must hide.
+        const auto typed = types.typed(key, value);
+        const bool is_mixed =
+            typed.type != config::value_type::other && typed.type != config::value_type::password;
+        for (const auto [begin, size] : secret_spans(typed))
+            (is_mixed ? into.hidden : found.secrets).push_back(value.substr(begin, size));
         for (const auto [begin, size] : find_references(value)) {
             const auto resolved = config::substitute(value.substr(begin, size), sources_);
             if (resolved) add_with_items(resolved->text, into.hidden);
@@ -245,21 +258,21 @@ pipeline::component connector_loader::read_table(pipeline::component_kind kind,
 }
 
 flat_config connector_loader::masked(flat_config given) const {
-    const auto passwords = password_keys(given, options_);
+    const key_types types(given, options_);
     for (auto& [key, value] : given)
-        value = mask_secrets(written(key, value, passwords));
+        value = mask_secrets(types.typed(key, value));
     return given;
 }
 
 std::vector<config::problem> connector_loader::unmask(flat_config& given,
                                                       const flat_config& stored) const {
     std::vector<config::problem> errors;
-    const auto passwords = password_keys(given, options_);
-    const auto stored_passwords = password_keys(stored, options_);
+    const key_types types(given, options_);
+    const key_types stored_types(stored, options_);
     for (auto& [key, value] : given) {
         if (!value.contains(secret_mask)) continue;
-        auto restored = restore_secrets(written(key, value, passwords),
-                                        written(key, given_value(stored, key), stored_passwords));
+        auto restored = restore_secrets(types.typed(key, value),
+                                        stored_types.typed(key, given_value(stored, key)));
         if (restored) {
             value = std::move(*restored);
             continue;

@@ -22,18 +22,33 @@ bool is_about_columns(std::string_view key) {
            key.starts_with("fields.");
 }
 
-bool is_wholly_secret(const written_value& value) {
-    auto text = value.text;
-    if (value.key.contains("jaas") && !config::secrets_within(text).empty()) return false;
-    const auto word = base::lower(value.key.substr(value.key.find_last_of("._-") + 1));
-    const bool is_named = config::names_secret(value.key) || word == "pass" || word == "pw" ||
-                          word == "license" || value.key.contains("sensitive.") ||
-                          text.contains("PRIVATE KEY-----");
-    if (is_named) return value.has_secret_type || (text != "true" && text != "false");
-    if (value.key.starts_with("headers.") && !text.starts_with('{'))
-        return value.has_secret_type || config::names_secret_header(value.key);
-    if (text.starts_with("jdbc:")) text.remove_prefix(text.find(':') + 1);
-    return value.has_secret_type && !config::is_address(text);
+bool names_password(std::string_view key) {
+    const auto word = base::lower(key.substr(key.find_last_of("._-") + 1));
+    return config::names_secret(key) || word == "pass" || word == "pw" || word == "license" ||
+           key.contains("sensitive.");
+}
+
+// For a key of no table: one that is ignored, or that belongs to a class which this node lacks.
+config::value_type guessed_type(std::string_view key, std::string_view text) {
+    using enum config::value_type;
+    if (const auto type = config::type_of_setting(key); type != other) return type;
+    if (key.contains("jaas") || text.contains("LoginModule ")) return jaas;
+    if (text.contains("PRIVATE KEY-----")) return password;
+    if (names_password(key)) return text == "true" || text == "false" ? other : password;
+    if (key.starts_with("headers.")) return header;
+    // DropHeaders has a list of names under this key.
+    const bool is_list = key.ends_with("headers") || key.ends_with("headers.additional");
+    if (is_list && text.contains(':')) return header_list;
+    const auto word = key.substr(key.find_last_of("._") + 1);
+    return word == "url" || word == "uri" || word == "dsn" || word == "hosts" ? address : other;
+}
+
+// Nothing if the value cannot hold a secret.
+std::optional<written_value> with_type(const written_value& value) {
+    const auto key = without_alias(value.key);
+    if (value.type != config::value_type::other) return written_value{key, value.text, value.type};
+    if (key == "name" || is_about_columns(key)) return std::nullopt;
+    return written_value{key, value.text, guessed_type(key, value.text)};
 }
 
 // The name and the punctuation before `end`: "password='", "Authorization: ".
@@ -46,75 +61,15 @@ std::string_view label_before(std::string_view text, std::size_t end) {
     return text.substr(begin, end - begin);
 }
 
-// Several headers in one text: "Accept:text/plain|Authorization:Bearer abc".
-void add_header_secrets(std::string_view text, std::vector<config::text_span>& into) {
-    std::size_t name = 0;
-    for (auto at = text.find(':'); at != text.npos; at = text.find(':', name)) {
-        const auto label = label_before(text.substr(name), at - name);
-        name = at + 1;
-        if (!config::names_secret_header(label)) continue;
-        const auto begin = std::min(text.find_first_not_of(' ', at + 1), text.size());
-        name = std::min(text.find('|', begin), text.size());
-        into.push_back({begin, name - begin});
-    }
-}
-
 }  // namespace
 
-bool is_searchable(std::string_view text) {
-    std::size_t urls = 0;
-    for (auto at = text.find("://"); at != text.npos; at = text.find("://", at + 1))
-        ++urls;
-    // The search for the password of each URL may run to the end of the text.
-    return text.size() <= (256 << 10) && urls * text.size() <= (16 << 20);
+std::vector<config::text_span> secret_spans(const written_value& value) {
+    const auto typed = with_type(value);
+    return typed ? config::literal_secrets(*typed) : std::vector<config::text_span>();
 }
 
-std::vector<config::text_span> find_references(std::string_view text) {
-    std::vector<config::text_span> found;
-    for (auto at = text.find("${"); at != text.npos; at = text.find("${", at + 1)) {
-        if (at > 0 && text[at - 1] == '$') continue;
-        const auto end = text.find('}', at);
-        if (end == text.npos) break;
-        const auto inside = text.substr(at + 2);
-        if (inside.starts_with("env:") || inside.starts_with("file:"))
-            found.push_back({at, end + 1 - at});
-        at = end;
-    }
-    return found;
-}
-
-std::vector<config::text_span> literal_secrets(const written_value& value) {
-    const auto key = without_alias(value.key);
-    if (key == "name" || (is_about_columns(key) && !value.has_secret_type)) return {};
-    if (!is_searchable(value.text)) return {{0, value.text.size()}};
-    // The search sees zeros in place of references, because zeros fit every part of a URL.
-    std::string plain(value.text);
-    const auto references = find_references(value.text);
-    for (const auto [begin, size] : references)
-        plain.replace(begin, size, size, '0');
-    auto spans = config::secrets_within(plain);
-    if (key.ends_with("headers") || key.ends_with("headers.additional"))
-        add_header_secrets(plain, spans);
-    if (is_wholly_secret({key, plain, value.has_secret_type})) spans.push_back({0, plain.size()});
-    std::string marks(plain.size(), ' ');
-    const auto mark = [&marks](std::size_t begin, std::size_t size, char with) {
-        marks.replace(begin, size, size, with);
-    };
-    for (const auto [begin, size] : spans)
-        mark(begin, size, 'x');
-    for (const auto [begin, size] : references) {
-        const auto reference = value.text.substr(begin, size);
-        const bool is_secret = marks[begin] == 'x' || !config::secrets_within(reference).empty();
-        const auto scheme = label_before(value.text, begin);
-        const auto shown = scheme == "Bearer " || scheme == "Basic " ? scheme.size() : 0;
-        mark(begin - shown, size + shown, ' ');
-        if (const auto dash = reference.find(":-"); is_secret && dash != reference.npos)
-            mark(begin + dash + 2, size - dash - 3, 'x');
-    }
-    spans.clear();
-    for (auto at = marks.find('x'); at != marks.npos; at = marks.find('x', at + spans.back().size))
-        spans.push_back({at, std::min(marks.find(' ', at), marks.size()) - at});
-    return spans;
+std::optional<std::string> reference_error(const written_value& value) {
+    return with_type(value).and_then(config::check_references);
 }
 
 void add_with_items(std::string_view value, std::vector<std::string>& into) {
@@ -124,13 +79,7 @@ void add_with_items(std::string_view value, std::vector<std::string>& into) {
 }
 
 std::string mask_secrets(const written_value& value) {
-    std::string out;
-    std::size_t done = 0;
-    for (const auto [begin, size] : literal_secrets(value)) {
-        out.append(value.text.substr(done, begin - done)).append(secret_mask);
-        done = begin + size;
-    }
-    return out.append(value.text.substr(done));
+    return config::with_masks(value.text, secret_spans(value));
 }
 
 std::optional<std::string> restore_secrets(const written_value& given,
@@ -138,14 +87,14 @@ std::optional<std::string> restore_secrets(const written_value& given,
     const auto text = given.text;
     if (!text.contains(secret_mask)) return std::string(text);
     if (text == mask_secrets(stored)) return std::string(stored.text);
-    const auto secrets = literal_secrets(stored);
-    const bool is_secret = !secrets.empty() || !literal_secrets(given).empty();
+    const auto secrets = secret_spans(stored);
+    const bool is_secret = !secrets.empty() || !secret_spans(given).empty();
     // Some consoles mask with more asterisks.
     if (is_secret && text.find_first_not_of('*') == text.npos)
         return stored.text.empty() ? std::nullopt : std::optional(std::string(stored.text));
     if (secrets.empty()) {
         // Outside a secret, as in the replacement of MaskField, asterisks are ordinary text.
-        for (const auto [begin, size] : literal_secrets(given)) {
+        for (const auto [begin, size] : secret_spans(given)) {
             if (text.substr(begin, size) == secret_mask) return std::nullopt;
         }
         return std::string(text);
@@ -168,7 +117,7 @@ std::optional<std::string> restore_secrets(const written_value& given,
     if (text.substr(done).contains(secret_mask)) return std::nullopt;
     out.append(text.substr(done));
     // Each secret must be one in its new place too, or the next answer would show it.
-    const auto masked = literal_secrets({given.key, out, given.has_secret_type});
+    const auto masked = secret_spans({given.key, out, given.type});
     for (const auto each : restored) {
         const auto covers = [each](config::text_span span) {
             return span.begin <= each.begin && span.begin + span.size >= each.begin + each.size;

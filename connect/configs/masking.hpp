@@ -7,26 +7,19 @@
 #include <string_view>
 #include <vector>
 
-#include "config/secrets.hpp"
+#include "config/value_types.hpp"
 
 namespace weir::connect::configs {
 
-inline constexpr std::string_view secret_mask = "****";
+using config::find_references;
+using config::secret_mask;
+// Its type is `other` if no table has the key.
+using written_value = config::typed_value;
 
-struct written_value {
-    std::string_view key;
-    std::string_view text;
-    bool has_secret_type = false;
-};
-
-// Whether the text is small enough to search for secrets. A larger one is a secret as a whole.
-bool is_searchable(std::string_view text);
-
-// Each ${PROVIDER:...} that config::substitute() would resolve.
-std::vector<config::text_span> find_references(std::string_view text);
-
-// In order, and not adjacent.
-std::vector<config::text_span> literal_secrets(const written_value& value);
+// In order, and not adjacent. Where the type says nothing, the name of the key decides.
+std::vector<config::text_span> secret_spans(const written_value& value);
+// The error for a ${ that would become a part of a secret.
+std::optional<std::string> reference_error(const written_value& value);
 
 // Adds a value to hide, and its items, because an error about a list quotes only one of them.
 void add_with_items(std::string_view value, std::vector<std::string>& into);

@@ -25,15 +25,13 @@ void secret_variables::replace_secrets(config::document_value& value, const std:
     for (auto& each : value.entries)
         replace_secrets(each.value, key.empty() ? each.key : key + "." + each.key);
     const auto text = value.written.empty() ? value.text : value.written;
-    const auto row = std::ranges::find(rows_, key, &plugin::option_row::name);
-    const bool is_login = rows_.empty() && config::names_user(key);
     // The place of a translated value is the user's key, such as sensitive.headers.
-    const bool is_typed = is_login || value.place.starts_with("sensitive.") ||
-                          (row != rows_.end() && row->type == WEIR_OPTION_SECRET);
+    const auto type =
+        value.place.starts_with("sensitive.") ? config::value_type::password : type_of(key);
     const auto references = find_references(text);
     value.text.clear();
     std::size_t done = 0;
-    for (const auto secret : literal_secrets({is_login ? "password" : key, text, is_typed})) {
+    for (const auto secret : secret_spans({key, text, type})) {
         value.kind = config::value_kind::text;
         value.text.append(text, done, secret.begin - done);
         done = secret.begin + secret.size;
@@ -50,6 +48,15 @@ void secret_variables::replace_secrets(config::document_value& value, const std:
         notes_.push_back(fmt::format("set {} to the secret in {}", variable, place));
     }
     value.text.append(text, done);
+}
+
+config::value_type secret_variables::type_of(const std::string& key) const {
+    for (const auto& row : rows_) {
+        const bool is_entry =
+            row.type == WEIR_OPTION_MAP && key.starts_with(row.name) && key[row.name.size()] == '.';
+        if (row.name == key || is_entry) return plugin::value_type_of(row);
+    }
+    return config::type_of_node_key(header_ + "." + key);
 }
 
 std::string secret_variables::unused_variable(const std::string& key) {

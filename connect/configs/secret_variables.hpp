@@ -22,6 +22,7 @@ class secret_variables {
 
   private:
     void replace_secrets(config::document_value& value, const std::string& key);
+    config::value_type type_of(const std::string& key) const;
     std::string unused_variable(const std::string& key);
 
     const plugin::catalogue& connectors_;

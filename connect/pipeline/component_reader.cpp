@@ -228,9 +228,9 @@ class component_reader {
     }
 
     void read_own(const option_row& row, const flat_entry& each) {
+        remember(row, each);
         auto value = plugin::read_value(row, *each.value);
         if (!value) return error(each.value->place, each.name, std::move(value.error()));
-        remember(row, *each.value);
         check_url(each);
         if (row.accepted) {
             warn(each.place, each.name,
@@ -239,11 +239,19 @@ class component_reader {
         settings_.push_back(std::move(*value));
     }
 
-    // All of a secret is kept out of sight; of a URL or DSN, whose host is none, the password is.
-    void remember(const option_row& row, const config::document_value& value) const {
-        if (row.type != WEIR_OPTION_SECRET || config::is_address(value.text)) return;
-        context_.into.secrets.push_back(value.text);
-        context_.into.secret_places.insert(value.place);
+    void remember(const option_row& row, const flat_entry& each) const {
+        auto type = plugin::value_type_of(row);
+        // A table may pass its entries on to a Kafka client.
+        if (type == config::value_type::other) type = config::type_of_setting(each.name);
+        if (type == config::value_type::other) return;
+        // A header often repeats a topic, which would then be hidden in every message.
+        auto names = from_.key;
+        for (const auto* key : {"topic", "from", "topics"}) {
+            if (const auto* entry = config::find_entry(from_.value, key))
+                names.append(" ").append(config::text_of(entry->value).value_or(""));
+        }
+        collect_secrets(*each.value, fmt::format("{}.{}", key_, each.name), type, names,
+                        context_.into);
     }
 
     void check_url(const flat_entry& each) {
@@ -256,7 +264,7 @@ class component_reader {
     }
 
     void read_shared(const shared_option& of, const flat_entry& each, bool told) {
-        remember(of.row, *each.value);
+        remember(of.row, each);
         auto value = plugin::read_value(of.row, *each.value);
         if (value) return shared_.push_back({std::move(*value), each.value->place});
         if (!told) error(each.value->place, each.name, std::move(value.error()));
@@ -266,6 +274,7 @@ class component_reader {
     bool read_into_map(const flat_entry& each) {
         const auto* row = map_of(each.name);
         if (row == nullptr) return false;
+        remember(*row, each);
         const auto there =
             std::ranges::find(settings_, row->name, &plugin::component_setting::name);
         if (there != settings_.end()) return true;  // all of them were read with the first one

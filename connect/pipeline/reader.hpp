@@ -51,7 +51,9 @@ struct reading {
     std::vector<std::string> secrets;
     std::set<std::string> secret_places;  // of values that are secrets by their option's type
     config::document_value document;      // what was read, for `weir export`
-    std::vector<std::string> files;  // that configure the node: pipeline files, plugin directories
+    // What configures the node although no option names it: the pipeline files, the plugin
+    // directories, a JAAS file, and the keys that the node was started with.
+    config::credential_files files;
 };
 
 reading read_pipeline(const config::document& from, const reading_options& options);
@@ -123,6 +125,10 @@ void skip_files_of(const component& writer, component& reader);
 // Tells the components that read files which ones Weir writes.
 void set_own_files(const reading_options& options, pipeline& of);
 
+// Notes the secrets of one option's value, and rejects a reference in them that would stay as text.
+// `key` is the option as errors name it. A value that is also one of `public_names` stays visible.
+void collect_secrets(const config::document_value& value, const std::string& key,
+                     config::value_type type, std::string_view public_names, reading& into);
 // Collects what may not be shown, and takes it out of errors and warnings. The last step.
 void hide_secrets(const config::document_value& from, reading& into);
 

@@ -87,10 +87,6 @@ class registry_table {
             if (!option.initial.empty()) into.push_back(**plugin::read_initial(row));
             return;
         }
-        if (option.type == WEIR_OPTION_SECRET) {
-            into_.secrets.push_back(given->text);
-            into_.secret_places.insert(given->place);
-        }
         auto value = plugin::read_value(row, *given);
         if (!value) return error(option.name, std::move(value.error()));
         into.push_back(std::move(*value));

@@ -55,6 +55,30 @@ bool is_common(const std::string& secret, const word_set& words) {
 
 }  // namespace
 
+void collect_secrets(const document_value& value, const std::string& key, config::value_type type,
+                     std::string_view public_names, reading& into) {
+    for (const auto& each : value.items)
+        collect_secrets(each, key, type, public_names, into);
+    if (type == config::value_type::other) return;
+    config::check_secret(value, key, type, into.errors);
+    const bool is_password = type == config::value_type::password;
+    if (is_password) into.secret_places.insert(value.place);
+    auto found = config::secret_texts({key, value.text, type});
+    // The value is also shown as it is written, in quotes if it is an item.
+    for (const auto [begin, size] : config::literal_secrets({key, value.written, type}))
+        found.push_back(value.written.substr(begin, size));
+    for (auto& each : found) {
+        if (!is_password && public_names.contains(each)) continue;
+        if (each.find_first_of("\"\\") != each.npos) {
+            const auto quoted =
+                config::written_form({.kind = config::value_kind::list,
+                                      .items = {{.kind = config::value_kind::text, .text = each}}});
+            into.secrets.push_back(quoted.substr(2, quoted.size() - 4));
+        }
+        into.secrets.push_back(std::move(each));
+    }
+}
+
 void hide_secrets(const document_value& from, reading& into) {
     gather_secrets(from, into.secrets);
     word_set words = {"password"};  // what messages are about

@@ -15,9 +15,16 @@
 namespace weir::connect::pipeline {
 namespace {
 
+// The table has no column for the content, which only these two options need.
+constexpr plugin::option_row shared_row(plugin::option_row row) {
+    if (row.name.ends_with(".converter.schema.registry.url")) row.content = WEIR_OPTION_ADDRESS;
+    return row;
+}
+
 constexpr shared_option rows[] = {
-#define X(name, type, initial, valid, use, same_as, text) \
-    {{name, WEIR_OPTION_##type, initial, valid, false, false, text}, option_use::use, same_as},
+#define X(name, type, initial, valid, use, same_as, text)                                         \
+    {shared_row({name, WEIR_OPTION_##type, initial, valid, false, false, text}), option_use::use, \
+     same_as},
 #include "connect/pipeline/shared_options.tbl"
 #undef X
 };

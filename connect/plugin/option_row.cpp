@@ -188,6 +188,8 @@ std::string hint(const option_row& of, const document_value& value) {
 }  // namespace
 
 std::vector<option_row> rows_of(const weir_connector& from) {
+    constexpr std::uint32_t content_flags =
+        WEIR_OPTION_ADDRESS | WEIR_OPTION_HEADERS | WEIR_OPTION_KEY_FILE | WEIR_OPTION_TRUST_FILE;
     std::vector<option_row> out;
     for (std::uint32_t index = 0; index < from.option_count; ++index) {
         const auto& each = *from.options[index];
@@ -201,9 +203,20 @@ std::vector<option_row> rows_of(const weir_connector& from) {
                        .accepted = (each.flags & WEIR_OPTION_ACCEPTED) != 0,
                        .text = view(each.text),
                        .reads_files = (each.flags & WEIR_OPTION_READS_FILES) != 0,
-                       .writes_files = (each.flags & WEIR_OPTION_WRITES_FILES) != 0});
+                       .writes_files = (each.flags & WEIR_OPTION_WRITES_FILES) != 0,
+                       .content = each.flags & content_flags});
     }
     return out;
+}
+
+config::value_type value_type_of(const option_row& row) {
+    using enum config::value_type;
+    if ((row.content & WEIR_OPTION_ADDRESS) != 0) return address;
+    if ((row.content & WEIR_OPTION_HEADERS) != 0)
+        return row.type == WEIR_OPTION_MAP ? header : header_list;
+    if ((row.content & WEIR_OPTION_KEY_FILE) != 0) return key_file;
+    if ((row.content & WEIR_OPTION_TRUST_FILE) != 0) return trust_file;
+    return row.type == WEIR_OPTION_SECRET ? password : other;
 }
 
 std::string_view type_name(weir_option_type type) {
@@ -235,6 +248,8 @@ std::expected<component_setting, std::string> read_value(const option_row& of,
     out.written = config::written_form(value);
     out.secret = of.type == WEIR_OPTION_SECRET || value.is_secret();
     if (!convert(of, value, out)) {
+        // A value of the wrong shape cannot be searched for its secrets.
+        out.secret = out.secret || (of.content & (WEIR_OPTION_ADDRESS | WEIR_OPTION_HEADERS)) != 0;
         return std::unexpected(fmt::format("{} is not {}{}", said_of(out), wanted(of.type),
                                            out.secret ? "" : hint(of, value)));
     }

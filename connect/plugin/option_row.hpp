@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "config/document.hpp"
+#include "config/value_types.hpp"
+#include "connect/abi/option_content.h"
 #include "connect/plugin/component_settings.hpp"
 
 namespace weir::connect::plugin {
@@ -23,7 +25,11 @@ struct option_row {
     std::string_view text = {};
     bool reads_files = false;
     bool writes_files = false;
+    std::uint32_t content = 0;  // as in sdk::option
 };
+
+// What the option's value, each of its items, or each value of its table can hold.
+config::value_type value_type_of(const option_row& row);
 
 // Views the connector's tables, which have been checked (check_connector).
 std::vector<option_row> rows_of(const weir_connector& from);

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "connect/abi/option_content.h"
 #include "connect/sdk/sink.hpp"
 #include "connect/sdk/source.hpp"
 
@@ -30,6 +31,8 @@ struct option {
     std::string_view text = {};
     bool reads_files = false;   // WEIR_OPTION_READS_FILES
     bool writes_files = false;  // WEIR_OPTION_WRITES_FILES
+    // WEIR_OPTION_ADDRESS, WEIR_OPTION_HEADERS, WEIR_OPTION_KEY_FILE or WEIR_OPTION_TRUST_FILE.
+    uint32_t content = 0;
 };
 
 // The tables of one connector; lives as long as the shared object.
@@ -62,7 +65,7 @@ class connector {
         return (of.required ? WEIR_OPTION_REQUIRED : 0U) |
                (of.accepted ? WEIR_OPTION_ACCEPTED : 0U) |
                (of.reads_files ? WEIR_OPTION_READS_FILES : 0U) |
-               (of.writes_files ? WEIR_OPTION_WRITES_FILES : 0U);
+               (of.writes_files ? WEIR_OPTION_WRITES_FILES : 0U) | of.content;
     }
 
     std::deque<weir_option> options_;  // a deque keeps their addresses stable

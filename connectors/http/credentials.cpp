@@ -17,7 +17,22 @@ constexpr std::int64_t margin_ms_max = 30'000;
 
 std::vector<std::string> secrets_of(const auth_options& auth) {
     std::vector<std::string> out = {auth.password, auth.token, auth.client_secret};
-    if (!auth.password.empty()) out.push_back(base::to_base64(auth.user + ":" + auth.password));
+    // The forms in which the sink sends them. A user without a password is a token.
+    if (auth.kind == auth_kind::basic)
+        out.push_back(base::to_base64(auth.user + ":" + auth.password));
+    if (auth.kind == auth_kind::oauth2) {
+        std::string id;
+        std::string secret;
+        percent_encode(auth.client_id, id);
+        percent_encode(auth.client_secret, secret);
+        out.push_back(base::to_base64(id + ":" + secret));
+        out.push_back(base::to_base64(auth.client_id + ":" + auth.client_secret));
+        out.push_back(std::move(secret));
+    }
+    const auto& login = auth.token_url;
+    if (!login.user.empty()) out.push_back(base::to_base64(login.user + ":" + login.password));
+    // One may be a part of another.
+    std::ranges::sort(out, std::greater(), &std::string::size);
     return out;
 }
 

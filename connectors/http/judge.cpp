@@ -27,6 +27,34 @@ bool may_be_of_one_record(int status) {
     return status == 400 || status == 409 || status == 413 || status == 422;
 }
 
+struct secret_match {
+    std::size_t used = 0;     // bytes of the text
+    std::size_t matched = 0;  // bytes of the secret
+};
+
+// The size of the escape of JSON, a URL or HTML at the beginning of the text; 0 if there is none.
+std::size_t escape_size(std::string_view text) {
+    constexpr std::size_t longest = 6;
+    if (text.starts_with('&')) return text.substr(0, longest).find(';') + 1;
+    if (text.starts_with('%')) return 3;
+    if (!text.starts_with('\\')) return 0;
+    return text.substr(1).starts_with('u') ? longest : 2;
+}
+
+// How far the text begins like the secret. A server that repeats it may escape its punctuation.
+secret_match match_secret(std::string_view text, std::string_view secret) {
+    secret_match out;
+    for (; out.matched < secret.size() && out.used < text.size(); ++out.matched) {
+        const char letter = secret[out.matched];
+        const auto rest = text.substr(out.used);
+        const auto escaped = base::is_alphanumeric(letter) ? 0 : escape_size(rest);
+        const auto size = rest.front() == letter ? 1 : std::min(escaped, rest.size());
+        if (size == 0) break;
+        out.used += size;
+    }
+    return out;
+}
+
 // Loki's status for lines that it dropped because the tenant's ingestion is blocked.
 constexpr int loki_blocked = 260;
 
@@ -180,10 +208,18 @@ bulk_verdict judge_bulk(const answer& given, std::span<const bulk_action> action
 }
 
 void scrub(std::string& text, std::span<const std::string> secrets) {
+    constexpr std::size_t size_min = 4;  // a shorter one would make holes in every text
+    constexpr std::size_t prefix_size_min = 12;
     for (const auto& each : secrets) {
-        if (each.size() < 4) continue;  // would make holes in every text
-        for (auto at = text.find(each); at != std::string::npos; at = text.find(each, at + 4))
-            text.replace(at, each.size(), "****");
+        if (each.size() < size_min) continue;
+        for (std::size_t at = 0; at < text.size(); ++at) {
+            const auto [used, matched] = match_secret(std::string_view(text).substr(at), each);
+            // A long response is cut, perhaps within a secret.
+            const bool is_cut = at + used == text.size() && matched >= size_min;
+            if (matched < std::min(each.size(), prefix_size_min) && !is_cut) continue;
+            text.replace(at, used, "****");
+            at += 3;
+        }
     }
 }
 

@@ -56,7 +56,7 @@ bulk_verdict judge_bulk(const answer& given, std::span<const bulk_action> action
 // "HTTP 400: head of the body", in one line of bounded size.
 std::string reason_of(const answer& given);
 
-// Replaces every one of `secrets` in it.
+// Replaces each of `secrets` in it, also if it is escaped or cut short.
 void scrub(std::string& text, std::span<const std::string> secrets);
 
 }  // namespace weir::connectors::http

@@ -11,11 +11,13 @@ constexpr std::array own_options = {
     sdk::option{.name = "url",
                 .required = true,
                 .text = "URL to send records to. The part after the host may contain placeholders, "
-                        "whose values are percent-encoded."},
+                        "whose values are percent-encoded.",
+                .content = WEIR_OPTION_ADDRESS},
     sdk::option{.name = "hosts",
                 .type = WEIR_OPTION_LIST,
                 .text = "Servers to fail over to, as URLs or as HOST:PORT. They use the path and "
-                        "the credentials of url. Without url, the first one takes its place."},
+                        "the credentials of url. Without url, the first one takes its place.",
+                .content = WEIR_OPTION_ADDRESS},
     sdk::option{.name = "records.version",
                 .type = WEIR_OPTION_INTEGER,
                 .valid = "1..2",
@@ -33,7 +35,8 @@ constexpr std::array own_options = {
                 .text = "HTTP method."},
     sdk::option{.name = "headers",
                 .type = WEIR_OPTION_MAP,
-                .text = "Additional request headers. Values may contain placeholders."},
+                .text = "Additional request headers. Values may contain placeholders.",
+                .content = WEIR_OPTION_HEADERS},
     sdk::option{
         .name = "content_type",
         .text = "Value of the Content-Type header. The default depends on the body format."},

@@ -17,7 +17,8 @@ constexpr std::array own_options = {
                 .type = WEIR_OPTION_LIST,
                 .required = true,
                 .text = "Targets to scrape: \"host:9100\" as in Prometheus' static_configs, or a "
-                        "URL. The default scheme is http and the default path is /metrics."},
+                        "URL. The default scheme is http and the default path is /metrics.",
+                .content = WEIR_OPTION_ADDRESS},
     sdk::option{.name = "interval",
                 .type = WEIR_OPTION_DURATION,
                 .initial = "15s",

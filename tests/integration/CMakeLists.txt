@@ -62,7 +62,8 @@ weir_integration_tests(pipeline pipeline_loss)
 weir_integration_tests(sql sql_output stateful_tools)
 weir_integration_tests(console console_jobs)
 weir_integration_tests(herder
-  herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_tools)
+  herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_secrets
+  herder_tools)
 weir_integration_tests("herder;postgres" herder_classes import migration)
 weir_integration_tests(herder allocation_failure)
 weir_integration_tests("views;sync" compat_pipeline)

@@ -59,9 +59,11 @@ client_options read_client(const sdk::settings& given, const report_function& re
     out.connect_ms = given.integer("timeout.connect");
     // A link may have changed since the host checked these.
     const auto limits = sdk::confinement::of(given);
-    for (const auto* option : {"tls.ca", "tls.cert", "tls.key"}) {
+    for (const std::string_view option : {"tls.ca", "tls.cert", "tls.key"}) {
         const auto path = given.text(option);
-        const auto why = path.empty() ? "" : limits.path_refusal(path);
+        if (path.empty()) continue;
+        const auto why =
+            option == "tls.ca" ? limits.authority_refusal(path) : limits.path_refusal(path);
         if (!why.empty()) report(option, why);
     }
     if (out.tls_cert.empty() != out.tls_key.empty())

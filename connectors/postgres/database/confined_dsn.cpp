@@ -10,8 +10,8 @@
 namespace weir::connectors::postgres {
 namespace {
 
-constexpr std::string_view file_keywords[] = {
-    "passfile", "sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir", "sslkeylogfile"};
+constexpr std::string_view file_keywords[] = {"passfile", "sslcert", "sslkey", "sslkeylogfile"};
+constexpr std::string_view authority_keywords[] = {"sslrootcert", "sslcrl", "sslcrldir"};
 
 constexpr const char* needs_host =
     "a connector created by REST must name a host, or a socket's directory in [node] rest_paths";
@@ -32,6 +32,7 @@ std::string keyword_refusal(std::string_view keyword, const std::string& value,
     // libpq takes such a key for the name of an OpenSSL engine, and loads that.
     if (keyword == "sslkey" && value.contains(':')) return "sslkey must be a path without a colon";
     if (keyword == "sslrootcert" && value == "system") return {};
+    if (std::ranges::count(authority_keywords, keyword) > 0) return limits.authority_refusal(value);
     return std::ranges::count(file_keywords, keyword) > 0 ? limits.path_refusal(value) : "";
 }
 

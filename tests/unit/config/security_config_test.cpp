@@ -2,6 +2,8 @@
 // broker open in silence. Method: files and variables as text; the typed result and its messages.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "config/broker_config.hpp"
 #include "config/external_settings.hpp"
 #include "config/jaas.hpp"
@@ -142,6 +144,38 @@ TEST(security_config, likely_mistakes_warn_without_quoting_a_key) {
     for (const auto& [text, expected] : cases) {
         const auto warnings = secured(text).warnings;
         EXPECT_TRUE(warnings.contains(expected) && !warnings.contains("sesame")) << warnings;
+    }
+}
+
+TEST(security_config, a_misspelt_option_after_a_secret_is_named) {
+    const auto jaas = "listener.name.a.plain.sasl.jaas.config=" + plain_module + ";\n";
+    EXPECT_TRUE(secured(jaas + "authorizer.class=a").warnings.contains("authorizer.class: unk"));
+    EXPECT_TRUE(secured(jaas + "authorizer=a").warnings.contains("authorizer: unk"));
+    EXPECT_TRUE(secured("ssl.key.password=a\nmy.option=b").warnings.contains("my.option: unk"));
+}
+
+TEST(security_config, an_error_in_the_users_is_the_only_error) {
+    const secured bitnami(sasl_listener, {{"KAFKA_CLIENT_USERS", "a,b"}});
+    const secured toml("[broker]\nlisten = 'SASL_PLAINTEXT://:1'\nusers = 'a'");
+    for (const auto& errors : {bitnami.errors, toml.errors})
+        EXPECT_EQ(std::ranges::count(errors, '\n'), 1) << errors;
+}
+
+TEST(external_settings, a_reference_is_expanded_or_rejected) {
+    const auto plain = sasl_listener + "sasl.enabled.mechanisms=PLAIN\n";
+    const auto entry = plain_module + " user_a=\"${a.word}\";";
+    const text_map files = {{"j", "KafkaServer { " + entry + " };"}};
+    const std::string options = "-Djava.security.auth.login.config=j";
+    const secured made(plain, {{"KAFKA_OPTS", options + " -Da.word=file:b"}}, files);
+    EXPECT_EQ(made.errors, "");
+    EXPECT_EQ(made.users("A"), (text_map{{"a", "file:b"}}));
+    EXPECT_TRUE(secured(plain, {{"KAFKA_OPTS", options}}, files).errors.contains("${a.word}"));
+    for (const auto& each :
+         {secured(plain + "listener.name.a.plain.sasl.jaas.config=" + entry),
+          secured(plain + "weir.users.a=x${word}"), secured("weir.http.users.a=${v:word}"),
+          secured(plain, {{"KAFKA_CLIENT_PASSWORDS", "${word}"}})}) {
+        EXPECT_TRUE(each.errors.contains("was not resolved")) << each.errors;
+        EXPECT_FALSE(each.errors.contains("word}"));
     }
 }
 

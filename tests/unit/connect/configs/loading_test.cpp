@@ -2,6 +2,8 @@
 // finds only related components. Method: tables of texts, and a temporary directory with links.
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 #include "connect/configs/component_graph.hpp"
 #include "connect/configs/guards.hpp"
 #include "connect/configs/masking.hpp"
@@ -42,6 +44,12 @@ TEST(masking, hides_literal_secrets_and_nothing_else) {
         {"weir.headers.X-Key", "k", "****"},
         {"sensitive.headers", "A:b", "****"},
         {"x.sasl.jaas.config", R"(M required password="p";)", R"(M required password="****";)"},
+        {"x.sasl.jaas.config", R"(M required password="p" user_a="q";)",
+         R"(M required password="****" user_a="****";)"},
+        {"consumer.override.sasl.oauthbearer.config", "a=b", "****"},
+        {"connection.url", "me:p@h:9200", "me:****@h:9200"},
+        {"server", "me:p@h:9200", "me:****@h:9200"},
+        {"transforms.drop.headers", "a,b"},
         {"confluent.license", "l", "****"},
         {"transforms.dropPassword.exclude", "password"},
         {"sql", "SELECT * FROM t WHERE token = other"},
@@ -104,6 +112,29 @@ TEST_F(limited_directory, a_path_counts_where_its_links_lead) {
         EXPECT_NE(limits.path_refusal(root + each), "") << each;
     EXPECT_NE(limits.path_refusal(root + "/in/a" + '\0'), "");
     EXPECT_EQ(sdk::confinement().path_refusal(root), "");
+}
+
+TEST_F(limited_directory, a_key_is_found_through_links_and_in_its_other_versions) {
+    namespace fs = std::filesystem;
+    const auto in = root + "/in/";
+    for (const auto* each : {"v1/key", "v2/key", "v2/log", "sub/old1.pem", "sub/old2.pem", "ca"}) {
+        fs::create_directories(fs::path(in + each).parent_path());
+        std::ofstream(in + each) << each;
+    }
+    fs::create_symlink("v1", in + "current");
+    fs::create_symlink("sub/old1.pem", in + "live.pem");
+    fs::create_hard_link(in + "v1/key", in + "copy");
+    limits.own_paths = {in + "current/key", in + "live.pem"};
+    limits.trust_paths = {in + "ca"};
+    for (const auto* each : {"v1/key", "v2/key", "v3/key", "copy", "sub/old2.pem"})
+        EXPECT_NE(limits.authority_refusal(in + each), "") << each;
+    for (const auto* each : {"v2/log", "key", "sub/new.pem"})
+        EXPECT_EQ(limits.path_refusal(in + each), "") << each;
+    EXPECT_NE(limits.path_refusal(in + "ca"), "");
+    EXPECT_EQ(limits.authority_refusal(in + "ca"), "");
+    fs::remove(in + "live.pem");
+    fs::create_symlink("v2/log", in + "live.pem");
+    EXPECT_NE(limits.path_refusal(in + "v2/log"), "");
 }
 
 TEST_F(limited_directory, options_of_a_plugin_count_as_files_by_name_or_value) {

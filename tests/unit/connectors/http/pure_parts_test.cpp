@@ -248,6 +248,19 @@ TEST(judge, leaves_no_secret_and_no_line_break_in_a_reason) {
     EXPECT_EQ(text, "HTTP 403: token **** is wrong, ****!");
 }
 
+TEST(judge, hides_a_secret_that_is_escaped_or_cut_short) {
+    std::string text = R"(a ab\/cd\u002Bef b ab%2Fcd%2bef c ab/ d ab/cd)";
+    scrub(text, std::vector<std::string>{"ab/cd+ef"});
+    EXPECT_EQ(text, "a **** b **** c ab/ d ****");
+}
+
+TEST(credentials, are_secret_in_every_form_that_is_sent) {
+    const auth_options oauth{.kind = auth_kind::oauth2, .client_id = "i", .client_secret = "a b"};
+    EXPECT_THAT(secrets_of(oauth), testing::IsSupersetOf({"a b", "a%20b", "aTphJTIwYg=="}));
+    EXPECT_THAT(secrets_of({.kind = auth_kind::basic, .user = "token"}),
+                testing::Contains("dG9rZW46"));
+}
+
 TEST(credentials, are_encoded_as_their_standards_say) {
     EXPECT_EQ(basic_credentials("foo", "ba"), "Basic Zm9vOmJh");
     EXPECT_EQ(parse_token_reply(R"({"access_token":"a","expires_in":"60"})")->expires_in_s, 60);
