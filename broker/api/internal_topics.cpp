@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/log.hpp"
 #include "broker/api/controller_access.hpp"
 #include "broker/protocol/messages/create_topics_request.hpp"
 #include "broker/protocol/messages/create_topics_response.hpp"
@@ -61,6 +62,29 @@ protocol::create_topics_request::creatable_topic with_defaults(const services& n
     return topic;
 }
 
+// Clients ask again within a second or so. After this time, none is waiting any more.
+constexpr std::chrono::seconds refusal_memory(30);
+
+bool is_current(const services& node, const coordinator_problem& problem) {
+    return node.shard.now() - problem.last_refused < refusal_memory;
+}
+
+// Clients get only COORDINATOR_NOT_AVAILABLE, and most of them retry in silence.
+void note_refusal(services& node,
+                  const protocol::create_topics_response::creatable_topic_result& refusal) {
+    const bool is_for_groups = refusal.name == coordinator::offsets_topic;
+    auto text = fmt::format("{} wait for a coordinator, because {} cannot be created: {}",
+                            is_for_groups ? "consumer groups" : "transactions", refusal.name,
+                            refusal.error_message.value_or(fmt::format("{}", refusal.error_code)));
+    if (refusal.error_code == error_code::invalid_replication_factor) {
+        text += fmt::format(" Start more brokers, or lower {}.replication.factor.",
+                            is_for_groups ? "offsets.topic" : "transaction.state.log");
+    }
+    auto& known = node.coordinator_problems[refusal.name];
+    if (known.text != text || !is_current(node, known)) base::log_warn("{}", text);
+    known = {.text = std::move(text), .last_refused = node.shard.now()};
+}
+
 }  // namespace
 
 std::int32_t partitions_by_default(const services& node) {
@@ -86,9 +110,22 @@ io::task<std::map<std::string, error_code>> create_missing_topics(services& node
         const bool is_pending = topic.error_code == error_code::none ||
                                 topic.error_code == error_code::topic_already_exists ||
                                 topic.error_code == error_code::request_timed_out;
-        if (!is_pending) refused.emplace(topic.name, topic.error_code);
+        if (is_pending) continue;
+        refused.emplace(topic.name, topic.error_code);
+        if (topic.name == coordinator::offsets_topic ||
+            topic.name == coordinator::transactions_topic) {
+            note_refusal(node, topic);
+        }
     }
     co_return refused;
+}
+
+std::vector<std::string> coordinator_problems(const services& node) {
+    std::vector<std::string> texts;
+    for (const auto& [topic, problem] : node.coordinator_problems) {
+        if (is_current(node, problem) && !node.image().topic(topic)) texts.push_back(problem.text);
+    }
+    return texts;
 }
 
 }  // namespace weir::broker::api

@@ -23,4 +23,7 @@ std::int16_t replicas_by_default(const services& node);
 io::task<std::map<std::string, error_code>> create_missing_topics(services& node,
                                                                   std::vector<std::string> names);
 
+// Why groups or transactions that have lately asked this shard have no coordinator.
+std::vector<std::string> coordinator_problems(const services& node);
+
 }  // namespace weir::broker::api

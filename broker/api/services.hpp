@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,6 +49,12 @@ struct config_update {
     bool validate_only = false;
 };
 
+// Why the controller refuses to create the topic of a coordinator.
+struct coordinator_problem {
+    std::string text;
+    io::time_point last_refused;
+};
+
 struct services {
     io::shard& shard;
     const config::broker_config& config;  // this shard's copy, with changes made at run time
@@ -81,6 +88,7 @@ struct services {
     std::shared_ptr<access_control> access = {};  // null without an authorizer
     std::uint64_t denials = 0;
     std::shared_ptr<client_quotas> quotas = {};
+    std::map<std::string, coordinator_problem> coordinator_problems = {};  // by topic
 
     // The metadata as this shard knows it now.
     const controller::metadata_image& image() const { return replicas.image(); }

@@ -160,7 +160,6 @@ io::task<void> broker_lifecycle::pause(io::duration time) {
 }
 
 io::task<void> broker_lifecycle::run() {
-    auto reported_error = error_code::none;
     while (!is_stopping_ && !has_left_ && rejection_.empty()) {
         if (epoch_ >= 0) {
             co_await send_heartbeat();
@@ -170,13 +169,14 @@ io::task<void> broker_lifecycle::run() {
             continue;
         }
         const auto error = co_await send_registration();
-        if (error == error_code::none) continue;
-        if (error == error_code::duplicate_broker_registration && reported_error != error) {
-            base::log_warn("another running broker has node.id {}; waiting for it to stop",
-                           profile_.id);
+        if (error != error_code::duplicate_broker_registration) {
+            duplicate_id_.clear();
+        } else if (duplicate_id_.empty()) {
+            duplicate_id_ = fmt::format(
+                "another running broker has node.id {}; waiting for it to stop", profile_.id);
+            base::log_warn("{}", duplicate_id_);
         }
-        reported_error = error;
-        co_await pause(registration_pause);
+        if (error != error_code::none) co_await pause(registration_pause);
     }
     loader_.changed().notify_all();
 }

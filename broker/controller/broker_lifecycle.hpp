@@ -55,6 +55,8 @@ class broker_lifecycle {
     bool has_joined() const;
     // Why the controller will never accept this process; empty if there is no such reason.
     const std::string& rejection() const { return rejection_; }
+    // The registration waits for another running broker with this id; empty if it does not.
+    const std::string& duplicate_id() const { return duplicate_id_; }
     const node_profile& profile() const { return profile_; }
     // When the last heartbeat that was answered was sent.
     io::time_point confirmed_at() const { return confirmed_at_; }
@@ -96,6 +98,7 @@ class broker_lifecycle {
     node_profile profile_;
     std::int64_t epoch_ = -1;
     std::string rejection_;
+    std::string duplicate_id_;
     offset reported_ = no_offset;   // the metadata offset in the last heartbeat
     io::time_point awaited_since_;  // the first await_confirmation() after the last lapse
     io::time_point confirmed_at_;

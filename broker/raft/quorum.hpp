@@ -47,6 +47,11 @@ class quorum {
     io::task<void> retire();
     void stop();
 
+    // Counts the Vote requests that carry this node's own id; see
+    // quorum_client::check_own_address().
+    void count_own_vote() { ++own_votes_; }
+    std::uint64_t own_votes() const { return own_votes_; }
+
     // Notified whenever any of the following may have changed.
     io::condition& changed() { return changed_; }
     const quorum_core& core() const { return *core_; }
@@ -86,6 +91,7 @@ class quorum {
     std::optional<timed_append> timed_;
     std::int64_t commits_ = 0;
     io::duration commit_time_{};
+    std::uint64_t own_votes_ = 0;
     bool is_stopped_ = false;
     std::unique_ptr<io::timer> timer_;
     io::condition changed_;

@@ -21,6 +21,7 @@ constexpr std::int32_t fetch_bytes_max = 1024 * 1024;
 constexpr time_ms fetch_wait_ms_max = 500;
 constexpr std::int64_t snapshot_size_max = 1024L * 1024 * 1024;
 constexpr std::int16_t first_fetch_with_ids = 13;
+constexpr std::chrono::seconds address_check_interval(1);
 
 // Adds the metadata partition to a Vote, BeginQuorumEpoch or EndQuorumEpoch request.
 template <class Request>
@@ -119,7 +120,10 @@ verdict verdict_of_fetch(const Partition& partition) {
 
 void quorum_client::start() {
     for (const auto& [peer, address] : quorum_.settings().voters) {
-        if (peer == quorum_.settings().self) continue;
+        if (peer == quorum_.settings().self) {
+            if (!quorum_.is_only_voter()) tasks_.spawn(check_own_address());
+            continue;
+        }
         tasks_.spawn(send_messages(peer));
         tasks_.spawn(fetch_from(peer));
     }
@@ -177,12 +181,49 @@ void quorum_client::doubt_leader(node_id peer, error_code error) {
         problems_[peer] = "its port in controller.quorum.voters is a client listener";
 }
 
+// Sends a pre-vote to this node's own address in the list of voters. A voter does not act on a vote
+// for itself. If a voter with this id answers although the request did not arrive here, another
+// process has the id. This node then stays silent, so that its votes and fetches do not count as
+// those of the real voter.
+io::task<void> quorum_client::check_own_address() {
+    const auto self = quorum_.settings().self;
+    const auto address = quorum_.settings().voters.at(self);
+    while (!is_stopping_) {
+        const auto arrived_before = quorum_.own_votes();
+        const auto request = make_vote(quorum_, self, true);
+        auto options = call_options();
+        options.versions.min = protocol::vote_request::max_version;
+        auto calling = elections_.to(self).call<protocol::vote_response>(address, request, options);
+        const auto response = co_await std::move(calling);
+        const auto* partition = response ? only_partition(response->body.topics) : nullptr;
+        const bool is_own = quorum_.own_votes() != arrived_before;
+        const bool is_duplicate = !is_own && partition != nullptr &&
+                                  partition->error_code != error_code::invalid_voter_key;
+        // The real voter may only be restarting, so a failed request does not clear the finding.
+        if (is_duplicate && duplicate_id_.empty()) {
+            duplicate_id_ = fmt::format(
+                "another controller has node.id {} and answers at {}:{}; give this node another "
+                "id, or correct the list of voters",
+                self, address.host, address.port);
+            base::log_error("{}", duplicate_id_);
+        } else if (is_own && !duplicate_id_.empty()) {
+            duplicate_id_.clear();
+            quorum_.changed().notify_all();
+        }
+        if (is_own || (duplicate_id_.empty() && quorum_.leader() != no_node)) co_return;
+        const auto again = quorum_.home().now() + address_check_interval;
+        while (!is_stopping_ && co_await quorum_.changed().wait_until(again)) {
+        }
+        // The address may lead to another machine by now.
+        elections_.to(self).doubt_peer();
+    }
+}
+
 io::task<void> quorum_client::send_messages(node_id peer) {
     while (!is_stopping_) {
-        const bool is_online = !quorum_.log().is_offline();
         const auto what = quorum_.core().message_for(peer, io::to_ms(quorum_.home().now()));
         const auto due = quorum_.core().message_due(peer);
-        if (!is_online || (!what && !due)) {
+        if (!may_send() || (!what && !due)) {
             co_await quorum_.changed().wait();
         } else if (!what) {
             (void)co_await quorum_.changed().wait_until(io::from_ms(*due));
@@ -239,7 +280,7 @@ io::task<std::optional<verdict>> quorum_client::exchange(node_id peer, Request r
 io::task<void> quorum_client::fetch_from(node_id peer) {
     const auto& log = quorum_.log();
     while (!is_stopping_) {
-        if (log.is_offline() || log.is_syncing() || !quorum_.core().fetches_from(peer)) {
+        if (!may_send() || log.is_syncing() || !quorum_.core().fetches_from(peer)) {
             co_await quorum_.changed().wait();
             continue;
         }

@@ -17,11 +17,15 @@ class quorum_client {
     io::task<void> stop();
     // Why the last request to each voter failed, for messages; empty if none did.
     std::string problems() const;
+    // Not empty while another process is the voter with this node's id.
+    const std::string& duplicate_id() const { return duplicate_id_; }
 
   private:
     enum class fetch_failure : std::uint8_t { not_accepted, epoch_changed };
     using fetch_result = std::expected<rpc::answer<protocol::fetch_response>, fetch_failure>;
 
+    io::task<void> check_own_address();
+    bool may_send() const { return !quorum_.log().is_offline() && duplicate_id_.empty(); }
     io::task<void> send_messages(node_id peer);
     io::task<std::optional<verdict>> send(node_id peer, message what);
     template <class Response, class Request>
@@ -43,6 +47,7 @@ class quorum_client {
     rpc::links elections_;
     rpc::links fetches_;
     std::map<node_id, std::string> problems_;
+    std::string duplicate_id_;
     leader_epoch compared_in_ = no_leader_epoch;  // the last batch was compared with its leader's
     bool is_stopping_ = false;
     io::task_group tasks_;

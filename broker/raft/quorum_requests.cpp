@@ -158,6 +158,9 @@ void describe_leadership(const quorum& of,
 }  // namespace
 
 protocol::vote_response answer(quorum& of, const protocol::vote_request& request) {
+    const bool is_valid = check_address(of, request) == error_code::none;
+    if (is_valid && request.topics[0].partitions[0].replica_id == of.settings().self)
+        of.count_own_vote();
     return answer_election<protocol::vote_response>(
         of, request, [](quorum_core& core, const auto& asked, time_ms now) {
             return core.on_vote(

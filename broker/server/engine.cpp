@@ -5,6 +5,7 @@
 #include "broker/api/authorization.hpp"
 #include "broker/api/client_quotas.hpp"
 #include "broker/api/dispatch.hpp"
+#include "broker/api/internal_topics.hpp"
 #include "broker/api/transaction_access.hpp"
 #include "broker/api/transaction_recovery.hpp"
 #include "broker/controller/core/features.hpp"
@@ -518,7 +519,12 @@ io::task<void> engine::set_deposed(bool is_deposed) {
 io::task<std::string> engine::trouble(status_check check) {
     log_failures found{.data_directory = startup_.data_dir,
                        .metadata_log = member_->log().failure()};
-    auto look = [&found](shard_parts& part) {
+    std::set<std::string> waits;
+    auto look = [&found, &waits](shard_parts& part) {
+        if (part.services) {
+            for (const auto& each : api::coordinator_problems(*part.services))
+                waits.insert(each + "\n");
+        }
         std::ranges::move(part.replicas->offline_partitions(),
                           std::back_inserter(found.partitions));
         part.replicas->for_each([&found](const replication::partition_ref& each) {
@@ -531,12 +537,18 @@ io::task<std::string> engine::trouble(status_check check) {
     const auto& image = member_->loader().image();
     const auto* entry = startup_.cluster.is_broker ? image.broker(self_.node) : nullptr;
     auto problem = lifecycle_->rejection().empty() ? member_->problem() : lifecycle_->rejection();
+    if (problem.empty()) problem = lifecycle_->duplicate_id();
     if (problem.empty() && denies_clients_) problem = missing_authorizer;
     if (problem.empty() && !has_started_) problem = "the node is starting";
     if (problem.empty() && ((entry && entry->fenced) || lifecycle_->has_stepped_down()))
         problem = "the controller has fenced this broker";
     if (!problem.empty()) co_return text + problem + "\n";
     if (entry) text += describe_shared_address(image, *entry);
+    // Not for /ready: an orchestrator may start the missing brokers only when this one is ready.
+    if (check == status_check::health) {
+        for (const auto& each : waits)
+            text += each;
+    }
     if (entry && (check != status_check::health || !has_caught_up_))
         text += describe_lag(image, self_.node);
     co_return check == status_check::cluster ? text + describe_risk(image, startup_) : text;

@@ -73,6 +73,7 @@ io::task<void> quorum_member::register_voter(controller::node_profile profile) {
 
 std::string quorum_member::problem() const {
     if (log_->is_offline()) return {};
+    if (!client_.duplicate_id().empty()) return client_.duplicate_id();
     const auto details = client_.problems();
     if (quorum_.leader() != no_node) {
         const bool is_stuck = !loader_.is_caught_up() && !details.empty();

@@ -242,6 +242,45 @@ def refuses_another_history():
         assert os.path.isdir(f"{old.data}/orders-0")
 
 
+def explains_a_missing_coordinator():
+    with Cluster([Member(1), Member(2), Member(3, "controller")]) as cluster:
+        node = cluster[1]
+        member = confluent_kafka.Consumer({"bootstrap.servers": node.address, "group.id": "g"})
+        member.subscribe(["t"])
+        cause = "__consumer_offsets cannot be created"
+        asked = wait_for(lambda: next((each for each in cluster.members[:2]
+                                       if cause in status(each, "/health")[1]), None), 60, cause)
+        await_status(asked, "/health", 503, "lower offsets.topic.replication.factor")
+        assert cause in asked.log() and status(asked, "/ready")[0] == 200
+        third = Member(4, "broker")
+        third.configure(cluster.voters)
+        with third:
+            for each in cluster.members[:2]:
+                await_status(each, "/health", 200)
+            member.close()
+        explains_duplicate_ids(cluster)
+
+
+def explains_duplicate_ids(cluster):
+    """One of the three controllers is the leader. The last copy has the id of a broker."""
+    plain = Member(5, "broker")
+    plain.configure(cluster.voters)
+    with plain:
+        for original in (*cluster.members, plain):
+            copy = Member(original.number, original.roles)
+            copy.configure(cluster.voters)
+            kind = "running broker" if original is plain else "controller"
+            cause = f"another {kind} has node.id {original.number}"
+            with contextlib.ExitStack() as cleanup:
+                cleanup.push(copy)
+                copy.launch()
+                await_status(copy, "/health", 503, cause)
+                assert cause in copy.log()
+            await_status(original, "/health", 200)
+    assert not any("another controller" in each.log() for each in cluster.members)
+
+
 three_nodes()
+explains_a_missing_coordinator()
 reads_offsets_below_the_minimum_and_retires_a_broker()
 refuses_another_history()
