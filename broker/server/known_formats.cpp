@@ -15,6 +15,7 @@
 #include "base/format_version.hpp"
 #include "broker/controller/core/metadata_replay.hpp"
 #include "broker/raft/metadata_files.hpp"
+#include "broker/server/leftovers.hpp"
 
 namespace weir::broker::server {
 namespace {
@@ -171,6 +172,7 @@ std::expected<void, std::string> check_formats(io::disk& disk) {
 }
 
 std::expected<void, std::string> check_metadata(io::disk& disk, const starting_node& self) {
+    if (auto cut = cut_client_records(disk); !cut) return std::unexpected(cut.error().message);
     const auto skip = [](const auto&) { return std::expected<void, std::string>(); };
     controller::metadata_replay records(skip);
     auto read = raft::read_metadata(disk, [&](auto value) { return records.take(value); });

@@ -5,13 +5,17 @@
 #include <optional>
 
 #include "base/log.hpp"
+#include "broker/controller/core/metadata_frame.hpp"
+#include "broker/log/batch_walker.hpp"
 #include "broker/log/checkpoint_file.hpp"
+#include "broker/log/salvage.hpp"
 #include "broker/log/topic_directory.hpp"
+#include "broker/raft/metadata_log.hpp"
 
 namespace weir::broker::server {
 namespace {
 
-constexpr std::string_view metadata_directory = "__cluster_metadata-0";
+using raft::metadata_directory;
 
 // The topic and the state of the partition that a directory such as "orders-0" is named after.
 std::pair<const controller::topic_image*, const controller::partition_image*> named_by(
@@ -39,6 +43,24 @@ bool is_deleted(std::string_view directory) {
     if (base::uuid::from_text(mark)) return true;
     return mark.size() == kafka_mark_size &&
            mark.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+// The position of the first batch that no controller wrote, unless metadata follows it.
+std::optional<std::uint64_t> find_client_records(const io::file& segment, std::uint64_t size) {
+    const raft::value_sink check = [](base::bytes_view value) -> std::expected<void, std::string> {
+        if (!value.empty() && value.front() == std::byte{controller::frame_version}) return {};
+        return std::unexpected("not metadata");
+    };
+    log::batch_walker walker(segment, 0, size);
+    base::bytes scratch;
+    std::optional<std::uint64_t> found;
+    while (const auto batch = walker.next_verified()) {
+        if (batch->header.is_control()) continue;
+        const bool is_metadata = raft::take_values(batch->header, scratch, check).has_value();
+        if (is_metadata && found) return std::nullopt;
+        if (!is_metadata && !found) found = batch->position;
+    }
+    return found;
 }
 
 }  // namespace
@@ -100,6 +122,32 @@ bool forget_earlier_topics(io::disk& disk, const controller::metadata_image& ima
         return true;
     });
     return forgotten > 0;
+}
+
+io::disk_result<void> cut_client_records(io::disk& disk) {
+    const auto id = log::topic_id_in(disk, metadata_directory);
+    if (!id || *id == raft::metadata_topic_id) return {};
+    const auto entries = disk.list(metadata_directory);
+    if (!entries) return std::unexpected(entries.error());
+    std::string path;
+    for (const auto& each : *entries) {
+        if (each.name.ends_with(".log")) path = fmt::format("{}/{}", metadata_directory, each.name);
+    }
+    if (path.empty()) return {};
+    const auto segment = disk.open(path, io::open_mode::read_write);
+    if (!segment) return std::unexpected(segment.error());
+    const auto size = (*segment)->size();
+    if (!size) return std::unexpected(size.error());
+    const auto from = find_client_records(**segment, *size);
+    if (!from) return {};
+    const auto aside = fmt::format("{}.{}-cut", path, *from);
+    if (auto saved = log::copy_aside(disk, **segment, *from, *size, aside); !saved) return saved;
+    base::log_warn(
+        "{}: a client wrote to the metadata log through a topic of its name; its records are kept "
+        "in {}. They may have overwritten changes of the metadata since that topic was created",
+        path, aside);
+    if (auto cut = (*segment)->truncate(*from); !cut) return cut;
+    return (*segment)->sync();
 }
 
 }  // namespace weir::broker::server

@@ -33,4 +33,8 @@ std::vector<std::string> find_leftovers(io::disk& disk, const controller::metada
 bool forget_earlier_topics(io::disk& disk, const controller::metadata_image& image,
                            replication::recovered_checkpoints& checkpoints);
 
+// Earlier releases let clients append to the metadata log, through a topic of its name. Moves such
+// records from the end of the log into a file of their own. Does nothing without that topic.
+io::disk_result<void> cut_client_records(io::disk& disk);
+
 }  // namespace weir::broker::server
