@@ -20,7 +20,7 @@ set(folders base config broker/protocol broker/io broker/io/asio broker/log brok
             broker/controller broker/replication broker/coordinator broker/network broker/api
             broker/security broker/rpc broker/server connect/sdk)
 if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
-  list(APPEND folders broker/client connect/data connect/converters connect/plugin
+  list(APPEND folders broker/client connect/limits connect/data connect/converters connect/plugin
        connect/pipeline connect/configs connect/kafka connect/errors connect/stores connect/state
        connect/worker connect/offsets connect/herder connect/http connect/migration
        connect/avro connect/registry/core connect/registry

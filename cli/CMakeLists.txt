@@ -4,7 +4,7 @@ add_subdirectory(pipeline_tools)
 add_subdirectory(trace)
 add_subdirectory(console)
 
-weir_library(weir_config_files COLD config_files.cpp LINK weir_config)
+weir_library(weir_config_files COLD config_files.cpp LINK weir_config weir_limits)
 weir_library(weir_broker_verb COLD broker.cpp fetch_url.cpp process.cpp
   LINK weir_http_client weir_config_files weir_server)
 weir_library(weir_loading COLD pipeline/loading.cpp pipeline/registry_setup.cpp

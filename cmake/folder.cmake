@@ -38,7 +38,7 @@ endfunction()
 # which has the entry symbol, is in the plugin only.
 function(weir_connector name)
   weir_plugin_library(weir_connector_${name} ${ARGN})
-  target_link_libraries(weir_connector_${name} PUBLIC weir_data weir_json weir_time)
+  target_link_libraries(weir_connector_${name} PUBLIC weir_data weir_json weir_limits weir_time)
   add_library(weir_plugin_${name} MODULE plugin.cpp)
   set_target_properties(weir_plugin_${name} PROPERTIES
     PREFIX "" OUTPUT_NAME ${name} CXX_VISIBILITY_PRESET hidden

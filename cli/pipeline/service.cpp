@@ -11,6 +11,7 @@
 #include "connect/herder/topic_access.hpp"
 #include "connect/http/client/get.hpp"
 #include "connect/http/rest/routes.hpp"
+#include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
 
 namespace weir::cli {
@@ -183,6 +184,8 @@ void pipeline_service::stop() {
 }
 
 bool pipeline_service::has_abandoned() const {
+    if (member_->components.has_running_loads() || connect::limits::has_running_calls())
+        return true;
     return member_->runner->has_abandoned() || (server_ && server_->has_running_handlers());
 }
 

@@ -4,7 +4,8 @@ weir_library(weir_herder_core
        core/record_format.cpp core/reporter.cpp core/status.cpp core/hazards.cpp
   LINK weir_base weir_json weir_worker_core)
 weir_library(weir_herder
-  COLD change_requests.cpp component_table.cpp config_topic.cpp deployer.cpp group_metrics.cpp
+  COLD background_load.cpp change_requests.cpp component_table.cpp config_topic.cpp
+       deployer.cpp group_metrics.cpp
        identity.cpp local_component.cpp member.cpp offset_requests.cpp read_requests.cpp
        removals.cpp secret_list.cpp shared_core.cpp snapshot_relay.cpp status_topic.cpp
        topic_access.cpp

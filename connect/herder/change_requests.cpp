@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "base/text/lists.hpp"
 #include "connect/herder/requests.hpp"
+#include "connect/limits/timed_call.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -54,6 +55,23 @@ text_pairs patched(const text_pairs& stored, const text_pairs& patch,
 result<void> without_value(const core::decision& decided) {
     if (!decided) return std::unexpected(decided.error());
     return {};
+}
+
+// A path on a dead mount must not keep the request's thread, which other connectors need.
+configs::loaded_connector load_in_time(const component_table& table, const std::string& name,
+                                       const text_pairs& given) {
+    constexpr auto time_max = limits::call_time_max + std::chrono::seconds(5);
+    auto key = "load " + name;
+    for (const auto& [option, value] : given)
+        key.append(1, '\0').append(option).append("=").append(value);
+    auto loaded = limits::timed_call(
+        key, time_max, [loader = table.loader(), others = table.graph(), name, given] {
+            return loader->load(name, given, {.others = others.get()});
+        });
+    if (loaded) return std::move(*loaded);
+    configs::loaded_connector failed;
+    failed.errors.push_back({.reason = "checking the connector's files " + loaded.error()});
+    return failed;
 }
 
 // Debezium stores its offsets under the prefix, so its users expect a snapshot after a change.
@@ -118,7 +136,7 @@ validation requests::validate(const text_pairs& config) {
     const bool is_stored = stored && stored->file.empty();
     add_by_key(loader->unmask(given, is_stored ? stored->config : text_pairs()), out.errors);
     const auto loaded = loader->load(
-        name, given, {.others = &self_.components.graph(), .reach = out.errors.empty()});
+        name, given, {.others = self_.components.graph().get(), .reach = out.errors.empty()});
     add_by_key(loaded.errors, out.errors);
     add_by_key(loaded.warnings, out.warnings);
     return out;
@@ -128,7 +146,7 @@ validation requests::validate(const text_pairs& config) {
 result<void> requests::check_against_others(const pipeline::component& component) {
     await_loads();
     pipeline::reading found;
-    self_.components.graph().check(component, found);
+    self_.components.graph()->check(component, found);
     if (found.errors.empty()) return {};
     return rejection(errc::conflict, "another request has just made a conflicting change");
 }
@@ -154,7 +172,7 @@ result<put_response> requests::try_put(const put_request& request) {
     if (stored && given != request.config) change.expected_revision = stored->revision;
     if (kafka::value_of(given, "name").empty()) given = patched(given, {{"name", name}}, {});
     await_loads();
-    const auto loaded = loader->load(name, given, {.others = &self_.components.graph()});
+    const auto loaded = load_in_time(self_.components, name, given);
     if (!loaded.errors.empty()) return invalid_config(loaded.errors);
     change.connector = definition_of(loaded.component);
     change.connector.config = std::move(given);

@@ -1,5 +1,6 @@
 #include "connect/herder/component_table.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/log.hpp"
@@ -9,12 +10,23 @@ namespace {
 
 // A file that a configuration refers to may appear later.
 constexpr milliseconds load_retry_interval{5000};
+// The next load starts after this time, even if this one has not ended.
+constexpr milliseconds load_turn{20};
+// After this time, other connectors and requests no longer wait for a load.
+constexpr milliseconds quick_load_max{1000};
+// After this time the connector fails. The result is still used if the load ends later.
+constexpr milliseconds load_time_max{5000};
+constexpr std::size_t running_loads_max = 64;
 
 bool runs_alike(const local_component& before, const local_component& now) {
     if (before.definition->revision != now.definition->revision) return false;
     if (before.definition->config != now.definition->config) return false;
     if (before.failure != now.failure) return false;
     return !now.failure.empty() || before.component->same_as(*now.component);
+}
+
+bool is_load_of(const background_load& load, const core::definition& stored) {
+    return load.definition()->name == stored.name && load.definition()->config == stored.config;
 }
 
 }  // namespace
@@ -41,13 +53,13 @@ void component_table::set_file(file_content file) {
         const bool is_same = entry && !entry->is_stored() && entry->component->same_as(each);
         entry = load_from_file(std::move(each), file, is_same ? entry->revision : ++last_revision_);
         of_file_.push_back(entry);
-        graph_.put(entry->component);
+        graph_->put(entry->component);
     }
     for (const auto& each : before) {
         const auto& name = each->component->name;
         if (entries_[name] != each) continue;
         entries_.erase(name);
-        graph_.erase(name);
+        graph_->erase(name);
     }
     loader_ = std::move(file.loader);
     queue_again(false);
@@ -57,7 +69,9 @@ void component_table::set_file(file_content file) {
 void component_table::queue_again(bool only_failed) {
     for (const auto& [name, entry] : entries_) {
         if (!entry->is_stored() || (only_failed && entry->failure.empty())) continue;
+        if (only_failed && is_running(entry->definition)) continue;
         if (auto& queued = loading_[name]; !queued) queued = entry->definition;
+        has_queued_ = true;
     }
 }
 
@@ -66,6 +80,7 @@ void component_table::load(const std::vector<definition_ptr>& stored) {
     const std::lock_guard lock(mutex_);
     for (const auto& each : stored)
         loading_[each->name] = each;
+    has_queued_ = true;
     queued_.notify_all();
 }
 
@@ -76,7 +91,7 @@ local_ptr component_table::unload(const std::string& name) {
     if (found == entries_.end() || !found->second->is_stored()) return nullptr;
     auto out = std::move(found->second);
     entries_.erase(found);
-    graph_.erase(name);
+    graph_->erase(name);
     return out;
 }
 
@@ -98,12 +113,31 @@ std::vector<local_ptr> component_table::of_file() const {
 
 bool component_table::is_ready(const std::string& name) const {
     const std::lock_guard lock(mutex_);
-    return has_installed_ ? !loading_.contains(name) : loading_.empty();
+    return !loading_.contains(name) && (has_installed_ || !has_quick_loads());
 }
 
 bool component_table::is_idle() const {
     const std::lock_guard lock(mutex_);
-    return loading_.empty() && changed_.empty();
+    return !has_quick_loads() && changed_.empty();
+}
+
+bool component_table::has_running_loads() const {
+    const std::lock_guard lock(mutex_);
+    return !std::ranges::all_of(running_, &background_load::has_ended);
+}
+
+bool component_table::has_quick_loads() const {
+    return std::ranges::any_of(loading_, [this](const auto& queued) {
+        return std::ranges::none_of(running_, [&](const background_load& each) {
+            return is_load_of(each, *queued.second) && each.is_older_than(quick_load_max);
+        });
+    });
+}
+
+// A load that hangs is not started a second time.
+bool component_table::is_running(const definition_ptr& stored) const {
+    return std::ranges::any_of(
+        running_, [&](const background_load& each) { return is_load_of(each, *stored); });
 }
 
 std::shared_ptr<const configs::connector_loader> component_table::loader() const {
@@ -113,7 +147,7 @@ std::shared_ptr<const configs::connector_loader> component_table::loader() const
 
 std::shared_ptr<const pipeline::component> component_table::linked(
     const local_component& local) const {
-    return std::make_shared<const pipeline::component>(graph_.linked(*local.component));
+    return std::make_shared<const pipeline::component>(graph_->linked(*local.component));
 }
 
 std::vector<config::problem> component_table::conflicts(
@@ -138,12 +172,12 @@ std::vector<config::problem> component_table::conflicts(
 void component_table::warn_of_conflicts() const {
     pipeline::reading found;
     for (const auto& each : of_file())
-        graph_.check(*each->component, found);
+        graph_->check(*each->component, found);
     for (const auto& each : found.errors)
         base::log_warn("conflict with a connector created by REST: {}", each.text());
 }
 
-void component_table::install(const std::vector<std::shared_ptr<local_component>>& batch) {
+void component_table::install(const loaded_list& batch) {
     bool has_other_secrets = false;
     for (const auto& loaded : batch) {
         const auto& name = loaded->definition->name;
@@ -157,9 +191,9 @@ void component_table::install(const std::vector<std::shared_ptr<local_component>
         changed_.push_back(name);
         has_other_secrets = has_other_secrets || !loaded->secrets.empty();
         if (loaded->failure.empty()) {
-            graph_.put(loaded->component);
+            graph_->put(loaded->component);
         } else {
-            graph_.erase(name);
+            graph_->erase(name);
             base::log_error("{}: {}", loaded->key(), loaded->failure);
         }
     }
@@ -170,31 +204,94 @@ void component_table::install(const std::vector<std::shared_ptr<local_component>
     secrets_.set_of_connectors(std::move(secrets));
 }
 
+void component_table::start_loads(std::unique_lock<std::mutex>& lock) {
+    const auto has_room = [this] {
+        const auto ended = std::ranges::count_if(running_, &background_load::has_ended);
+        return running_.size() - static_cast<std::size_t>(ended) < running_loads_max;
+    };
+    const auto queued = loading_;
+    const auto loader = loader_;
+    const auto until = deadline_after(quick_load_max / 10);
+    for (const auto& [name, stored] : queued) {
+        if (is_running(stored)) continue;
+        if (is_closed_ || !has_room()) return;
+        // The loads that have ended are installed first.
+        if (deadline::clock::now() >= until) {
+            has_queued_ = true;
+            return;
+        }
+        lock.unlock();
+        background_load started(stored, loader);
+        started.await_end(load_turn);
+        lock.lock();
+        running_.push_back(std::move(started));
+    }
+}
+
+component_table::loaded_list component_table::take_ended_loads() {
+    loaded_list out;
+    running_.remove_if([&](background_load& each) {
+        if (!each.has_ended()) return false;
+        if (each.loader() != loader_) return true;
+        // A load that hung has left the queue, and its failure is installed.
+        const auto& stored = each.definition();
+        const auto entry = entries_.find(stored->name);
+        if (entry != entries_.end() && entry->second->definition == stored)
+            loading_.emplace(stored->name, stored);
+        out.push_back(each.take());
+        return true;
+    });
+    return out;
+}
+
+void component_table::add_hung_loads(loaded_list& into) const {
+    const auto hangs = [](const background_load& each) {
+        return each.is_older_than(load_time_max);
+    };
+    const auto hung_count = static_cast<std::size_t>(std::ranges::count_if(running_, hangs));
+    if (hung_count == 0) return;
+    for (const auto& [name, stored] : loading_) {
+        const auto own = std::ranges::find_if(
+            running_, [&](const background_load& each) { return is_load_of(each, *stored); });
+        std::string reason;
+        if (own != running_.end() && hangs(*own)) {
+            reason = "a file that it refers to, or its check, does not respond";
+        } else if (hung_count >= running_loads_max) {
+            reason = fmt::format("{} other loads hang; repair their files or restart the node",
+                                 hung_count);
+        } else {
+            continue;
+        }
+        const auto& failed = into.emplace_back(failed_load(stored, *loader_, reason));
+        // The tasks that are stopping may still log them.
+        if (const auto before = entries_.find(name); before != entries_.end())
+            failed->secrets = before->second->secrets;
+    }
+}
+
 void component_table::run() {
     auto retry_at = deadline_after(load_retry_interval);
     std::unique_lock lock(mutex_);
     while (!is_closed_) {
-        if (loading_.empty()) {
-            if (queued_.wait_until(lock, retry_at) == std::cv_status::no_timeout) continue;
+        if (deadline::clock::now() >= retry_at) {
             retry_at = deadline_after(load_retry_interval);
             queue_again(true);
-            continue;
         }
-        const auto queued = loading_;
-        const auto loader = loader_;
-        lock.unlock();
-        std::vector<std::shared_ptr<local_component>> batch;
-        batch.reserve(queued.size());
-        for (const auto& [name, stored] : queued)
-            batch.push_back(load_stored(stored, *loader));
-        lock.lock();
-        if (loader != loader_) continue;
+        has_queued_ = false;
+        const bool has_work = !loading_.empty();
+        start_loads(lock);
+        auto batch = take_ended_loads();
+        add_hung_loads(batch);
         install(batch);
-        core_.wake();
-        if (std::exchange(has_installed_, true)) continue;
-        lock.unlock();
-        warn_of_conflicts();
-        lock.lock();
+        if (has_work || !batch.empty()) core_.wake();
+        if (has_work && !has_quick_loads() && !std::exchange(has_installed_, true)) {
+            lock.unlock();
+            warn_of_conflicts();
+            lock.lock();
+        }
+        auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);
+        if (has_quick_loads()) until = deadline_after(load_turn);
+        queued_.wait_until(lock, until, [this] { return is_closed_ || has_queued_; });
     }
 }
 

@@ -1,12 +1,16 @@
 // component_table: the components of this node's file and all stored connectors, by name.
-// Connectors are loaded on a separate thread, so that a slow one delays no heartbeat. Thread safe.
+// Thread safe.
+//
+// Connectors are loaded in the background, one after the other. A slow load continues beside the
+// next ones, so it delays neither a heartbeat nor another connector.
 #pragma once
 
+#include <list>
 #include <map>
 #include <thread>
 
 #include "connect/configs/component_graph.hpp"
-#include "connect/herder/local_component.hpp"
+#include "connect/herder/background_load.hpp"
 #include "connect/herder/secret_list.hpp"
 
 namespace weir::connect::herder {
@@ -28,10 +32,13 @@ class component_table {
     local_ptr find(const std::string& name) const;
     std::vector<local_ptr> of_file() const;  // in the file's order
     // False while it, or at the start any connector that it may be linked to, is being loaded.
+    // Neither function waits for the slow load of another connector.
     bool is_ready(const std::string& name) const;
     bool is_idle() const;
+    // Whether a load is still running, so that the process must exit without its destructors.
+    bool has_running_loads() const;
     std::shared_ptr<const configs::connector_loader> loader() const;
-    const configs::component_graph& graph() const { return graph_; }
+    std::shared_ptr<const configs::component_graph> graph() const { return graph_; }
     // The component as its tasks get it, completed from the others.
     std::shared_ptr<const pipeline::component> linked(const local_component& local) const;
     // The errors that `components` would have as the file beside the stored connectors.
@@ -39,24 +46,34 @@ class component_table {
         const std::vector<pipeline::component>& components) const;
 
   private:
+    using loaded_list = std::vector<std::shared_ptr<local_component>>;
+
     void run();
+    bool is_running(const definition_ptr& stored) const;
+    void start_loads(std::unique_lock<std::mutex>& lock);
+    loaded_list take_ended_loads();
+    void add_hung_loads(loaded_list& into) const;
+    bool has_quick_loads() const;
     void queue_again(bool only_failed);
-    void install(const std::vector<std::shared_ptr<local_component>>& batch);
+    void install(const loaded_list& batch);
     void warn_of_conflicts() const;
 
     shared_core& core_;
     secret_list& secrets_;
-    configs::component_graph graph_;
+    const std::shared_ptr<configs::component_graph> graph_ =
+        std::make_shared<configs::component_graph>();
 
     mutable std::mutex mutex_;  // of all that follows
     std::condition_variable queued_;
     std::shared_ptr<const configs::connector_loader> loader_;
     std::map<std::string, local_ptr> entries_;
     std::vector<local_ptr> of_file_;
-    std::map<std::string, definition_ptr> loading_;
+    std::map<std::string, definition_ptr> loading_;  // queued, or running and not yet hung
+    std::list<background_load> running_;             // only the thread changes it
     std::vector<std::string> changed_;
     std::int64_t last_revision_ = 0;
     bool has_installed_ = false;
+    bool has_queued_ = false;  // since the thread last looked
     bool is_closed_ = false;
     std::thread thread_;
 };

@@ -72,7 +72,9 @@ void deployer::perform(std::vector<core::run_order> orders, const removals& clea
 
 bool deployer::try_perform(placement& placed, const removals& cleanup) {
     auto& order = placed.order;
-    if (!order.tasks.empty() && !table_.is_ready(order.name)) return false;
+    // A stop does not wait for a load, which may hang.
+    const bool stops = placed.is_deployed && order.target == target_state::stopped;
+    if (!order.tasks.empty() && !stops && !table_.is_ready(order.name)) return false;
     const auto local = table_.find(order.name);
     if (order.tasks.empty() || !local) {
         if (placed.is_deployed && local) {
@@ -165,22 +167,27 @@ void deployer::report(const std::string& name) {
     const auto found = placements_.find(name);
     if (found == placements_.end()) return;
     auto& placed = found->second;
-    auto drained = std::exchange(placed.metrics, {});
+    std::vector<std::shared_ptr<worker::task_metrics>> current;
     std::vector<core::task_report> reports;
-    stopping_.erase(name);
+    bool is_stopping = false;
     // Only other workers need the details in the report, whose size is limited.
     const auto detail_bytes =
         core_.is_alone() ? 0 : report_detail_bytes / std::max(placed.order.tasks.size(), 1UZ);
     for (auto& task : tasks_of(placed)) {
-        if (task.is_leaving) stopping_.insert(name);
+        is_stopping = is_stopping || task.is_leaving;
         reports.push_back({.task = task.task,
                            .state = task.state,
                            .problem = std::move(task.problem),
                            .figures = task.metrics ? task.metrics->figures(detail_bytes) : ""});
-        if (!task.metrics) continue;
-        placed.metrics.push_back(task.metrics);
-        drained.push_back(task.metrics);
+        if (task.metrics) current.push_back(task.metrics);
     }
+    if (is_stopping) {
+        stopping_.insert(name);
+    } else {
+        stopping_.erase(name);
+    }
+    auto drained = std::exchange(placed.metrics, current);
+    drained.insert(drained.end(), current.begin(), current.end());
     std::vector<std::string> topics;
     for (const auto& metrics : drained) {
         metrics->inputs.take(topics);

@@ -10,6 +10,8 @@ namespace {
 
 using pipeline::component_kind;
 
+constexpr const char* cannot_load = "this worker cannot load the connector: ";
+
 // A component of the file in the flat form of Connect's configurations.
 text_pairs shown_config(const pipeline::component& component) {
     text_pairs out;
@@ -96,14 +98,29 @@ std::shared_ptr<local_component> load_stored(const definition_ptr& stored,
     } else if (worker::task_count(component) != stored->tasks) {
         reasons.emplace_back("tasks.max: had another value when the configuration was stored");
     }
-    if (!reasons.empty())
-        out->failure = "this worker cannot load the connector: " + base::join(reasons, "; ");
+    if (!reasons.empty()) out->failure = cannot_load + base::join(reasons, "; ");
     out->definition = stored;
     out->component = std::make_shared<const pipeline::component>(std::move(component));
     out->connector = loaded.connector;
     out->masked_config = loader.masked(stored->config);
     out->secrets = std::move(loaded.secrets);
     out->hidden = std::move(loaded.hidden);
+    return out;
+}
+
+std::shared_ptr<local_component> failed_load(const definition_ptr& stored,
+                                             const configs::connector_loader& loader,
+                                             const std::string& reason) {
+    auto component = std::make_shared<pipeline::component>();
+    component->kind = kind_of(stored->kind);
+    component->name = stored->name;
+    component->is_from_rest = true;
+    component->file = std::string(rest_origin) + stored->name;
+    auto out = std::make_shared<local_component>();
+    out->definition = stored;
+    out->component = std::move(component);
+    out->failure = cannot_load + reason;
+    out->masked_config = loader.masked(stored->config);
     return out;
 }
 

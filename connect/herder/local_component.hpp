@@ -44,6 +44,10 @@ local_ptr load_from_file(pipeline::component component, const file_content& file
 // Reads the files that the configuration refers to, and calls the connector's check.
 std::shared_ptr<local_component> load_stored(const definition_ptr& stored,
                                              const configs::connector_loader& loader);
+// Stands in for a connector whose load has not returned. Reads no file.
+std::shared_ptr<local_component> failed_load(const definition_ptr& stored,
+                                             const configs::connector_loader& loader,
+                                             const std::string& reason);
 
 // "file: is required"
 std::vector<std::string> problem_lines(const std::vector<config::problem>& problems);

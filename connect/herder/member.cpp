@@ -5,6 +5,7 @@
 #include "base/time/clock.hpp"
 #include "connect/herder/topic_access.hpp"
 #include "connect/kafka/builtin/security.hpp"
+#include "connect/limits/process_limits.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -47,6 +48,11 @@ member::~member() {
 
 std::expected<std::unique_ptr<member>, std::string> member::create(driver_options options,
                                                                    file_content file) {
+    // The threads of the member, the worker and the HTTP server, which never end.
+    constexpr limits::demand own_threads{.threads = 12};
+    const auto bounds = limits::read_limits();
+    if (const auto* exceeded = find_exceeded(bounds, own_threads, limits::priority::essential))
+        return std::unexpected("the worker cannot start: " + shortage_text(*exceeded));
     const auto self = find_identity(options);
     if (!self) return std::unexpected(self.error());
     // After an error each client tries again, and reports it.

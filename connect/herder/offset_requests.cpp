@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "base/log.hpp"
+#include "base/scope_exit.hpp"
 #include "connect/herder/requests.hpp"
 
 namespace weir::connect::herder {
@@ -82,10 +83,11 @@ result<std::string> requests::alter_offsets(const std::string& name,
     if (!altering_.insert(name).second)
         return rejection(errc::conflict, "its offsets are being changed; try again");
     lock.unlock();
-    auto done = write_offsets(name, body);
-    lock.lock();
-    altering_.erase(name);
-    return done;
+    const base::scope_exit release([&] {
+        lock.lock();
+        altering_.erase(name);
+    });
+    return write_offsets(name, body);
 }
 
 }  // namespace weir::connect::herder

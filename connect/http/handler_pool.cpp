@@ -1,10 +1,19 @@
 #include "connect/http/handler_pool.hpp"
 
 #include <algorithm>
-#include <system_error>
 #include <utility>
 
+#include "connect/limits/threads.hpp"
+
 namespace weir::connect::http {
+
+handler_pool::handler_pool(limits most) noexcept : limits_(most) {
+    // Storing a thread that has started must not fail.
+    threads_.reserve(lanes_.size() * limits_.threads_per_lane);
+    // After a failure, submit() tries again and reports it.
+    for (const auto each : {lane::read, lane::write})
+        (void)add_thread(lanes_[std::to_underlying(each)]);
+}
 
 handler_pool::~handler_pool() {
     {
@@ -17,23 +26,27 @@ handler_pool::~handler_pool() {
         each.join();
 }
 
-bool handler_pool::submit(lane chosen, std::function<void()> job) {
+std::expected<void, std::string> handler_pool::add_thread(lane_state& target) {
+    auto started = connect::limits::try_start_thread([this, &target] { serve(target); });
+    if (!started) return std::unexpected(std::move(started.error()));
+    threads_.push_back(std::move(*started));
+    ++target.threads;
+    return {};
+}
+
+std::expected<void, std::string> handler_pool::submit(lane chosen, std::function<void()> job) {
     const std::lock_guard lock(mutex_);
     auto& target = lanes_[std::to_underlying(chosen)];
     if (target.unfinished >= limits_.threads_per_lane) {
-        if (chosen != lane::read && queued() >= limits_.queued) return false;
+        if (chosen != lane::read && queued() >= limits_.queued)
+            return std::unexpected("Too many requests are waiting; try again later.");
     } else if (target.unfinished >= target.threads) {
-        try {
-            threads_.emplace_back([this, &target] { serve(target); });
-            ++target.threads;
-        } catch (const std::system_error&) {
-            if (target.threads == 0) return false;
-        }
+        if (auto added = add_thread(target); !added && target.threads == 0) return added;
     }
-    ++target.unfinished;
     target.queue.push_back(std::move(job));
+    ++target.unfinished;
     target.has_work.notify_one();
-    return true;
+    return {};
 }
 
 bool handler_pool::is_busy() {

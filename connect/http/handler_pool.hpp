@@ -1,11 +1,16 @@
 // handler_pool: the threads for handlers that may wait. Each lane has its own threads and queue, so
-// a full lane delays no other. Threads start when they are first needed. Thread safe.
+// a full lane delays no other. Thread safe.
+//
+// Threads start when they are first needed, except one each for reads and writes: a user must be
+// able to find and delete a connector when no thread can be started.
 #pragma once
 
 #include <array>
 #include <condition_variable>
+#include <expected>
 #include <functional>
 #include <mutex>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -21,12 +26,12 @@ class handler_pool {
         std::size_t queued;
     };
 
-    explicit handler_pool(limits most) : limits_(most) {}
+    explicit handler_pool(limits most) noexcept;
     // Waits for the running jobs and drops the queued ones.
     ~handler_pool();
 
-    // Returns false, and drops the job, if the queues are full or no thread can be started.
-    bool submit(lane chosen, std::function<void()> job);
+    // Drops the job, and says why, if the queues are full or its lane can get no thread.
+    std::expected<void, std::string> submit(lane chosen, std::function<void()> job);
     bool is_busy();
 
   private:
@@ -38,12 +43,13 @@ class handler_pool {
     };
 
     std::size_t queued() const;
+    std::expected<void, std::string> add_thread(lane_state& target);
     void serve(lane_state& own);
 
     const limits limits_;
     std::mutex mutex_;
     std::array<lane_state, static_cast<std::size_t>(lane::server)> lanes_;
-    std::vector<std::thread> threads_;
+    std::vector<std::jthread> threads_;
     bool is_stopping_ = false;
 };
 

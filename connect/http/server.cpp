@@ -24,6 +24,7 @@
 #include "connect/http/client/get.hpp"
 #include "connect/http/handler_pool.hpp"
 #include "connect/http/target.hpp"
+#include "connect/limits/threads.hpp"
 
 namespace weir::connect::http {
 namespace {
@@ -80,11 +81,12 @@ struct server::state {
                     .queued = options.queued_requests_max}) {}
 
     std::expected<void, std::string> listen();
-    void accept();
+    void accept() noexcept;
+    void accept_later() noexcept;
     void run();
     void post(std::function<void()> work) { asio::post(loop, std::move(work)); }
     void admit(tcp::socket socket);
-    void begin_stop(milliseconds patience);
+    void begin_stop(milliseconds patience) noexcept;
     void left(connection* which);
 
     server_options options;
@@ -96,7 +98,7 @@ struct server::state {
     asio::steady_timer timer;
     std::set<connection*> connections;
     bool stopping = false;
-    std::thread thread;
+    std::jthread thread;
     handler_pool handlers;  // last, because its jobs use the members above
 };
 
@@ -277,14 +279,20 @@ void server::connection::dispatch(request asked, bool with_body, bool keep_alive
     auto job = [&owner = owner_, weak = weak_from_this(), asked = std::move(asked),
                 keep_alive]() mutable {
         if (weak.expired()) return;
-        owner.post([weak, answer = owner.routes.answer(asked), keep_alive]() mutable {
-            if (const auto self = weak.lock()) self->send_instead(std::move(answer), keep_alive);
-        });
+        const auto reply = [&](response answer) {
+            owner.post([weak, answer = std::move(answer), keep_alive]() mutable {
+                if (const auto self = weak.lock())
+                    self->send_instead(std::move(answer), keep_alive);
+            });
+        };
+        try {
+            reply(owner.routes.answer(asked));
+        } catch (const std::exception& error) {
+            reply(error_response(500, error.what()));
+        }
     };
-    if (!owner_.handlers.submit(chosen, std::move(job))) {
-        return send(error_response(503, "Too many requests are waiting; try again later."),
-                    with_body, keep_alive);
-    }
+    if (const auto queued = owner_.handlers.submit(chosen, std::move(job)); !queued)
+        return send(error_response(503, queued.error()), with_body, keep_alive);
     // A timeout closes the connection, so that the late response cannot answer the next request.
     send_after(owner_.options.handler_timeout, error_response(500, "Request timed out"), with_body,
                false);
@@ -387,7 +395,7 @@ std::expected<void, std::string> server::state::listen() {
     return {};
 }
 
-// What a library throws ends what it was about, not the server.
+// An exception destroys the handler that owns a connection, and so closes only that connection.
 void server::state::run() {
     for (;;) {
         try {
@@ -399,18 +407,21 @@ void server::state::run() {
     }
 }
 
-void server::state::accept() {
+// The server must never run without accepting, so a failure here ends the process.
+void server::state::accept() noexcept {
     acceptor.async_accept([this](error_code error, tcp::socket socket) {
         if (stopping || !acceptor.is_open()) return;
-        if (!error) {
-            admit(std::move(socket));
-            return accept();
-        }
         // Out of descriptors, say: connections that end make room.
-        timer.expires_after(pause_after_accept_error);
-        timer.async_wait([this](error_code) {
-            if (!stopping) accept();
-        });
+        if (error) return accept_later();
+        accept();
+        admit(std::move(socket));
+    });
+}
+
+void server::state::accept_later() noexcept {
+    timer.expires_after(pause_after_accept_error);
+    timer.async_wait([this](error_code) {
+        if (!stopping) accept();
     });
 }
 
@@ -428,7 +439,7 @@ void server::state::admit(tcp::socket socket) {
     made->wait();
 }
 
-void server::state::begin_stop(milliseconds patience) {
+void server::state::begin_stop(milliseconds patience) noexcept {
     stopping = true;
     error_code ignored;
     acceptor.close(ignored);
@@ -465,7 +476,7 @@ std::expected<std::unique_ptr<server>, std::string> server::start(server_options
             return std::unexpected(listening.error());
         }
         made->accept();
-        made->thread = std::thread([inside = made.get()] { inside->run(); });
+        made->thread = limits::start_thread([inside = made.get()] { inside->run(); });
         return std::unique_ptr<server>(new server(std::move(made)));
     } catch (const std::exception& error) {
         return std::unexpected(fmt::format("the HTTP server cannot start: {}", error.what()));

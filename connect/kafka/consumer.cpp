@@ -159,7 +159,7 @@ struct consumer::state {
     // Where a partition begins is committed even if it has no record, as by Kafka's consumer: the
     // group goes on from there when records come later.
     static void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what,
-                             rd_kafka_topic_partition_list_t* list, void* opaque) {
+                             rd_kafka_topic_partition_list_t* list, void* opaque) noexcept {
         const auto* self = static_cast<state*>(static_cast<const handle*>(opaque)->owner());
         const bool comes = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
         if (comes) place(client, list, self->reset);

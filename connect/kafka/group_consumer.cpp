@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstring>
+#include <exception>
 
 #include "connect/kafka/client_choice.hpp"
 #include "connect/kafka/handle.hpp"
@@ -60,6 +61,7 @@ struct group_consumer::state {
     std::unique_ptr<partition_reader> reader;
     std::vector<assignment> unplaced;
     std::atomic<bool> is_interrupted = false;
+    std::exception_ptr thrown;  // by a rebalance
 
     // Goes first: it calls into the others until it is gone.
     std::unique_ptr<handle> client;
@@ -69,10 +71,28 @@ struct group_consumer::state {
         if (queue != nullptr) rd_kafka_queue_destroy(queue);
     }
 
+    // An exception must not pass through librdkafka, and its close waits for the answer to each
+    // rebalance. So poll() throws it later.
     static void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what,
-                             rd_kafka_topic_partition_list_t* list, void*) {
+                             rd_kafka_topic_partition_list_t* list, void*) noexcept {
         const auto* opened = static_cast<const handle*>(rd_kafka_opaque(client));
         auto* self = static_cast<state*>(opened->owner());
+        try {
+            rebalance(self, client, what, list);
+        } catch (...) {
+            self->thrown = std::current_exception();
+            const list_owner none(rd_kafka_topic_partition_list_new(0));
+            const bool comes = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+            follow_rebalance(client, comes, comes || self->reader ? none.get() : list);
+        }
+    }
+
+    void rethrow() {
+        if (thrown) std::rethrow_exception(std::exchange(thrown, nullptr));
+    }
+
+    static void rebalance(state* self, rd_kafka_t* client, rd_kafka_resp_err_t what,
+                          rd_kafka_topic_partition_list_t* list) {
         self->rebalanced = true;
         // The group knows who has the partitions, whoever fetches them.
         const list_owner none(rd_kafka_topic_partition_list_new(0));
@@ -152,6 +172,7 @@ struct group_consumer::state {
     }
 
     void report_resets() {
+        rethrow();
         for (const auto& each : resets.take()) {
             if (events.on_reset) events.on_reset(each);
         }
@@ -164,6 +185,7 @@ struct group_consumer::state {
         while (auto* message = rd_kafka_consume_queue(queue, 0)) {
             if (is_record(message)) rd_kafka_message_destroy(message);
         }
+        rethrow();
         return rebalanced;
     }
 

@@ -3,12 +3,16 @@
 #include <librdkafka/rdkafka.h>
 #include <sys/prctl.h>
 
+#include <algorithm>
 #include <array>
+#include <cerrno>
 #include <string_view>
+#include <thread>
 
 #include "base/time/attempts.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/builtin/relay.hpp"
+#include "connect/limits/admission.hpp"
 
 namespace weir::connect::kafka {
 namespace {
@@ -67,6 +71,24 @@ client_result<metadata_owner> ask(rd_kafka_t* client, rd_kafka_topic_t* topic,
                                          static_cast<int>(timeout.count()));
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return std::unexpected(error_of(error));
     return metadata_owner(answer);
+}
+
+// rd_kafka_new() aborts the process if it cannot start the threads of the coordinators. It starts
+// up to four threads, and one for each bootstrap server; each has a pipe and a socket.
+client_result<limits::ticket> admit_client(const setting_list& settings) {
+    constexpr milliseconds retry_pause{5};
+    constexpr std::int64_t wait_ms_max = 2000;
+    static limits::admission clients;
+    const auto threads = 5 + std::ranges::count(value_of(settings, "bootstrap.servers"), ',');
+    const limits::demand wanted{.threads = threads, .descriptors = 3 * threads};
+    for (const auto until_ms = base::steady_ms() + wait_ms_max;;) {
+        const auto now_ms = base::steady_ms();
+        auto admitted = clients.admit(wanted, limits::priority::running, now_ms);
+        if (admitted) return std::move(*admitted);
+        if (!admitted.error().is_brief || now_ms >= until_ms)
+            return std::unexpected(client_error{.text = std::move(admitted.error().reason)});
+        std::this_thread::sleep_for(retry_pause);
+    }
 }
 
 }  // namespace
@@ -128,7 +150,11 @@ int handle::on_connect(int descriptor, const sockaddr* address, int size, const 
                        void* opaque) {
     const base::bytes_view bytes(reinterpret_cast<const std::byte*>(address),
                                  static_cast<std::size_t>(size));
-    return static_cast<handle*>(opaque)->relay_->connect(descriptor, bytes, name);
+    try {
+        return static_cast<handle*>(opaque)->relay_->connect(descriptor, bytes, name);
+    } catch (const std::bad_alloc&) {
+        return ENOMEM;
+    }
 }
 
 std::optional<client_error> handle::take_refusal() const {
@@ -171,6 +197,8 @@ client_result<std::unique_ptr<handle>> handle::create(client_kind kind, client_o
                                                       const prepare_function& prepare) {
     auto relay = builtin::relay::create(options);
     if (!relay) return std::unexpected(relay.error());
+    const auto ticket = admit_client(options.settings);
+    if (!ticket) return std::unexpected(ticket.error());
     error_text text{};
     conf_owner conf(rd_kafka_conf_new());
     set_patience(conf.get());

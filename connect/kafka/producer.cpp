@@ -47,7 +47,8 @@ struct producer_state {
         return last_topic;
     }
 
-    static void report(rd_kafka_t* client, const rd_kafka_message_t* message, void*) {
+    // A failure whose report was lost would count as delivered, so an exception ends the process.
+    static void report(rd_kafka_t* client, const rd_kafka_message_t* message, void*) noexcept {
         const auto* opened = static_cast<const handle*>(rd_kafka_opaque(client));
         static_cast<const producer_state*>(opened->owner())->report_one(message);
     }

@@ -14,6 +14,7 @@ struct finding {
 };
 
 // With `reach` it also looks whether files, servers and rights are there, which may take a while.
+// Without it, a check that hangs is a finding.
 // What a connector says may have secrets in it.
 std::vector<finding> check_settings(const weir_connector& of, const component_settings& settings,
                                     bool reach, const surroundings& around = {});

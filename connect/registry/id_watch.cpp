@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/log.hpp"
+#include "connect/limits/threads.hpp"
 
 namespace weir::connect::registry {
 namespace {
@@ -100,11 +101,11 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
 
     void add(std::int32_t id, const schema_pointer& schema) {
         if (bytes_ > watched_bytes_max) return;
+        if (!thread_.joinable()) thread_ = limits::start_thread([this] { run(); });
         bytes_ += sizeof(entry) + sizeof(*schema) + schema->text.size();
         for (const auto& each : schema->references)
             bytes_ += each.size();
         entries_[id].schema = schema;
-        if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
     }
 
     // Records the registry's current answer, and returns the schema for readers.
@@ -161,7 +162,7 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
     std::map<std::int32_t, entry> entries_;
     std::size_t bytes_ = 0;
     std::size_t checks_left_ = 0;
-    std::thread thread_;
+    std::jthread thread_;
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <random>
 
 #include "base/ensure.hpp"
+#include "base/scope_exit.hpp"
 #include "base/time/backoff.hpp"
 #include "connect/kafka/client_choice.hpp"
 #include "connect/stores/log_follower.hpp"
@@ -85,6 +86,13 @@ outcome compacted_log::state::write(std::string_view action, deadline limit,
     if (released.wait_until(lock, limit, [this] { return !is_writing; })) {
         is_writing = true;
         lock.unlock();
+        const base::scope_exit release([&, exceptions = std::uncaught_exceptions()] {
+            // The next writer must not commit what this one has left in the transaction.
+            if (std::uncaught_exceptions() > exceptions) disconnect();
+            lock.lock();
+            is_writing = false;
+            released.notify_all();
+        });
         until = limit;
         if (is_stale()) disconnect();
         for (milliseconds backoff{0};;) {
@@ -100,9 +108,6 @@ outcome compacted_log::state::write(std::string_view action, deadline limit,
             if (is_late()) break;
         }
         written_at = deadline::clock::now();
-        lock.lock();
-        is_writing = false;
-        released.notify_all();
     }
     if (!done) return std::unexpected(log_error(options, action, std::move(done.error())));
     return {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/scope_exit.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/stores/position_json.hpp"
 
@@ -181,9 +182,12 @@ kafka::client_result<positions> position_store::read(const read_options& options
     std::unique_lock lock(mutex_);
     waiting_.push_back(&own);
     lock.unlock();
+    const base::scope_exit leave([&] {
+        if (!lock.owns_lock()) lock.lock();
+        std::erase(waiting_, &own);
+    });
     passes_.run([&] { return serve_waiting(options); }, options.stop);
     lock.lock();
-    std::erase(waiting_, &own);
     return std::move(own.result);
 }
 

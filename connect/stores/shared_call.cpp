@@ -2,6 +2,8 @@
 
 #include <chrono>
 
+#include "base/scope_exit.hpp"
+
 namespace weir::connect::stores {
 
 bool shared_call::run(const std::function<bool()>& work, const std::function<bool()>& gives_up) {
@@ -16,11 +18,14 @@ bool shared_call::run(const std::function<bool()>& work, const std::function<boo
     is_running_ = true;
     ++last_begun_;
     lock.unlock();
-    const bool is_complete = work();
-    lock.lock();
-    is_running_ = false;
-    if (is_complete) last_completed_ = last_begun_;
-    ended_.notify_all();
+    bool is_complete = false;
+    const base::scope_exit end_call([&] {
+        lock.lock();
+        is_running_ = false;
+        if (is_complete) last_completed_ = last_begun_;
+        ended_.notify_all();
+    });
+    is_complete = work();
     return is_complete;
 }
 

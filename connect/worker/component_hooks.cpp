@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/scope_exit.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/view_state.hpp"
 
@@ -27,10 +28,9 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const auto kind = setup.component->kind;
     const auto key = stores::component_key(kind, setup.component->name);
     if (!begin_turn(setup, key)) return {};
+    const base::scope_exit turn([&] { end_turn(setup, key); });
     const bool is_transform = kind == pipeline::component_kind::transform;
-    auto end = is_transform ? switch_state(setup, key) : announce(setup, key);
-    end_turn(setup, key);
-    return end;
+    return is_transform ? switch_state(setup, key) : announce(setup, key);
 }
 
 call_end component_hooks::announce(const task_setup& setup, const std::string& key) {
@@ -64,6 +64,7 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
     const auto key = stores::component_key(removed.id.kind, removed.id.name);
     const auto stored = store_.find(key);
     if (!stored || !begin_turn(setup, key)) return {};
+    const base::scope_exit turn([&] { end_turn(setup, key); });
     setup.component = absent_component(removed.id.kind, removed.id.name, stored->group);
     call_end end;
     if (removed.id.kind != pipeline::component_kind::transform) {
@@ -71,9 +72,7 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
     } else if (!is_state_used(stored->group)) {
         (removed.is_local ? delete_local_state : release_state)(setup, stored->group);
     }
-    if (end.is_ok()) end = record(setup, key, nullptr);
-    end_turn(setup, key);
-    return end;
+    return end.is_ok() ? record(setup, key, nullptr) : end;
 }
 
 void component_hooks::use_state(const component_id& user, std::string group) {

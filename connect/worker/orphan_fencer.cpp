@@ -1,6 +1,7 @@
 #include "connect/worker/orphan_fencer.hpp"
 
 #include "base/log.hpp"
+#include "connect/limits/threads.hpp"
 #include "connect/worker/ownership.hpp"
 #include "connect/worker/topic_writer.hpp"
 
@@ -46,9 +47,17 @@ void orphan_fencer::add(const component_id& id, std::string group, std::int32_t 
     setup.component = absent_component(id.kind, id.name, std::move(group));
     const std::lock_guard lock(mutex_);
     waiting_.push_back(setup);
-    if (std::exchange(is_running_, true)) return;
+    if (is_running_) return;
     if (thread_.joinable()) thread_.join();
-    thread_ = std::thread([this] { run(); });
+    auto started = limits::try_start_thread([this] { run(); });
+    is_running_ = started.has_value();
+    if (started) {
+        thread_ = std::move(*started);
+        return;
+    }
+    base::log_warn("{}: a transaction that its last worker left open stays until it times out: {}",
+                   task_name(setup), started.error());
+    waiting_.clear();
 }
 
 void orphan_fencer::run() {

@@ -28,7 +28,7 @@ class orphan_fencer {
     std::mutex mutex_;         // of all that follows
     std::vector<task_setup> waiting_;
     bool is_running_ = false;
-    std::thread thread_;  // ends when nothing waits
+    std::jthread thread_;  // ends when nothing waits
 };
 
 }  // namespace weir::connect::worker

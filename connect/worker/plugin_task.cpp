@@ -31,6 +31,20 @@ void prepare(weir_error& error) {
     error.text_size = 0;
 }
 
+// Lets the supervisor report a call of the connector that hangs.
+class watched_call {
+  public:
+    explicit watched_call(const task_setup& setup) : control_(*setup.control) {
+        control_.call_began_ms = base::steady_ms();
+    }
+    ~watched_call() { control_.call_began_ms = 0; }
+    watched_call(const watched_call&) = delete;
+    watched_call& operator=(const watched_call&) = delete;
+
+  private:
+    run_control& control_;
+};
+
 template <class Table>
 Table abi_table_of(const Table* given) {
     Table out = {};
@@ -151,6 +165,7 @@ call_end source_plugin::create(const stores::positions& positions, std::int64_t 
     std::vector<weir_position> given;
     for (const auto& [partition, offset] : positions)
         given.push_back({data::text_of(partition), data::text_of(offset)});
+    const watched_call watched(setup_);
     prepare(*error_);
     const auto status = setup_.component->settings.with_abi([&](weir_settings settings) {
         settings.task_count = 1;
@@ -164,6 +179,7 @@ call_end source_plugin::create(const stores::positions& positions, std::int64_t 
 call_end source_plugin::poll(milliseconds timeout, weir_batch& batch) {
     batch = {};
     batch.size = sizeof(weir_batch);
+    const watched_call watched(setup_);
     prepare(*error_);
     return end_of_call(
         table_.poll(task_, static_cast<std::uint32_t>(timeout.count()), &batch, error_.get()),
@@ -172,6 +188,7 @@ call_end source_plugin::poll(milliseconds timeout, weir_batch& batch) {
 
 call_end source_plugin::committed(std::uint64_t batches) {
     if (table_.committed == nullptr) return {};
+    const watched_call watched(setup_);
     prepare(*error_);
     return end_of_call(table_.committed(task_, batches, error_.get()), *error_, "committed");
 }
@@ -192,6 +209,7 @@ sink_plugin::sink_plugin(const task_setup& setup)
 call_end sink_plugin::create(weir_sink_wish& wish) {
     wish = {};
     wish.size = sizeof(weir_sink_wish);
+    const watched_call watched(setup_);
     prepare(*error_);
     const auto status = setup_.component->settings.with_abi([&](weir_settings settings) {
         settings.task_count = static_cast<std::uint64_t>(setup_.component->tasks);
@@ -205,6 +223,7 @@ call_end sink_plugin::create(weir_sink_wish& wish) {
 
 call_end sink_plugin::open(std::span<const weir_partition> partitions) {
     if (table_.open == nullptr || partitions.empty()) return {};
+    const watched_call watched(setup_);
     prepare(*error_);
     return end_of_call(table_.open(task_, partitions.data(), partitions.size(), error_.get()),
                        *error_, "open");
@@ -212,6 +231,7 @@ call_end sink_plugin::open(std::span<const weir_partition> partitions) {
 
 call_end sink_plugin::close(std::span<const weir_partition> partitions) {
     if (table_.close == nullptr || partitions.empty()) return {};
+    const watched_call watched(setup_);
     prepare(*error_);
     return end_of_call(table_.close(task_, partitions.data(), partitions.size(), error_.get()),
                        *error_, "close");
@@ -251,6 +271,7 @@ call_end sink_plugin::commit(const weir_cut& cut) {
 
 call_end sink_plugin::committable(std::span<weir_partition> partitions) {
     if (table_.committable == nullptr || partitions.empty()) return {};
+    const watched_call watched(setup_);
     prepare(*error_);
     return end_of_call(
         table_.committable(task_, partitions.data(), partitions.size(), error_.get()), *error_,
@@ -259,6 +280,7 @@ call_end sink_plugin::committable(std::span<weir_partition> partitions) {
 
 call_end sink_plugin::flush() {
     if (table_.flush == nullptr) return {};
+    const watched_call watched(setup_);
     prepare(*error_);
     return end_of_call(table_.flush(task_, error_.get()), *error_, "flush");
 }
@@ -287,6 +309,7 @@ call_end call_created(const task_setup& setup) {
     if (hook == nullptr) return {};
     const plugin_host host(setup);
     weir_error error = {};
+    const watched_call watched(setup);
     prepare(error);
     return setup.component->settings.with_abi([&](const weir_settings& now) {
         return end_of_call(hook(host.abi(), &now, &error), error, "created");
@@ -298,6 +321,7 @@ call_end call_updated(const task_setup& setup, const plugin::component_settings&
     if (hook == nullptr) return {};
     const plugin_host host(setup);
     weir_error error = {};
+    const watched_call watched(setup);
     prepare(error);
     return before.with_abi([&](const weir_settings& was) {
         return setup.component->settings.with_abi([&](const weir_settings& now) {

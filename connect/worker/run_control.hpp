@@ -8,8 +8,8 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 
+#include "connect/limits/threads.hpp"
 #include "connect/worker/core/supervision.hpp"
 #include "connect/worker/snapshot_calls.hpp"
 #include "connect/worker/worker_options.hpp"
@@ -48,7 +48,16 @@ class run_control : public std::enable_shared_from_this<run_control> {
             if (interrupt_) interrupt_();
         }
         changed_.notify_all();
-        std::thread([self = shared_from_this()] { self->tell_connector(); }).detach();
+        is_connector_untold_ = has_connector_.load();
+        retry_ask_end();
+    }
+    // Tells the connector if ask_end() could not start a thread for that.
+    void retry_ask_end() {
+        if (!is_connector_untold_) return;
+        auto thread =
+            limits::try_start_thread([self = shared_from_this()] { self->tell_connector(); });
+        if (thread) thread->detach();
+        is_connector_untold_ = !thread;
     }
     void pause(bool paused) {
         {
@@ -88,6 +97,7 @@ class run_control : public std::enable_shared_from_this<run_control> {
     void on_ask_end(std::function<void()> request_stop) {
         const std::lock_guard lock(connector_mutex_);
         request_stop_ = std::move(request_stop);
+        has_connector_ = request_stop_ != nullptr;
         if (ending_ && request_stop_) request_stop_();
     }
 
@@ -118,6 +128,8 @@ class run_control : public std::enable_shared_from_this<run_control> {
         return trouble_.empty() ? partial_trouble_ : trouble_;
     }
 
+    // When the run called its connector, by base::steady_ms(); 0 outside such a call.
+    std::atomic<std::int64_t> call_began_ms{0};
     // Set before the run begins: it is at work.
     std::function<void()> on_began;
     snapshot_calls snapshots;
@@ -138,6 +150,8 @@ class run_control : public std::enable_shared_from_this<run_control> {
     std::condition_variable changed_;
     std::function<void()> interrupt_;
     std::function<void()> request_stop_;
+    std::atomic<bool> has_connector_{false};
+    std::atomic<bool> is_connector_untold_{false};
     std::atomic<bool> ending_{false};
     std::atomic<bool> paused_{false};
     std::atomic<bool> given_up_{false};

@@ -11,6 +11,7 @@
 #include "connect/kafka/client_choice.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/kafka/wake_signal.hpp"
+#include "connect/limits/threads.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/stores/log_cursor.hpp"
 #include "connect/worker/group_offsets.hpp"
@@ -44,7 +45,7 @@ class signal_topic::reader {
             next_ = position["offset"].integer().value_or(-1);
             topic_id_ = position["topic_id"].integer().value_or(0);
         }
-        thread_ = std::thread([this] { run(); });
+        thread_ = limits::start_thread([this] { run(); });
     }
 
     ~reader() {
@@ -266,7 +267,7 @@ class signal_topic::reader {
     int other_keys_logged_ = 0;
     bool has_reported_ = false;
     bool was_found_ = false;
-    std::thread thread_;
+    std::jthread thread_;
 };
 
 signal_topic::signal_topic() = default;

@@ -12,9 +12,12 @@ using task_list = std::vector<std::shared_ptr<supervised_task>>;
 
 constexpr milliseconds stalled_put{1000};
 
-milliseconds time_in_put(const task_metrics& of) {
-    const auto began_ms = of.put_began_ms.load();
+milliseconds time_in_call(std::int64_t began_ms) {
     return milliseconds(began_ms == 0 ? 0 : base::steady_ms() - began_ms);
+}
+
+milliseconds time_in_put(const task_metrics& of) {
+    return time_in_call(of.put_began_ms);
 }
 
 std::string records_waiting(std::int64_t count) {
@@ -43,9 +46,12 @@ std::string backlog_text(const task_list& tasks) {
 
 std::string supervised_task::reason() const {
     if (!supervision.reason().empty() || !supervision.is_present()) return supervision.reason();
-    if (auto trouble = control->trouble(); !trouble.empty()) return trouble;
+    if (auto trouble = control->trouble(); !trouble.empty())
+        return limits::explain_shortage(std::move(trouble));
     if (time_in_put(*setup.metrics) > setup.options->request_timeout)
         return "the connector has not finished writing a batch";
+    if (time_in_call(control->call_began_ms) > setup.options->request_timeout)
+        return "the connector does not respond; check its files, mounts and servers";
     if (auto error = setup.metrics->measuring_error(); !error.empty()) return error;
     return setup.metrics->recent_loss();
 }

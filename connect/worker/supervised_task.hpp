@@ -2,6 +2,7 @@
 // mutex.
 #pragma once
 
+#include "connect/limits/admission.hpp"
 #include "connect/worker/core/lasting_problem.hpp"
 #include "connect/worker/core/supervision.hpp"
 #include "connect/worker/task_setup.hpp"
@@ -20,9 +21,12 @@ struct supervised_task {
     core::supervision supervision;
     core::lasting_problem problem;
     std::shared_ptr<run_control> control;  // of the last run
-    std::thread thread;                    // of it; left to itself when it is given up
+    std::jthread thread;                   // of it; left to itself when it is given up
     bool is_leaving = false;               // it is erased when its run has ended
     std::string noted_reason;              // to notice when reason() changes
+    limits::ticket ticket;                 // until the run has its threads and descriptors
+    core::time_ms ticket_until_ms = 0;
+    std::int32_t hung_run_count = 0;  // abandoned, and not yet returned
 
     // A transform retries by restarting, so its retry.backoff is the pause between its runs.
     std::pair<milliseconds, milliseconds> backoff() const {

@@ -7,6 +7,7 @@
 #include "base/log_levels.hpp"
 #include "base/time/clock.hpp"
 #include "connect/stores/position_store.hpp"
+#include "connect/worker/task_admission.hpp"
 #include "connect/worker/task_run.hpp"
 #include "connect/worker/topic_watch.hpp"
 
@@ -17,6 +18,13 @@ constexpr core::time_ms problem_interval_ms = 1000;
 
 component_id component_of(const supervised_task& task) {
     return {.kind = task.setup.component->kind, .name = task.setup.component->name};
+}
+
+core::event::ended event_of(run_end ended) {
+    return {.now = base::steady_ms(),
+            .how = ended.how,
+            .reason = std::move(ended.reason),
+            .backoff_ms = ended.backoff_ms};
 }
 
 }  // namespace
@@ -115,10 +123,11 @@ void supervisor::set_goal(const task_ptr& task, task_state goal) {
 
 void supervisor::step(const task_ptr& task, const core::event_type& event) {
     const auto before = task->supervision.state();
+    bool is_news = true;
     for (const auto effect : task->supervision.step(event)) {
         switch (effect) {
             case core::effect::launch:
-                launch(task);
+                if (auto refused = launch(task)) is_news = refuse(*task, std::move(*refused));
                 break;
             case core::effect::ask_end:
                 task->control->ask_end();
@@ -131,55 +140,78 @@ void supervisor::step(const task_ptr& task, const core::event_type& event) {
                 break;
             case core::effect::give_up:
                 abandon(task->thread, *task->control);
+                ++task->hung_run_count;
                 base::log_error("{}: {}", task_name(task->setup), task->supervision.reason());
                 break;
         }
     }
     if (task->supervision.state() != before) task->setup.metrics->state_since_ms = base::wall_ms();
     if (const auto due = task->deadline()) wake_at(*due);
-    note_change(component_of(*task));
+    if (is_news || task->supervision.state() != before) note_change(component_of(*task));
+}
+
+bool supervisor::refuse(supervised_task& task, run_end why) {
+    const bool is_news = !why.reason.empty() && why.reason != task.supervision.reason();
+    if (is_news) base::log_error("{}: {}", task_name(task.setup), why.reason);
+    task.ticket.reset();
+    task.supervision.step(event_of(std::move(why)));
+    return is_news;
 }
 
 // An abandoned run may outlive the worker, so its thread shares the supervisor.
-void supervisor::launch(const task_ptr& task) {
-    task->setup.metrics->started_ms = base::wall_ms();
+std::optional<run_end> supervisor::launch(const task_ptr& task) {
+    const bool is_first = find(component_of(*task))->tasks.front() == task;
+    if (auto refused = admit_run(admission_, *task, is_first)) return refused;
     task->control = std::make_shared<run_control>();
-    task->control->on_began = [this, weak_task = std::weak_ptr(task), &control = *task->control] {
+    task->control->on_began = [this, weak_task = std::weak_ptr(task),
+                               &control = *task->control]() noexcept {
         const std::lock_guard lock(mutex);
-        if (!control.is_given_up()) step(weak_task.lock(), core::event::began{base::steady_ms()});
+        if (control.is_given_up()) return;
+        const auto began = weak_task.lock();
+        note_began(*began, base::steady_ms());
+        step(began, core::event::began{base::steady_ms()});
     };
+    auto thread =
+        limits::try_start_thread([self = shared_from_this(), task, setup = task->setup_of_run()] {
+            auto ended = run_task(setup, self->hooks());
+            const std::lock_guard lock(self->mutex);
+            if (setup.control->is_given_up()) {
+                --task->hung_run_count;
+                return;
+            }
+            self->retire(task->thread);
+            task->ticket.reset();
+            self->step(task, event_of(std::move(ended)));
+            if (task->is_leaving) self->reconcile(*self->find(component_of(*task)));
+        });
+    if (!thread) return run_end{core::end_kind::lacks_room, thread.error(), admission_retry_ms};
+    task->thread = std::move(*thread);
+    task->setup.metrics->started_ms = base::wall_ms();
     ++active_count_;
-    task->thread = std::thread([self = shared_from_this(), task, setup = task->setup_of_run()] {
-        auto ended = run_task(setup, self->hooks());
-        const std::lock_guard lock(self->mutex);
-        if (setup.control->is_given_up()) return;
-        self->retire(task->thread);
-        self->step(task, core::event::ended{.now = base::steady_ms(),
-                                            .how = ended.how,
-                                            .reason = std::move(ended.reason),
-                                            .backoff_ms = ended.backoff_ms});
-        if (task->is_leaving) self->reconcile(*self->find(component_of(*task)));
-    });
+    return std::nullopt;
 }
 
 void supervisor::launch_removal(supervised_removal& removing) {
-    removing.control = std::make_shared<run_control>();
-    removing.deadline = base::steady_ms() + options_->stop_timeout.count();
-    wake_at(removing.deadline);
     const task_setup setup{.options = options_,
                            .connector = removing.wanted.connector,
                            .metrics = std::make_shared<task_metrics>(),
-                           .control = removing.control};
+                           .control = std::make_shared<run_control>()};
+    auto thread =
+        limits::try_start_thread([self = shared_from_this(), setup, wanted = removing.wanted] {
+            base::log_as_connector(wanted.id.name);
+            const auto end = self->hooks().clean_up(setup, wanted);
+            const std::lock_guard lock(self->mutex);
+            if (setup.control->is_given_up()) return;
+            auto& component = *self->find(wanted.id);
+            self->retire(component.removing->thread);
+            self->end_removal(component, end);
+        });
+    if (!thread) return;  // the clock tries again
+    removing.thread = std::move(*thread);
+    removing.control = setup.control;
+    removing.deadline = base::steady_ms() + options_->stop_timeout.count();
+    wake_at(removing.deadline);
     ++active_count_;
-    removing.thread = std::thread([self = shared_from_this(), setup, wanted = removing.wanted] {
-        base::log_as_connector(wanted.id.name);
-        const auto end = self->hooks().clean_up(setup, wanted);
-        const std::lock_guard lock(self->mutex);
-        if (setup.control->is_given_up()) return;
-        auto& component = *self->find(wanted.id);
-        self->retire(component.removing->thread);
-        self->end_removal(component, end);
-    });
 }
 
 void supervisor::end_removal(supervised_component& component, const call_end& end) {
@@ -192,12 +224,12 @@ void supervisor::end_removal(supervised_component& component, const call_end& en
     reconcile(component);
 }
 
-void supervisor::retire(std::thread& thread) {
+void supervisor::retire(std::jthread& thread) {
     if (thread.joinable()) retired_.push_back(std::move(thread));
     if (--active_count_ == 0) became_idle_.notify_all();
 }
 
-void supervisor::abandon(std::thread& thread, run_control& control) {
+void supervisor::abandon(std::jthread& thread, run_control& control) {
     control.give_up();
     has_abandoned_ = true;
     thread.detach();
@@ -273,6 +305,8 @@ void supervisor::check_deadlines(supervised_component& component, core::time_ms 
             {WEIR_FATAL, "the connector did not return from deleted(); its thread was abandoned"});
     }
     for (const auto& task : component.tasks) {
+        if (now >= task->ticket_until_ms) task->ticket.reset();
+        if (task->supervision.is_present()) task->control->retry_ask_end();
         const auto due = task->deadline();
         if (due) *due <= now ? step(task, core::event::tick{now}) : wake_at(*due);
     }

@@ -19,7 +19,7 @@ namespace weir::connect::worker {
 struct supervised_removal {
     removal wanted;
     std::shared_ptr<run_control> control = {};  // null while it waits for the tasks to end
-    std::thread thread = {};
+    std::jthread thread = {};
     core::time_ms deadline = 0;
 };
 
@@ -65,11 +65,14 @@ class supervisor : public std::enable_shared_from_this<supervisor> {
     void add_missing_tasks(supervised_component& component);
     void set_goal(const task_ptr& task, task_state goal);
     void step(const task_ptr& task, const core::event_type& event);
-    void launch(const task_ptr& task);
+    // Returns why the run was not started.
+    std::optional<run_end> launch(const task_ptr& task);
+    // Ends a run that was not started. Returns whether the task has a new reason.
+    static bool refuse(supervised_task& task, run_end why);
     void launch_removal(supervised_removal& removing);
     void end_removal(supervised_component& component, const call_end& end);
-    void retire(std::thread& thread);
-    void abandon(std::thread& thread, run_control& control);
+    void retire(std::jthread& thread);
+    void abandon(std::jthread& thread, run_control& control);
     void note_change(const component_id& id);
 
     void run_clock();
@@ -83,10 +86,11 @@ class supervisor : public std::enable_shared_from_this<supervisor> {
     std::shared_ptr<stores::position_store> positions_;
     std::shared_ptr<topic_watch> topics_;
     component_hooks hooks_;
+    limits::admission admission_;
     std::map<component_id, supervised_component> components_;
     std::set<component_id> changed_;
-    std::vector<std::thread> retired_;  // these are about to return, and need no lock for that
-    std::size_t active_count_ = 0;      // runs and removals
+    std::vector<std::jthread> retired_;  // these are about to return, and need no lock for that
+    std::size_t active_count_ = 0;       // runs and removals
     core::time_ms wake_at_ = 0;
     bool has_news_ = false;  // for on_change
     bool is_stopping_ = false;

@@ -3,6 +3,7 @@
 #include "base/log.hpp"
 #include "base/log_levels.hpp"
 #include "base/time/clock.hpp"
+#include "connect/limits/process_limits.hpp"
 #include "connect/worker/component_hooks.hpp"
 #include "connect/worker/ownership.hpp"
 #include "connect/worker/sink_origin.hpp"
@@ -37,13 +38,25 @@ run_end prepare_and_run(task_setup& setup, component_hooks& hooks) {
     return kind == component_kind::source ? run_source(setup) : run_sink(setup);
 }
 
+// A run that has failed for lack of threads, descriptors or memory starts again when there is room.
+run_end run_guarded(task_setup& setup, component_hooks& hooks) {
+    run_end ended;
+    try {
+        ended = prepare_and_run(setup, hooks);
+    } catch (const std::exception& thrown) {
+        ended = cannot_heal(limits::exception_text(thrown));
+    }
+    if (ended.how == core::end_kind::asked || !limits::is_shortage(ended.reason)) return ended;
+    return {core::end_kind::lacks_room, limits::explain_shortage(std::move(ended.reason))};
+}
+
 }  // namespace
 
 run_end run_task(task_setup setup, component_hooks& hooks) {
     base::log_as_connector(setup.component->name);
     const auto began = std::chrono::steady_clock::now();
     const auto known_trouble = setup.history->trouble;
-    auto ended = prepare_and_run(setup, hooks);
+    auto ended = run_guarded(setup, hooks);
     add(setup.metrics->running_us, microseconds_since(began));
     if (ended.how == core::end_kind::may_heal) setup.metrics->count_retry(base::wall_ms());
     // log_problems() reports trouble that lasts.

@@ -146,7 +146,7 @@ void herder_core::apply_config(const record& stored, std::int64_t offset) {
     state_->apply_config(stored, offset + 1);
 }
 
-void herder_core::apply_unstored(const record& unstored) {
+void herder_core::apply_unstored(const record& unstored) noexcept {
     state_->apply_config(unstored, 0);
 }
 
@@ -173,7 +173,7 @@ void herder_core::set_brokers(broker_view brokers) {
 }
 
 void herder_core::observe(const std::string& name, std::int64_t sequence,
-                          std::vector<task_report> tasks) {
+                          std::vector<task_report> tasks) noexcept {
     if (tasks != state_->image.component(name).local.report.tasks)
         state_->statuses.publish_later(name);
     state_->tasks.observe(name, sequence, std::move(tasks));
@@ -193,15 +193,16 @@ void herder_core::leave() {
     state_->group.leave();
 }
 
-void herder_core::use_topic(const std::string& name, std::string_view topic) {
+void herder_core::use_topic(const std::string& name, std::string_view topic) noexcept {
     state_->statuses.use_topic(name, topic);
 }
 
-void herder_core::reset_topics(const std::string& name) {
+void herder_core::reset_topics(const std::string& name) noexcept {
     state_->statuses.reset_topics(name);
 }
 
-std::optional<std::string> herder_core::start_call(const std::string& name, std::string_view body) {
+std::optional<std::string> herder_core::start_call(const std::string& name,
+                                                   std::string_view body) noexcept {
     return state_->requests.start(name, body);
 }
 
@@ -209,7 +210,7 @@ void herder_core::answer_call(const call& answer) {
     state_->requests.answer(answer);
 }
 
-void herder_core::end_call(const std::string& id) {
+void herder_core::end_call(const std::string& id) noexcept {
     state_->requests.end(id);
 }
 

@@ -16,6 +16,8 @@
 
 namespace weir::connect::herder::core {
 
+// The functions by which a request changes the core are noexcept: the process must end if one of
+// them fails halfway.
 class herder_core {
   public:
     explicit herder_core(member_options options);
@@ -29,7 +31,7 @@ class herder_core {
     void apply_config(const record& stored, std::int64_t offset);
     // For a member that is alone and may not write the topic: a record of set_target, restart,
     // set_log_level or forget that holds until the process ends.
-    void apply_unstored(const record& unstored);
+    void apply_unstored(const record& unstored) noexcept;
     // The config topic has been read to its end, or does not exist. Nothing starts before this.
     void config_loaded();
     // The config topic is read again from its start, because it was replaced or tombstones may have
@@ -43,21 +45,22 @@ class herder_core {
     // are still stopping.
     // `sequence` is that of the last order that the worker had received when it listed them. Call
     // it after each order, also one without tasks, and whenever a task's report changes.
-    void observe(const std::string& name, std::int64_t sequence, std::vector<task_report> tasks);
+    void observe(const std::string& name, std::int64_t sequence,
+                 std::vector<task_report> tasks) noexcept;
     // Whether this member cannot load a stored connector, so that others should run it.
     void set_refused(const std::string& name, bool is_refused);
     // Stops all tasks, then hands them over. See has_left().
     void leave();
 
     // Cheap if the topic is already listed.
-    void use_topic(const std::string& name, std::string_view topic);
-    void reset_topics(const std::string& name);
+    void use_topic(const std::string& name, std::string_view topic) noexcept;
+    void reset_topics(const std::string& name) noexcept;
     // Sends `body` to the owner of the first task, which may be this member. Returns the call's id,
     // or nothing if there is no owner or the body is too large. Delivery is at most once.
-    std::optional<std::string> start_call(const std::string& name, std::string_view body);
+    std::optional<std::string> start_call(const std::string& name, std::string_view body) noexcept;
     void answer_call(const call& answer);
     // Call it after the answer or a timeout.
-    void end_call(const std::string& id);
+    void end_call(const std::string& id) noexcept;
 
     // `now` is from a monotonic clock. The cost depends on what has changed.
     [[nodiscard]] effects step(time_ms now);

@@ -114,14 +114,19 @@ struct transfer {
 // ---- libcurl's callbacks ------------------------------------------------------------------------
 
 // libcurl offers each address in turn until it gets a socket that connects.
-curl_socket_t on_socket(void* context, curlsocktype, curl_sockaddr* offered) {
+curl_socket_t on_socket(void* context, curlsocktype, curl_sockaddr* offered) noexcept {
     auto& self = *static_cast<transfer*>(context);
     if (self.current.kind != attempt_kind::open) {
         std::array<char, NI_MAXHOST> ip{};
         ::getnameinfo(&offered->addr, offered->addrlen, ip.data(), ip.size(), nullptr, 0,
                       NI_NUMERICHOST);
-        auto& added = self.addresses.emplace_back(sockaddr_storage{}, offered->addrlen, ip.data());
-        std::memcpy(&added.bytes, &offered->addr, offered->addrlen);
+        try {
+            auto& added =
+                self.addresses.emplace_back(sockaddr_storage{}, offered->addrlen, ip.data());
+            std::memcpy(&added.bytes, &offered->addr, offered->addrlen);
+        } catch (const std::bad_alloc&) {
+            self.current.socket_error = ENOMEM;
+        }
         return CURL_SOCKET_BAD;
     }
     if (std::exchange(self.current.has_socket, true)) return CURL_SOCKET_BAD;
@@ -135,7 +140,7 @@ curl_socket_t on_socket(void* context, curlsocktype, curl_sockaddr* offered) {
     return made;
 }
 
-CURLcode on_handshake(CURL*, void* tls_context, void* context) {
+CURLcode on_handshake(CURL*, void* tls_context, void* context) noexcept {
     auto& self = *static_cast<transfer*>(context);
     self.current.got.last_phase = phase::handshake;
     self.trust->install(tls_context);
@@ -170,11 +175,15 @@ std::size_t on_header(char*, std::size_t, std::size_t size, void* context) {
 }
 
 // Receives the body after decompression.
-std::size_t on_body(char* data, std::size_t, std::size_t size, void* context) {
+std::size_t on_body(char* data, std::size_t, std::size_t size, void* context) noexcept {
     auto& self = *static_cast<transfer*>(context);
     auto& body = self.current.got.body;
     const auto kept = std::min(size, self.options->body_bytes_max - body.size());
-    body.append(data, kept);
+    try {
+        body.append(data, kept);
+    } catch (const std::bad_alloc&) {
+        return CURL_WRITEFUNC_ERROR;
+    }
     self.current.dropped_bytes += size - kept;
     return self.current.dropped_bytes > dropped_bytes_max ? CURL_WRITEFUNC_ERROR : size;
 }

@@ -10,6 +10,7 @@
 #include "broker/client/tunnel.hpp"
 #include "connect/kafka/builtin/conversions.hpp"
 #include "connect/kafka/builtin/security.hpp"
+#include "connect/limits/threads.hpp"
 
 namespace weir::connect::kafka::builtin {
 
@@ -50,11 +51,19 @@ int relay::connect(int descriptor, base::bytes_view address, std::string_view na
     if (!local) return EMFILE;
     const std::lock_guard lock(mutex_);
     connections_.remove_if([](const connection& each) { return !each.local; });
-    auto& added = connections_.emplace_back();
+    // It is listed only once it has a thread.
+    std::list<connection> started(1);
+    auto& added = started.front();
     added.local = std::move(*local);
     added.address = base::to_bytes(address);
     added.name = name;
-    added.thread = std::jthread([this, &added] { run(added); });
+    auto thread = limits::try_start_thread([this, &added] { run(added); });
+    if (!thread) {
+        trouble_ = std::move(thread.error());
+        return EAGAIN;
+    }
+    added.thread = std::move(*thread);
+    connections_.splice(connections_.end(), started);
     return 0;
 }
 

@@ -50,7 +50,7 @@ supervision::effects supervision::ask_end(time_ms now) {
 supervision::effects supervision::on(const event::run_asked& what) {
     const bool was_paused = goal_ == goal::pause;
     goal_ = goal::run;
-    if (state_ == task_state::failed) return {};
+    if (awaits_user()) return {};
     if (present_ && end_by_) {
         // It ends because it was asked to before: then again.
         again_ = true;
@@ -71,7 +71,7 @@ supervision::effects supervision::on(const event::run_asked& what) {
 supervision::effects supervision::on(const event::pause_asked&) {
     goal_ = goal::pause;
     launch_at_.reset();
-    if (state_ == task_state::failed) return {};
+    if (awaits_user()) return {};
     again_ = false;
     state_ = task_state::paused;
     reason_.clear();
@@ -110,6 +110,7 @@ supervision::effects supervision::on(const event::restart_asked& what) {
 supervision::effects supervision::on(const event::began& what) {
     if (!present_) return {};
     began_at_ = what.now;
+    lacks_room_ = false;
     if (end_by_) return {};
     if (goal_ == goal::pause) return {effect::pause};
     state_ = task_state::running;
@@ -123,7 +124,7 @@ void supervision::rest(time_ms now, const event::ended& what) {
     if (lasted) backoff_ms_ = 0;
     backoff_ms_ = base::next_backoff(backoff_ms_, options_.backoff_min_ms, options_.backoff_max_ms);
     launch_at_ = now + what.backoff_ms.value_or(backoff_ms_);
-    state_ = task_state::restarting;
+    state_ = lacks_room_ ? task_state::failed : task_state::restarting;
     reason_ = what.reason;
 }
 
@@ -133,6 +134,7 @@ supervision::effects supervision::on(const event::ended& what) {
     const bool again = again_;
     end_by_.reset();
     again_ = false;
+    if (what.how != end_kind::postponed) lacks_room_ = what.how == end_kind::lacks_room;
     if (goal_ == goal::stop) {
         state_ = task_state::stopped;
         reason_.clear();
@@ -148,7 +150,11 @@ supervision::effects supervision::on(const event::ended& what) {
         return {};
     }
     if (again) return launch();
-    rest(what.now, what);
+    if (what.how == end_kind::postponed) {
+        launch_at_ = what.now + what.backoff_ms.value_or(0);
+    } else {
+        rest(what.now, what);
+    }
     return {};
 }
 
@@ -157,6 +163,7 @@ supervision::effects supervision::on(const event::tick& what) {
         present_ = false;
         end_by_.reset();
         again_ = false;
+        lacks_room_ = false;
         state_ = task_state::failed;
         reason_ = "the connector did not return after a stop request; its thread was abandoned";
         return {effect::give_up};

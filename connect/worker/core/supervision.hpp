@@ -4,6 +4,7 @@
 // After a temporary error the task restarts in 1 s, 2 s, 4 s ... 60 s, without limit. After a
 // permanent error it is FAILED until a user restarts it. A task has at most one run at a time. A
 // run that does not stop in time is abandoned; the task is then FAILED, as the run may be active.
+// A task for which the node has no room is FAILED too, but is tried again without a user.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +27,8 @@ enum class end_kind : std::uint8_t {
     asked,        // because it was asked to
     may_heal,     // trouble that may go away
     cannot_heal,  // until somebody changes something
+    lacks_room,   // the node is short of threads, descriptors or memory
+    postponed,    // it was not started yet; that is no problem
 };
 
 namespace event {
@@ -100,6 +103,7 @@ class supervision {
     effects on(const event::ended& what);
     effects on(const event::tick& what);
 
+    bool awaits_user() const { return state_ == task_state::failed && !lacks_room_; }
     effects launch();
     effects ask_end(time_ms now);
     void rest(time_ms now, const event::ended& what);
@@ -109,6 +113,7 @@ class supervision {
     task_state state_ = task_state::unassigned;
     std::string reason_;
     bool present_ = false;
+    bool lacks_room_ = false;           // why the last run ended
     bool again_ = false;                // when the run has ended
     std::optional<time_ms> end_by_;     // asked to end
     std::optional<time_ms> launch_at_;  // after a backoff

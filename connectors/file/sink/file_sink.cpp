@@ -6,6 +6,7 @@
 
 #include "base/json/escape.hpp"
 #include "base/time/clock.hpp"
+#include "connect/limits/process_limits.hpp"
 #include "connectors/file/sink/appended_file.hpp"
 #include "connectors/file/sink/written_path.hpp"
 
@@ -300,9 +301,23 @@ result<bool> file_sink::is_finished_already(const weir_record& record) {
     return false;
 }
 
+// A sink with many files leaves descriptors for other connectors.
+bool file_sink::must_spare_descriptors() {
+    using connect::limits::priority;
+    constexpr std::size_t many_files = 16;
+    const auto rank = open_.size() < many_files ? priority::first : priority::extra;
+    if (open_.size() < 2 || !connect::limits::lacks_descriptors(rank)) return false;
+    if (!std::exchange(has_warned_of_descriptors_, true)) {
+        host_.warn(
+            "closing files before max_open is reached, because the node is short of file "
+            "descriptors; raise LimitNOFILE or ulimit -n");
+    }
+    return true;
+}
+
 // Room for one more open file.
 result<> file_sink::make_room() {
-    while (open_.size() >= options_.open_max) {
+    while (open_.size() >= options_.open_max || must_spare_descriptors()) {
         auto& oldest = **std::ranges::min_element(open_, {}, &slot::used);
         if (const auto done = finish(oldest); !done) return done;
     }

@@ -69,6 +69,7 @@ class file_sink final : public sdk::sink {
     result<> take_without_row(const weir_record& record, std::string_view reason,
                               weir_result& answer);
     void report_left_out(slot& of);
+    bool must_spare_descriptors();
     result<> make_room();
     result<> finish(slot& of);
     result<> finish_due(bool all);
@@ -80,6 +81,7 @@ class file_sink final : public sdk::sink {
     void renew_locks();
 
     sdk::host host_;
+    bool has_warned_of_descriptors_ = false;
     sink_options options_;
     std::unique_ptr<disk> disk_;
     steady_clock_ms clock_;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "connect/limits/process_limits.hpp"
 #include "connectors/file/sink/disk.hpp"
 
 namespace weir::connectors::file::sink {
@@ -67,6 +68,10 @@ class descriptor {
 };
 
 descriptor open_file(const std::string& path, int flags) {
+    if (connect::limits::lacks_descriptors(connect::limits::priority::running)) {
+        errno = EMFILE;
+        return descriptor(-1);
+    }
     return descriptor(uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, 0644); }));
 }
 

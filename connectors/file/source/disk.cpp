@@ -14,6 +14,8 @@
 #include <filesystem>
 #include <memory>
 
+#include "connect/limits/process_limits.hpp"
+
 namespace weir::connectors::file {
 namespace {
 
@@ -102,6 +104,11 @@ std::optional<std::vector<std::string>> list_directory(const std::string& path, 
 }
 
 descriptor open_file(const std::string& path, std::string& why) {
+    if (connect::limits::lacks_descriptors(connect::limits::priority::running)) {
+        errno = EMFILE;
+        why = reason_of("cannot open", path);
+        return descriptor(-1);
+    }
     // O_NONBLOCK: a named pipe of that name must not stop the task.
     descriptor out(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
     if (!out.is_open()) why = reason_of("cannot open", path);

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "connect/limits/process_limits.hpp"
 #include "connectors/postgres/database/connection.hpp"
 
 namespace weir::connectors::postgres {
@@ -32,6 +33,11 @@ std::string explain(const database_error& error);
 
 // The error of a call that interrupt() ended.
 database_error interrupted_error();
+
+// The error of a thread that an exception has ended.
+inline database_error failure_of_exception(const std::exception& thrown) {
+    return {.sqlstate = {}, .text = connect::limits::exception_text(thrown), .retriable = false};
+}
 
 // The error of a reader that was asked to stop.
 inline database_error stopped_error() {

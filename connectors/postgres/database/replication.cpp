@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "base/time/clock.hpp"
+#include "connect/limits/threads.hpp"
 #include "connectors/postgres/database/copy_message.hpp"
+#include "connectors/postgres/database/failure.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -27,7 +29,14 @@ replication::replication(std::unique_ptr<connection> session, replication_option
       queue_(options_.queue_bytes),
       flushed_(flushed.bytes),
       reported_(flushed) {
-    thread_ = std::thread([this] { run(); });
+    thread_ = connect::limits::start_thread([this] {
+        try {
+            run();
+        } catch (const std::exception& thrown) {
+            const std::scoped_lock lock(session_mutex_);
+            end_with(failure_of_exception(thrown));
+        }
+    });
 }
 
 replication::~replication() {

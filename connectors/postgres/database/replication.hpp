@@ -105,7 +105,7 @@ class replication {
     bool stopping_ = false;
     std::optional<database_error> error_;
     std::atomic<bool> ended_ = false;
-    std::thread thread_;
+    std::jthread thread_;
 };
 
 }  // namespace weir::connectors::postgres

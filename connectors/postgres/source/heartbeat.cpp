@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "connect/limits/threads.hpp"
 #include "connectors/postgres/model/lsn.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
 
@@ -15,10 +16,12 @@ constexpr std::uint64_t own_bytes = 16 * 1024;
 
 heartbeat::heartbeat(const sdk::host& host, heartbeat_options options)
     : host_(host), options_(std::move(options)) {
-    thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+    thread_ = connect::limits::start_thread([this] { run(stop_.get_token()); });
 }
 
-heartbeat::~heartbeat() = default;
+heartbeat::~heartbeat() {
+    stop_.request_stop();
+}
 
 void heartbeat::run(const std::stop_token& stop) {
     bool complained = false;

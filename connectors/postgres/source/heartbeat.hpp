@@ -39,6 +39,7 @@ class heartbeat {
     std::string last_;  // place in the log behind the last message
     std::mutex mutex_;
     std::condition_variable_any woken_;
+    std::stop_source stop_;
     std::jthread thread_;
 };
 

@@ -9,6 +9,7 @@
 #include <thread>
 #include <utility>
 
+#include "connect/limits/threads.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
 #include "connectors/postgres/source/publication/table_survey.hpp"
 
@@ -61,7 +62,7 @@ struct server_watch::state {
     bool is_failing = false;
     steady_clock::time_point lag_told;
     steady_clock::time_point tables_due;
-    std::thread thread;
+    std::jthread thread;
 
     state(const sdk::host& to, const source_settings& given)
         : host(to), settings(given), name(given.events.prefix), slot_name(given.slot.name) {}
@@ -268,7 +269,7 @@ void server_watch::start(const server_place& at) {
         state_->at = at;
     }
     if (state_->thread.joinable()) return;
-    state_->thread = std::thread([of = state_.get()] { of->work(); });
+    state_->thread = connect::limits::start_thread([of = state_.get()] { of->work(); });
 }
 
 void server_watch::request_stop() {

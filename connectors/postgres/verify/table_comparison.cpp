@@ -4,6 +4,7 @@
 #include <map>
 #include <thread>
 
+#include "connect/limits/threads.hpp"
 #include "connectors/postgres/verify/suspect.hpp"
 
 namespace weir::connectors::postgres::verify {
@@ -87,7 +88,8 @@ class table_comparison {
         }
         rows_ = 0;
         row_list of_copy;
-        std::jthread beside([&] { of_copy = servers_.copy.query(query_of_ranges(plan_.copy)); });
+        auto beside = connect::limits::start_thread(
+            [&] { of_copy = servers_.copy.query(query_of_ranges(plan_.copy)); });
         auto of_source = servers_.source.query(query_of_ranges(plan_.source));
         beside.join();
         std::vector<std::uint64_t> hashes(range_count);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/time/backoff.hpp"
+#include "connect/limits/threads.hpp"
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/snapshot/condition.hpp"
@@ -49,7 +50,7 @@ chunk_place rows_of(const table_facts& table, const backfill_options& options) {
 chunk_reader::chunk_reader(const sdk::host& host, backfill_options options)
     : host_(host), options_(std::move(options)) {
     options_.server.stop = stop_.get_token();
-    thread_ = std::thread([this] { work(); });
+    thread_ = connect::limits::start_thread([this] { work(); });
 }
 
 chunk_reader::~chunk_reader() {

@@ -116,7 +116,7 @@ class chunk_reader {
     std::vector<oid> key_types_;  // of which it is
     std::uint64_t number_ = 0;
     std::uint64_t rows_next_ = 0;
-    std::thread thread_;
+    std::jthread thread_;
 };
 
 }  // namespace weir::connectors::postgres

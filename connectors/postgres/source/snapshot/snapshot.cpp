@@ -7,6 +7,9 @@
 #include <thread>
 #include <utility>
 
+#include "connect/limits/process_limits.hpp"
+#include "connect/limits/threads.hpp"
+#include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/source/snapshot/block_queue.hpp"
 #include "connectors/postgres/source/snapshot/copy_text.hpp"
 #include "connectors/postgres/source/snapshot/reader.hpp"
@@ -84,17 +87,55 @@ struct snapshot::state {
         start();
     }
 
+    // The readers share the ranges, so fewer of them only take longer.
+    std::size_t reader_count() const {
+        namespace limits = connect::limits;
+        const auto wanted = std::min(std::max<std::size_t>(options.threads, 1), plan.ranges.size());
+        const auto bounds = limits::read_limits();
+        const limits::limit* exceeded = nullptr;
+        auto count = static_cast<std::int64_t>(wanted);
+        for (; count > 1; --count) {
+            const limits::demand more{.threads = count - 1, .descriptors = 3 * (count - 1)};
+            const auto* found = find_exceeded(bounds, more, limits::priority::first);
+            if (found == nullptr) break;
+            exceeded = found;
+        }
+        if (exceeded != nullptr) {
+            host.warn("the snapshot uses " + std::to_string(count) + " of " +
+                      std::to_string(wanted) + " threads: " + shortage_text(*exceeded));
+        }
+        return static_cast<std::size_t>(count);
+    }
+
     void start() {
-        const auto count = std::min(std::max<std::size_t>(options.threads, 1), plan.ranges.size());
+        const auto count = reader_count();
         readers_left = count;
         for (std::size_t index = 0; index < count; ++index)
             readers.push_back(std::make_unique<reader>(shared));
-        for (auto& each : readers) {
-            threads.emplace_back([this, &each] {
-                each->run();
-                if (--readers_left == 0) queue.finish();
-            });
+        threads.reserve(count);
+        try {
+            for (auto& each : readers)
+                threads.push_back(connect::limits::start_thread([this, &each] { read(*each); }));
+        } catch (...) {
+            request_stop();  // the threads that have started are joined next
+            throw;
         }
+    }
+
+    void read(reader& own) {
+        try {
+            own.run();
+        } catch (const std::exception& thrown) {
+            queue.fail(failure_of_exception(thrown));
+        }
+        if (--readers_left == 0) queue.finish();
+    }
+
+    void request_stop() {
+        queue.close();
+        stop.request_stop();
+        for (auto& each : readers)
+            each->interrupt();
     }
 
     std::int64_t elapsed_ms() const {
@@ -258,10 +299,7 @@ snapshot_progress snapshot::progress() const {
 }
 
 void snapshot::request_stop() {
-    state_->queue.close();
-    state_->stop.request_stop();
-    for (auto& each : state_->readers)
-        each->interrupt();
+    state_->request_stop();
 }
 
 }  // namespace weir::connectors::postgres

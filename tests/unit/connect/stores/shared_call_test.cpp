@@ -53,6 +53,13 @@ TEST(shared_calls, are_taken_over_after_an_incomplete_call) {
     EXPECT_EQ(counts.served, 3);
 }
 
+TEST(shared_calls, continue_after_a_call_has_thrown) {
+    shared_call shared;
+    EXPECT_THROW(shared.run([]() -> bool { throw std::bad_alloc(); }), std::bad_alloc);
+    const auto yes = [] { return true; };
+    EXPECT_TRUE(shared.run(yes, yes));
+}
+
 TEST(shared_calls, let_a_waiting_caller_give_up) {
     shared_call shared;
     const auto yes = [] { return true; };

@@ -167,6 +167,46 @@ TEST_F(components, that_do_not_return_from_deleted_are_given_up) {
     EXPECT_TRUE(eventually([&] { return running->real->seen().empty(); }));
 }
 
+TEST_F(components, fail_on_an_exception_and_run_again_if_memory_was_short) {
+    const auto calls = std::make_shared<std::atomic<int>>(0);
+    auto throwing = options();
+    throwing.transforms = [calls](const auto&) -> data::transform_factory::result_type {
+        if (++*calls == 1) throw std::bad_alloc();
+        throw std::length_error("too long");
+    };
+    const auto running = make_worker(throwing);
+    auto thrower = source("thrower");
+    thrower.smt.emplace_back();
+    ASSERT_TRUE(running->start(thrower, counting_connector()).has_value());
+    ASSERT_TRUE(eventually(
+        [&] { return status_of(*running, "thrower").reason == "unexpected exception: too long"; }));
+    EXPECT_TRUE(is_in(*running, "thrower", task_state::failed));
+    EXPECT_EQ(*calls, 2);
+}
+
+TEST_F(components, that_hang_are_reported_and_leave_few_threads) {
+    std::promise<void> release;
+    counting_stage_of("hanging")->on_hook =
+        [released = release.get_future().share()](const std::string&) { released.wait(); };
+    auto short_time = options();
+    short_time.stop_timeout = 100ms;
+    short_time.request_timeout = 500ms;
+    const auto running = make_worker(short_time);
+    const auto reports = [&](std::string_view text) {
+        return eventually([&] { return status_of(*running, "hanging").reason.contains(text); });
+    };
+    ASSERT_TRUE(running->start(source("hanging"), counting_connector()).has_value());
+    for (int run = 1; run <= 3; ++run) {
+        ASSERT_TRUE(reports("does not respond"));
+        ASSERT_TRUE(running->real->restart(source_id("hanging")).has_value());
+        ASSERT_TRUE(reports("abandoned"));
+        ASSERT_TRUE(running->real->restart(source_id("hanging")).has_value());
+    }
+    EXPECT_TRUE(reports("3 earlier runs of this task still hang"));
+    release.set_value();
+    EXPECT_TRUE(eventually([&] { return is_in(*running, "hanging", task_state::running); }));
+}
+
 TEST_F(components, stop_and_start_on_demand) {
     const auto stage = counting_stage_of("toggled");
     stage->limit = 10;

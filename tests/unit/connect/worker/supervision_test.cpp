@@ -35,6 +35,29 @@ TEST(supervision, restarts_a_task_that_fails_while_it_ends) {
     EXPECT_EQ(task.state(), task_state::failed);
 }
 
+TEST(supervision, fails_a_task_without_room_and_starts_it_when_there_is_room) {
+    const auto refused = [](time_ms now, end_kind how) {
+        return event::ended{.now = now, .how = how, .reason = "no threads", .backoff_ms = 1000};
+    };
+    supervision task({});
+    task.step(event::run_asked{0});
+    task.step(refused(0, end_kind::postponed));
+    EXPECT_EQ(task.state(), task_state::unassigned);
+    EXPECT_EQ(task.reason(), "");
+    EXPECT_EQ(task.step(event::tick{1000}), effects{effect::launch});
+    task.step(refused(1000, end_kind::lacks_room));
+    EXPECT_EQ(task.state(), task_state::failed);
+    EXPECT_EQ(task.step(event::tick{2000}), effects{effect::launch});
+    task.step(refused(2000, end_kind::postponed));
+    EXPECT_EQ(task.reason(), "no threads");
+
+    task.step(event::pause_asked{2001});
+    EXPECT_EQ(task.state(), task_state::paused);
+    EXPECT_EQ(task.step(event::run_asked{2002}), effects{effect::launch});
+    task.step(event::began{2003});
+    EXPECT_EQ(task.state(), task_state::running);
+}
+
 TEST(supervision, starts_again_after_pauses_that_double_up_to_a_minute) {
     supervision task({});
     task.step(event::run_asked{0});

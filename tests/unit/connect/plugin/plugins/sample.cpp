@@ -1,6 +1,7 @@
 // A plugin for tests: the source `ticks` counts; the sink `swallow` takes everything. Both have
 // options of all kinds, a secret among them, and checks of their own. The source's word "spoilt"
-// makes bad records of which it says too much; with "stuck" it never returns from a poll.
+// makes bad records of which it says too much; with "stuck" it never returns from a poll,
+// and with "mute" never from its check.
 #include <unistd.h>
 
 #include <mutex>
@@ -50,6 +51,8 @@ class ticks : public source {
         if (given.text("word") == "bad") {
             into.add("word", "a bad word, with " + given.text("token"));
         }
+        while (given.text("word") == "mute")
+            ::pause();
         if (given.text("word") == "odd") into.warn("word", "an odd word");
         if (reach && given.text("word") == "far") into.add("word", "cannot be reached");
     }

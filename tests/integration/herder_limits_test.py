@@ -1,0 +1,158 @@
+"""Goal: one connector cannot use up a node, and a file or check that hangs stops only its own
+connector. Method: workers under low limits, with a connector of 50 tasks beside a file sink; a
+lease that blocks open() stands for a dead mount."""
+import contextlib
+import fcntl
+import os
+import shutil
+import signal
+import subprocess
+
+from node import WEIR, read_text, wait_for, write_text
+from workers import SECONDS, Worker, connector_path, run_scenarios
+
+STRINGS = {"value.converter": "org.apache.kafka.connect.storage.StringConverter"}
+
+
+def limited(worker, command, program=WEIR):
+    """Makes the worker start under `command`."""
+    worker.program = worker.path("limited")
+    write_text(worker.program, f'#!/bin/sh\nexec {command} "{os.path.abspath(program)}" "$@"\n')
+    os.chmod(worker.program, 0o755)
+    return worker
+
+
+def produce(worker, lines, *options):
+    subprocess.run(["kcat", "-b", worker.address, "-t", "t", "-P", *options], input=lines,
+                   text=True, timeout=SECONDS, check=True)
+
+
+def add_file_sink(worker, name):
+    worker.rest.create(name, {"connector.class": "FileStreamSink", "topics": "t",
+                              "file": f"{worker.files}/{name}", **STRINGS})
+
+
+def await_delivery(worker, name, line):
+    produce(worker, line + "\n")
+    path = f"{worker.files}/{name}"
+    wait_for(lambda: worker.alive() and os.path.exists(path) and line in read_text(path), SECONDS,
+             f"{name} has written {line}")
+
+
+def blackhole(tasks=1, topics="t"):
+    return {"connector.class": "blackhole", "topics": topics, "tasks.max": str(tasks)}
+
+
+def check_limit(worker, limit):
+    with worker:
+        produce(worker, "first\n")
+        worker.rest.create("many", blackhole(50))
+        worker.rest.await_trace("many", limit)
+        worker.await_problem(limit)
+        assert "FAILED" in {each["state"] for each in worker.rest.tasks("many")}
+        add_file_sink(worker, "other")
+        await_delivery(worker, "other", "beside")
+
+        worker.stop()
+        worker.start()
+        worker.rest.await_trace("many", limit)
+        await_delivery(worker, "other", "restarted")
+
+        worker.rest.create("waiting", blackhole(2))
+        worker.rest.await_trace("waiting", limit)
+        worker.rest.ok("DELETE", connector_path("many"))
+        worker.rest.await_state("waiting")
+        worker.stop()
+
+
+def descriptors():
+    check_limit(limited(Worker(), "prlimit --nofile=400"), "RLIMIT_NOFILE allows 400")
+
+
+def address_space():
+    worker = Worker(settings="shards = 1")
+    check_limit(limited(worker, f"prlimit --as={1500 << 20}"), "RLIMIT_AS allows 1500 MiB")
+
+
+def threads():
+    """The kernel counts the threads of a user, so this one has a user of its own."""
+    worker = Worker(settings="shards = 1")
+    program = shutil.copy(WEIR, worker.directory)
+    shutil.copytree(os.path.join(os.path.dirname(WEIR), "connectors"), worker.path("connectors"))
+    subprocess.run(["chmod", "-R", "a+rwX", worker.directory], check=True)
+    user = 100_000 + worker.port
+    command = f"prlimit --nproc=150 setpriv --reuid {user} --regid {user} --clear-groups"
+    del worker.environment["WEIR_PLUGIN_PATH"]
+    check_limit(limited(worker, command, program), "RLIMIT_NPROC allows 150")
+
+
+def many_open_files():
+    sink = ('[sink.keys]\ntype = "file"\nfrom = ["t"]\npath = "{directory}/keys/{key}.log"\n'
+            'format = "lines"\nmax_open = 10000\n')
+    with limited(Worker(sink), "prlimit --nofile=256") as worker:
+        produce(worker, "".join(f"k{each}:v\n" for each in range(300)), "-K:")
+        worker.await_log("closing files before max_open is reached")
+        wait_for(lambda: len(os.listdir(f"{worker.files}/keys")) >= 300, SECONDS, "all are written")
+        add_file_sink(worker, "other")
+        await_delivery(worker, "other", "beside")
+
+
+@contextlib.contextmanager
+def hanging(path):
+    """While this process holds a lease on a file, open() blocks in all others."""
+    signal.signal(signal.SIGIO, signal.SIG_IGN)
+    with open(path, encoding="utf-8") as file:
+        fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        yield
+
+
+def hung_file():
+    with Worker() as worker:
+        values = f"{worker.files}/values"
+        write_text(values, "topic=t\n")
+        produce(worker, "first\n")
+        for name in ("deleted", "hung"):
+            worker.rest.create(name, blackhole(topics="${file:" + values + ":topic}"))
+        add_file_sink(worker, "other")
+        worker.stop()
+        with hanging(values):
+            worker.start()
+            await_delivery(worker, "other", "beside")
+            worker.rest.ok("DELETE", connector_path("deleted"))
+            worker.rest.await_trace("hung", "cannot load the connector")
+            worker.await_problem("sink.hung")
+        worker.rest.await_state("hung")
+        with hanging(values):
+            worker.process.send_signal(signal.SIGHUP)
+            worker.await_log("reload: done")
+            worker.stop()
+
+
+def hung_file_of_the_pipeline():
+    with Worker() as worker:
+        values = f"{worker.files}/values"
+        write_text(values, "topic=t\n")
+        sink = '[sink.out]\ntype = "blackhole"\nfrom = ["${file:{directory}/values:topic}"]\n'
+        with hanging(values):
+            assert "has not finished in 10 s" in worker.reload_with(sink)
+            answer = worker.rest.call("PUT", connector_path("hung", "/config"),
+                                      blackhole(topics="${file:" + values + ":topic}"))
+            assert answer.status == 400 and "has not finished" in answer.body["message"], answer
+            worker.stop()
+
+
+def hung_check():
+    with Worker() as worker:
+        path = connector_path("ticks", "/config")
+        config = {"connector.class": "ticks", "topic": "t"}
+        answer = worker.rest.call("PUT", path, {**config, "word": "mute"})
+        assert "check has not finished in 10 s" in answer.body["message"], answer
+        worker.rest.ok("PUT", path, config)
+        worker.rest.await_state("ticks")
+        worker.stop()
+
+
+if __name__ == "__main__":
+    run_scenarios([descriptors, many_open_files, hung_file],
+                  [address_space, hung_file_of_the_pipeline, hung_check,
+                   *([threads] if os.getuid() == 0 else [])])
