@@ -65,6 +65,11 @@ def is_standard(header):
 def check_library(path, line, header, rules):
     if is_standard(header) or path.startswith(("tests/", "examples/")):
         return
+    pure = rules["pure"]
+    if matches(header, pure["system_headers"]):
+        if matches(path, pure["where"]) and not matches(path, pure["except"]):
+            yield path, line, "impure core", f"<{header}> is the operating system's"
+        return
     for prefix, gateways in rules["gateways"].items():
         if header.startswith(prefix):
             if not matches(path, gateways):

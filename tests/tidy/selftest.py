@@ -2,6 +2,7 @@
 must be found, where it was planted and by the rule that is meant."""
 
 LONG_FUNCTION = "void f(int a) {\n" + "    a += 1;\n" * 69 + "}\n"
+LARGE_CLASS = "class large {\n" + "".join(f"    int a{n}_{{}};\n" for n in range(26)) + "};\n"
 
 # (path, text behind the file's own or of a new file, rule that must speak)
 PLANTED = (
@@ -18,7 +19,7 @@ PLANTED = (
     ("broker/log/segment.cpp", "// " + "x" * 98 + "\n", "columns"),
     ("broker/log/segment.cpp", LONG_FUNCTION, "function size"),
     ("tests/integration/wire.py", "def f():\n" + "    pass\n" * 70, "function size"),
-    ("broker/log/segment.cpp", "int ne" + "w_segment();\n", "name"),
+    ("broker/log/segment.cpp", "int fin" + "al_segment();\n", "name"),
     ("broker/log/segment.cpp", "int segment_v" + "2();\n", "name"),
     ("broker/log/utils.cpp", "int a;\n", "name"),
     ("broker/log/segment.cpp", "// see " + "/ho" + "me/me/x\n", "absolute path"),
@@ -28,8 +29,10 @@ PLANTED = (
     ("broker/log/segment.cpp", "std::thread worker;\n", "thread"),
     ("broker/protocol/wire.cpp", "void f() { ensure(load_be<int>(at) > 0); }\n",
      "ensure on outside data"),
-    ("broker/log/recovery.cpp", "void f() { ensure(a); }\n", "ensure where outside data is read"),
+    ("broker/api/fetch.cpp", "void f() { ensure(a); }\n", "ensure where outside data is read"),
     ("broker/controller/core/topics.cpp", "#include <chrono>\n", "impure core"),
+    ("broker/controller/core/topics.cpp", "#include <unistd.h>\n", "impure core"),
+    ("broker/log/segment.cpp", LARGE_CLASS, "class size"),
     ("connect/worker/worker.cpp", '#include "broker/client/producer.hpp"\n', "arrow"),
     ("connectors/file/plugin.cpp", '#include "base/log.hpp"\n', "arrow"),
     ("connectors/file/plugin.cpp", "#include <re2/re2.h>\n", "gateway"),

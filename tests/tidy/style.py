@@ -4,7 +4,7 @@ import posixpath
 import re
 from functools import cache
 
-from tree import code_of, functions, is_cpp, line_at, matches
+from tree import classes, code_of, functions, is_cpp, line_at, matches
 
 URL = re.compile(r"https?://([\w.-]+)")
 LAMBDA = re.compile(r"(?<![\w\])])\[([^\[\]]+)\]\s*(?=[({]|mutable)")
@@ -31,6 +31,18 @@ def check_walls(files, rules):
             if last - first + 1 > walls["function_lines"]:
                 yield path, first, "function size", (
                     f"{name} has {last - first + 1} lines, at most {walls['function_lines']}")
+
+
+def check_classes(files, rules):
+    walls = rules["walls"]
+    for path, text in files.items():
+        if not is_cpp(path) or path.startswith("tests/"):
+            continue
+        for line, name, members in classes(code_of(text)):
+            most = walls["larger_classes"].get(f"{posixpath.dirname(path)}/{name}",
+                                               walls["data_members"])
+            if members > most:
+                yield path, line, "class size", f"{name} has {members} data members, at most {most}"
 
 
 @cache

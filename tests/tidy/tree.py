@@ -27,7 +27,7 @@ def load(root):
     files = {}
     for path in sorted(paths):
         place = Path(root, path)
-        if place.suffix == ".png":
+        if place.suffix in (".png", ".xz"):
             files[path] = ""  # its bytes would match words by chance
         elif place.is_file():
             files[path] = place.read_text(encoding="utf-8", errors="replace")
@@ -85,6 +85,20 @@ def functions(code):
             if kind == "function":
                 yield line_at(code, first), line_at(code, found.start()), head
         begin = found.end()
+
+
+def classes(code):
+    """(line, name, number of private data members) of each class. Their names end in `_`."""
+    for found in re.finditer(r"^ *(?:class|struct) ([\w:]+)[^;{()]*\{", code, re.M):
+        depth, outermost = 1, []
+        for piece in re.split(r"([{}()])", code[found.end():]):
+            depth += (piece in ("{", "(")) - (piece in ("}", ")"))
+            if depth == 0:
+                break
+            if depth == 1:
+                outermost.append(piece)
+        members = re.findall(r"[\w>*&] +(\w+_)(?=\s*[;=}\[])", "".join(outermost))
+        yield line_at(code, found.start(1)), found.group(1), len(members)
 
 
 def is_initializer(code, at):
