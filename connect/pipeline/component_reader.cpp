@@ -130,6 +130,8 @@ class component_reader {
             if (std::filesystem::path(each.file).stem() != made_.type) continue;
             return fmt::format("{}: {}: {}", out, each.file, each.reason);
         }
+        if (const auto remedy = all.how_to_build(made_.type); !remedy.empty())
+            return fmt::format("{}: {}", out, remedy);
         if (types.empty()) {
             return out +
                    ": no connectors were found in the program's connector directory or in "
