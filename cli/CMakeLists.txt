@@ -6,6 +6,7 @@ add_subdirectory(console)
 
 weir_library(weir_config_files COLD config_files.cpp LINK weir_config weir_limits)
 weir_library(weir_broker_verb COLD broker.cpp fetch_url.cpp process.cpp
+  run_signals.cpp
   LINK weir_http_client weir_config_files weir_server)
 weir_library(weir_loading COLD pipeline/loading.cpp pipeline/registry_setup.cpp
   LINK weir_config_files weir_configs weir_http_gate weir_pipeline weir_registry weir_smt
@@ -14,7 +15,6 @@ weir_library(weir_loading COLD pipeline/loading.cpp pipeline/registry_setup.cpp
 add_executable(weir main.cpp tool.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp pipeline/test_view.cpp
   pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
-  pipeline/run_signals.cpp
   pipeline/node_link.cpp pipeline/service.cpp pipeline/worker_setup.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
 if(CMAKE_BUILD_TYPE STREQUAL "Release")

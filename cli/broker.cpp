@@ -16,6 +16,7 @@
 #include "cli/config_files.hpp"
 #include "cli/fetch_url.hpp"
 #include "cli/process.hpp"
+#include "cli/run_signals.hpp"
 #include "cli/verb.hpp"
 #include "config/external_settings.hpp"
 
@@ -43,6 +44,29 @@ bool read_file(const std::string& path, config::settings& into) {
     return true;
 }
 
+config::broker_config complete(config::settings& written) {
+    config::read_environment(environ, written);
+    config::resolve_external(written, secret_sources(""));
+    return config::make_broker_config(written);
+}
+
+std::expected<void, std::string> reload(broker::node& node, const arguments& given) {
+    config::settings written;
+    std::error_code error;
+    // A pipe is empty by now, or would block.
+    if (!given.empty() &&
+        (!std::filesystem::is_regular_file(given[0], error) || !read_file(given[0], written))) {
+        return std::unexpected(given[0] + " cannot be read again");
+    }
+    const auto config = complete(written);
+    for (const auto& each : written.warnings)
+        base::log_warn("reload: {}", each.text());
+    for (const auto& each : written.errors)
+        base::log_error("reload: {}", each.text());
+    if (!written.errors.empty()) return std::unexpected("the settings have errors");
+    return node.reload_users(config);
+}
+
 }  // namespace
 
 int run_broker(const arguments& given) {
@@ -52,9 +76,7 @@ int run_broker(const arguments& given) {
     }
     config::settings written;
     if (!given.empty() && !read_file(given[0], written)) return exit_usage;
-    config::read_environment(environ, written);
-    config::resolve_external(written, secret_sources(""));
-    auto config = config::make_broker_config(written);
+    auto config = complete(written);
     if (written.errors.empty()) written.errors = broker::server::security_errors(config);
     for (const auto& each : written.warnings)
         fmt::print(stderr, "warning: {}\n", each.text());
@@ -66,14 +88,14 @@ int run_broker(const arguments& given) {
     base::keep_memory_small();
     log_fatal_exceptions();
     raise_descriptor_limit();
-    const auto signals = block_signals(false);
+    run_signals signals(block_signals());
     const bool has_toml = !given.empty() && given[0].ends_with(".toml");
     auto node = broker::node::start(
         std::move(config), {.on_ready = {},
                             .program = given.empty() ? "weir broker" : "weir broker " + given[0],
                             .directory_option = has_toml ? "node.data_dir" : "log.dirs",
                             .is_cancelled = is_stop_pending,
-                            .fetch_url = fetch_url});
+                            .fetch_url_trusting = fetch_url});
     if (!node && is_stop_pending()) return exit_ok;
     if (!node) {
         fmt::print(stderr, "error: {}\n", node.error());
@@ -84,9 +106,14 @@ int run_broker(const arguments& given) {
     } else {
         base::log_info("ready: clients connect to port {}", (*node)->port());
     }
-    int signal = 0;
-    sigwait(&signals, &signal);
-    base::log_info("stopping on signal {}", signal);
+    while (signals.wait_for_reload()) {
+        const auto reloaded = reload(**node, given);
+        if (reloaded) {
+            base::log_info("reload: done");
+        } else {
+            base::log_error("reload: refused, nothing has changed: {}", reloaded.error());
+        }
+    }
     (*node)->stop();
     return exit_ok;
 }

@@ -7,7 +7,8 @@
 
 namespace weir::cli {
 
-std::expected<std::string, std::string> fetch_url(const std::string& url) {
+std::expected<std::string, std::string> fetch_url(const std::string& url,
+                                                  const std::string& authorities) {
     namespace http = connect::http::client;
     constexpr std::int64_t timeout_ms = 5000;
     const auto where = http::parse_url(url);
@@ -16,7 +17,8 @@ std::expected<std::string, std::string> fetch_url(const std::string& url) {
         return std::unexpected(fmt::format("{}: {}", where->shown(), reason));
     };
     const auto client =
-        http::client::make({.connect_ms = timeout_ms,
+        http::client::make({.tls_ca_text = authorities,
+                            .connect_ms = timeout_ms,
                             .request_ms = timeout_ms,
                             .body_bytes_max = broker::security::sasl::key_set::text_size_max});
     if (!client) return failed(client.error());

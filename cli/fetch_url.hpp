@@ -6,7 +6,9 @@
 
 namespace weir::cli {
 
-// An error does not contain the URL's password or query.
-std::expected<std::string, std::string> fetch_url(const std::string& url);
+// `authorities` is PEM text; if it is empty, those of the system are trusted. An error does not
+// contain the URL's password or query.
+std::expected<std::string, std::string> fetch_url(const std::string& url,
+                                                  const std::string& authorities);
 
 }  // namespace weir::cli

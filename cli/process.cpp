@@ -76,12 +76,12 @@ void log_fatal_exceptions() {
     std::set_terminate(log_and_abort);
 }
 
-sigset_t block_signals(bool hang_up) {
+sigset_t block_signals() {
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGTERM);
-    if (hang_up) sigaddset(&signals, SIGHUP);
+    sigaddset(&signals, SIGHUP);
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     std::signal(SIGPIPE, SIG_IGN);
     std::signal(SIGXFSZ, SIG_IGN);

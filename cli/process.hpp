@@ -19,9 +19,9 @@ void configure_logging(const std::string& level, bool json);
 // aborts. The state that it interrupted cannot be trusted, and a restart recovers from the logs.
 void log_fatal_exceptions();
 
-// SIGINT, SIGTERM and, if asked for, SIGHUP: blocked in every thread from now on, so that only
+// SIGINT, SIGTERM and SIGHUP: blocked in every thread from now on, so that only
 // sigwait sees them. SIGPIPE and SIGXFSZ are ignored, so that the write returns an error instead.
-sigset_t block_signals(bool hang_up);
+sigset_t block_signals();
 
 // Whether SIGINT or SIGTERM has arrived while it was blocked.
 bool is_stop_pending();

@@ -6,5 +6,5 @@ weir_library(weir_config COLD
   dynamic_config.cpp http_config.cpp
   option_values.cpp jaas.cpp listener_protocols.cpp listener_values.cpp security_config.cpp
   tls_config.cpp sasl_config.cpp security_checks.cpp external_settings.cpp container_variables.cpp
-  own_login.cpp
+  own_login.cpp setting_changes.cpp
   LINK weir_base weir_tls)

@@ -70,7 +70,7 @@ struct broker_config {
     std::string data_dir = "data";
     std::optional<std::string> rack;
     std::vector<listener> listeners;  // those for clients
-    // This node's own entry in controller.quorum.voters, if it has one.
+    // This node's own entry in controller.quorum.voters, then its further controller listeners.
     std::vector<listener> controllers;
     std::vector<listener> advertised;  // with port 0: the one that is bound
     bool flush_on_commit = true;

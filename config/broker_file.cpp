@@ -45,6 +45,7 @@ constexpr std::array short_names = {
     short_name{"broker", "tls.key_password", "weir.tls.key.password"},
     short_name{"broker", "tls.ca", "weir.tls.ca"},
     short_name{"broker", "tls.client_auth", "weir.tls.client.auth"},
+    short_name{"broker", "jwks_ca", "weir.jwks.ca"},
     short_name{"broker", "super_users", "super.users"},
     short_name{"broker", "node_user", "weir.node.user"},
 };

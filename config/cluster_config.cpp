@@ -63,6 +63,34 @@ void read_roles(option_values& from, broker_config& into) {
     if (cluster.voters.empty()) cluster.voters[into.node_id] = {};
 }
 
+// Other nodes connect to these while a cluster moves from one controller listener to another.
+void read_further_listeners(option_values& from, const std::vector<listener>& listeners,
+                            broker_config& into) {
+    for (const auto& name : controller_listener_names(from)) {
+        if (std::ranges::count(into.controllers, name, &listener::name) > 0) continue;
+        const auto found = std::ranges::find(listeners, name, &listener::name);
+        if (found == listeners.end() || found->port == 0) {
+            from.warning("controller.listener.names",
+                         fmt::format("listener {0} is not opened; add {0}://HOST:PORT with a fixed "
+                                     "port to listeners (broker.listen in TOML)",
+                                     name));
+            continue;
+        }
+        into.controllers.push_back(*found);
+        into.controllers.back().protocol = controller_protocol(from, name);
+    }
+    const auto& voter = into.controllers.front();
+    const auto other = std::ranges::find(into.controllers.begin() + 1, into.controllers.end(),
+                                         voter.port, &listener::port);
+    const auto first = std::ranges::find(listeners, voter.name, &listener::name);
+    if (other == into.controllers.end() || first == listeners.end() || first->port == voter.port)
+        return;
+    from.warning(voters_option,
+                 fmt::format("port {} is that of listener {}, but nodes connect to the first of "
+                             "controller.listener.names; list the ports of {}",
+                             voter.port, other->name, voter.name));
+}
+
 // A voter without a controller listener listens on its address in the list of voters.
 void read_controller_listener(option_values& from, broker_config& into) {
     if (into.controllers.empty()) return;
@@ -72,9 +100,10 @@ void read_controller_listener(option_values& from, broker_config& into) {
     const auto named = std::ranges::find(listeners, wanted.name, &listener::name);
     if (named != listeners.end()) wanted = *named;
     if (wanted.port != 0) {
-        wanted.protocol = controller_protocol(from);
+        wanted.protocol = controller_protocol(from, wanted.name);
         into.controllers.front().protocol = wanted.protocol;
         into.cluster.controller_listener = std::move(wanted);
+        read_further_listeners(from, listeners, into);
     } else if (into.has_other_voters() || !into.cluster.is_broker) {
         from.error("listeners", fmt::format("{} needs a fixed port", wanted.name));
     }

@@ -31,9 +31,8 @@ class container_reader {
         : into_(into), options_(into), from_(from) {}
 
     void read() {
-        auto names = controller_listener_names(options_);
-        names.resize(1);
-        controller_ = names.front();
+        controllers_ = controller_listener_names(options_);
+        std::vector<std::string> names{controllers_.front()};
         if (const auto parsed = parse_listeners(options_.text("listeners"))) {
             for (const auto& each : *parsed)
                 names.push_back(each.name);
@@ -169,26 +168,36 @@ class container_reader {
                         "needs one password for each user; Weir has no default passwords");
         }
         for (const auto& listener : sasl_listeners_) {
-            for (std::size_t index = 0; index < names.size() && listener != controller_; ++index) {
+            if (std::ranges::count(controllers_, listener) > 0) continue;
+            for (std::size_t index = 0; index < names.size(); ++index) {
                 set(listener_prefix(listener) + users_prefix + names[index],
                     {.value = passwords[index], .place = secrets.place});
             }
         }
-        read_bitnami_login("controller", controller_);
-        read_bitnami_login("inter.broker", inter_broker_listener_name(options_));
+        read_bitnami_login("controller", controllers_);
+        read_bitnami_login("inter.broker", {inter_broker_listener_name(options_)});
     }
 
-    void read_bitnami_login(std::string_view role, const std::string& listener) {
+    void read_bitnami_login(std::string_view role, std::vector<std::string> listeners) {
         auto user = take_bitnami(fmt::format("{}.user", role));
         const auto key = fmt::format("{}.password", role);
         const auto password = take_bitnami(key);
-        if (std::ranges::count(sasl_listeners_, listener) == 0) return;
+        std::erase_if(listeners, [this](const auto& each) {
+            return std::ranges::count(sasl_listeners_, each) == 0;
+        });
+        if (listeners.empty()) return;
         if (password.value.empty()) {
             if (user.value.empty()) return;
             return fail(user, variable_name(key), "is not set; Weir has no default passwords");
         }
-        const bool is_controller = listener == controller_;
-        if (user.value.empty()) user.value = is_controller ? "controller_user" : "user";
+        if (user.value.empty()) user.value = role == "controller" ? "controller_user" : "user";
+        for (const auto& each : listeners)
+            set_bitnami_login(each, user, password);
+    }
+
+    void set_bitnami_login(const std::string& listener, const setting& user,
+                           const setting& password) {
+        const bool is_controller = std::ranges::count(controllers_, listener) > 0;
         const auto prefix = listener_prefix(listener);
         const auto option = prefix + users_prefix + user.value;
         if (const auto* client = into_.find(option); client && client->value != password.value)
@@ -202,7 +211,7 @@ class container_reader {
     settings& into_;
     option_values options_;
     const substitution_sources& from_;
-    std::string controller_;
+    std::vector<std::string> controllers_;
     std::vector<std::string> tls_listeners_;
     std::vector<std::string> sasl_listeners_;
 };

@@ -48,10 +48,9 @@ std::string inter_broker_listener_name(const option_values& from) {
     return first;
 }
 
-security_protocol controller_protocol(option_values& from) {
-    const auto name = controller_listener_names(from).front();
-    if (const auto mapped = mapped_protocol(from, name)) return *mapped;
-    if (const auto written = find_in_protocol_map(from, name))
+security_protocol controller_protocol(option_values& from, const std::string& listener) {
+    if (const auto mapped = mapped_protocol(from, listener)) return *mapped;
+    if (const auto written = find_in_protocol_map(from, listener))
         from.error("listener.security.protocol.map", *written + " is not a security protocol");
     return mapped_protocol(from, inter_broker_listener_name(from)).value_or(security_protocol());
 }

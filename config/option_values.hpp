@@ -47,7 +47,7 @@ std::string inter_broker_listener_name(const option_values& from);
 std::optional<security_protocol> mapped_protocol(const option_values& from,
                                                  const std::string& listener);
 // A controller listener that is not in the map is secured like the listener between brokers.
-security_protocol controller_protocol(option_values& from);
+security_protocol controller_protocol(option_values& from, const std::string& listener);
 // Runs after the listeners are read.
 void read_security(option_values& from, broker_config& into);
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "config/broker_file.hpp"
 #include "config/jaas.hpp"
 #include "config/listener_values.hpp"
 #include "config/value_types.hpp"
@@ -86,18 +87,75 @@ void take_jaas_entry(option_values& from, const std::string& key, const jaas_ent
     }
 }
 
-void read_jaas_sections(const listener_values& from, const std::string& listener,
-                        mechanism_config& into) {
+// The JAAS entries for a mechanism, and the option that holds them.
+struct jaas_source {
+    std::string key;
+    std::vector<jaas_entry> entries = {};
+};
+
+jaas_source read_jaas_sections(const listener_values& from, const std::string& listener) {
     const auto key = from.key(jaas_sections_option);
     const auto* text = from.all.find(key);
-    if (text == nullptr) return;
-    const auto entries = parse_jaas_file(text->value);
-    if (!entries) return from.all.error(key, entries.error());
+    if (text == nullptr) return {key};
+    auto entries = parse_jaas_file(text->value);
+    if (!entries) {
+        from.all.error(key, entries.error());
+        return {key};
+    }
     auto section = base::lower(listener) + ".KafkaServer";
     if (std::ranges::count(*entries, section, &jaas_entry::section) == 0) section = "KafkaServer";
-    for (const auto& each : *entries) {
-        if (each.section == section) take_jaas_entry(from.all, key, each, into);
+    std::erase_if(*entries, [&section](const auto& each) { return each.section != section; });
+    return {key, std::move(*entries)};
+}
+
+// `from` has the prefix of the mechanism.
+jaas_source read_jaas(const listener_values& from, const std::string& listener) {
+    const auto key = from.mechanism_prefix + "sasl.jaas.config";
+    from.used.insert(key);
+    if (!from.all.find(key)) return read_jaas_sections(from, listener);
+    const auto entry = parse_jaas(from.all.text(key));
+    if (entry) return {key, {*entry}};
+    from.all.error(key, entry.error());
+    return {key};
+}
+
+void take_jwks_trust(option_values& from, const std::string& key, const jaas_entry& entry,
+                     base::tls::options& into) {
+    for (const auto& [name, value] : entry.options) {
+        if (!name.starts_with("ssl.") || name == "ssl.truststore.type") continue;
+        const base::tls::setting found{.value = value,
+                                       .name = fmt::format("{} in {}", name, key),
+                                       .is_inline = name == "ssl.truststore.certificates"};
+        if (name == "ssl.truststore.password") {
+            into.trust_store_password = found;
+        } else if (name != "ssl.truststore.location" && !found.is_inline) {
+            from.warning(key, name + " has no effect; only ssl.truststore.* applies to the JWKS");
+        } else if (into.trust_store.value.empty()) {
+            into.trust_store = found;
+        } else {
+            from.error(key, fmt::format("{} conflicts with {}; set only one of them", name,
+                                        into.trust_store.name));
+        }
     }
+}
+
+void read_jwks_trust(const listener_values& from, listener_config& into) {
+    auto& tls = into.tokens.jwks_tls;
+    const auto key = from.key("weir.jwks.ca");
+    if (const auto* written = from.all.find(key)) {
+        tls.trust_store = {.value = from.all.text(key),
+                           .name = is_from_toml(*written) ? written_name(key) : key};
+    }
+    tls.trust_store_password.name = "ssl.truststore.password in the JAAS entry";
+    const auto jaas = read_jaas(from, into.name);
+    for (const auto& each : jaas.entries) {
+        if (each.module == login_module_of("OAUTHBEARER"))
+            take_jwks_trust(from.all, jaas.key, each, tls);
+    }
+    if (tls.trust_store.value.empty() || into.tokens.jwks_url.starts_with("https:")) return;
+    from.all.warning(from.key("sasl.oauthbearer.jwks.endpoint.url"),
+                     fmt::format("is not an https URL, so {} has no effect", tls.trust_store.name));
+    tls.trust_store.value.clear();
 }
 
 void read_tokens(const listener_values& from, listener_config& into) {
@@ -109,6 +167,7 @@ void read_tokens(const listener_values& from, listener_config& into) {
     tokens.subject_claim = from.text("sasl.oauthbearer.sub.claim.name");
     tokens.clock_skew_seconds = from.number("sasl.oauthbearer.clock.skew.seconds");
     tokens.refresh_ms = from.number("sasl.oauthbearer.jwks.endpoint.refresh.ms");
+    read_jwks_trust(from, into);
     if (!tokens.jwks_url.empty() && tokens.audiences.empty()) {
         from.all.warning(from.key(url_option),
                          "tokens that the provider issues for other services are accepted too; set "
@@ -142,15 +201,9 @@ mechanism_config read_mechanism(const listener_values& from, const std::string& 
     mechanism_config made{.name = mechanism,
                           .session_ms_max = own.number("connections.max.reauth.ms")};
     if (mechanism != "OAUTHBEARER") made.users = configured_users(from);
-    const auto key = own.mechanism_prefix + "sasl.jaas.config";
-    from.used.insert(key);
-    if (!from.all.find(key)) {
-        read_jaas_sections(from, listener, made);
-    } else if (const auto entry = parse_jaas(from.all.text(key))) {
-        take_jaas_entry(from.all, key, *entry, made);
-    } else {
-        from.all.error(key, entry.error());
-    }
+    const auto jaas = read_jaas(own, listener);
+    for (const auto& each : jaas.entries)
+        take_jaas_entry(from.all, jaas.key, each, made);
     return made;
 }
 

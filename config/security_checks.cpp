@@ -90,6 +90,7 @@ std::string_view why_unused(std::string_view name, const option& known, bool is_
         return "it applies to SSL listeners; for SASL_SSL, set "
                "listener.name.LISTENER.ssl.client.auth";
     }
+    if (name == "weir.jwks.ca") return "no listener enables OAUTHBEARER";
     if (name.starts_with("weir.tls.")) return "no listener has the protocol SSL or SASL_SSL";
     if (name.starts_with(users_prefix) || name == "weir.node.user")
         return "no listener uses SASL with PLAIN or SCRAM";

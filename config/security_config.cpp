@@ -50,24 +50,30 @@ class security_reader {
         read_authorizer(values_of(""), made_);
         for (const auto& each : node_.listeners)
             add_served(each);
-        if (cluster.controller_listener) {
-            add_served(*cluster.controller_listener);
+        const auto controllers = controller_listeners(node_);
+        for (const auto& each : controllers) {
+            add_served(each);
             keep_only_operators(made_.listeners.back());
         }
         const auto& brokers = cluster.inter_broker_listener;
         made_.to_brokers =
             read_login(brokers, mapped_protocol(from_, brokers).value_or(security_protocol()),
                        "sasl.mechanism.inter.broker.protocol", cluster.is_broker);
-        made_.to_controllers =
-            read_login(controller_listener_names(from_).front(),
-                       node_.is_alone() ? security_protocol() : controller_protocol(from_),
-                       "sasl.mechanism.controller.protocol", true);
+        const auto quorum = controller_listener_names(from_).front();
+        made_.to_controllers = read_login(
+            quorum, node_.is_alone() ? security_protocol() : controller_protocol(from_, quorum),
+            "sasl.mechanism.controller.protocol", true);
+        for (const auto& each : controllers) {
+            if (each.name != quorum) admit_nodes(each.name);
+        }
         bool is_secured = made_.has_authorizer;
         for (const auto& each : made_.listeners)
             is_secured = is_secured || each.protocol != security_protocol::plaintext;
         for (const auto& each : node_.listeners)
             warn_if_open(each);
-        if (is_secured && cluster.controller_listener) warn_if_open(*cluster.controller_listener);
+        for (const auto& each : controllers) {
+            if (is_secured) warn_if_open(each);
+        }
         check_super_users();
         check_security_options(from_, used_, is_secured);
         return is_secured ? std::make_shared<const security_config>(std::move(made_)) : nullptr;
@@ -153,6 +159,15 @@ class security_reader {
         return {.listener = name, .problem = problem};
     }
 
+    // Other nodes may already connect to this further controller listener, with the login that this
+    // node will use too. Its problems are reported when the listener becomes the first.
+    void admit_nodes(const std::string& name) {
+        auto& target = *std::ranges::find(made_.listeners, name, &listener_config::name);
+        node_login login;
+        if (has_sasl(target.protocol))
+            find_credentials(target, "sasl.mechanism.controller.protocol", login);
+    }
+
     // Returns why there are none, or an empty text.
     std::string find_credentials(listener_config& target, std::string_view option,
                                  node_login& into) {
@@ -209,6 +224,14 @@ const listener_config* security_config::find(std::string_view listener) const {
 
 bool security_config::is_super_user(std::string_view name) const {
     return std::ranges::count(super_users, fmt::format("User:{}", name)) > 0;
+}
+
+std::vector<listener> controller_listeners(const broker_config& node) {
+    if (!node.cluster.controller_listener) return {};
+    auto all = node.controllers;
+    if (all.empty()) all.emplace_back();
+    all.front() = *node.cluster.controller_listener;
+    return all;
 }
 
 void read_security(option_values& from, broker_config& into) {

@@ -13,6 +13,9 @@
 
 namespace weir::config {
 
+struct broker_config;
+struct listener;
+
 struct mechanism_config {
     std::string name;                          // "SCRAM-SHA-512"
     std::int64_t session_ms_max = 0;           // 0: no limit
@@ -25,6 +28,7 @@ struct mechanism_config {
 // How OAUTHBEARER tokens are checked.
 struct token_config {
     std::string jwks_url;
+    base::tls::options jwks_tls;  // only the trust store; not set: the system's authorities
     std::string issuer;
     std::vector<std::string> audiences;
     std::string subject_claim;
@@ -68,5 +72,8 @@ struct security_config {
     // `name` has no "User:".
     bool is_super_user(std::string_view name) const;
 };
+
+// The listeners that this node serves as a voter.
+std::vector<listener> controller_listeners(const broker_config& node);
 
 }  // namespace weir::config

@@ -15,19 +15,15 @@ namespace {
 namespace tls = base::tls;
 
 constexpr auto file_check_interval = std::chrono::seconds(1);
-constexpr std::int64_t expiry_warning_interval_ms = 86'400'000;
-constexpr std::int64_t expiry_notice_ms_max = 30 * expiry_warning_interval_ms;
 
-const config::listener_config* find_tls_listener(const config::broker_config& from,
-                                                 std::string_view listener) {
-    const auto* found = from.security ? from.security->find(listener) : nullptr;
-    return found != nullptr && config::has_tls(found->protocol) ? found : nullptr;
+std::string owner_of(const certificates::entry& watched) {
+    const bool is_jwks = watched.use == certificates::side::jwks_client;
+    return fmt::format("{}listener {}", is_jwks ? "the JWKS of " : "", watched.listener);
 }
 
-void log_reload(certificates::entry& watched, const tls::context& context,
-                const std::expected<bool, std::string>& has_changed) {
-    const auto owner =
-        fmt::format("{}listener {}", context.is_server() ? "" : "the client of ", watched.listener);
+void log_reload(certificates::entry& watched, const std::expected<bool, std::string>& has_changed) {
+    const bool is_client = watched.use == certificates::side::client;
+    const auto owner = (is_client ? "the client of " : "") + owner_of(watched);
     if (!has_changed) {
         base::log_warn("{} keeps its previous certificates: {}", owner, has_changed.error());
     } else if (*has_changed) {
@@ -61,26 +57,37 @@ std::string check_replacement(const tls::certificate_info& current,
 
 }  // namespace
 
-void certificates::add(const std::string& listener, const std::shared_ptr<tls::context>& context) {
-    if (!context) return;
+void certificates::insert(entry added) {
     // The watcher holds an index, so unused entries are overwritten instead of erased.
     const auto unused =
         std::ranges::find_if(entries_, [](const entry& each) { return each.context.expired(); });
-    auto& added = unused == entries_.end() ? entries_.emplace_back() : *unused;
-    added = {.listener = listener, .context = context};
-    if (const auto client = find(listener, false)) {
-        if (const auto server = find(listener, true)) {
-            client->keep_self_trust();
-            server->keep_self_trust();
-        }
-    }
+    auto& slot = unused == entries_.end() ? entries_.emplace_back() : *unused;
+    slot = std::move(added);
     if (!watcher_) return;
-    review(added, *context);
+    review(slot, *slot.context.lock());
     start_watching();
+}
+
+void certificates::add(const std::string& listener, const std::shared_ptr<tls::context>& context) {
+    if (!context) return;
+    insert({.listener = listener,
+            .context = context,
+            .use = context->is_server() ? side::server : side::client});
+    const auto client = find(listener, side::client);
+    const auto server = find(listener, side::server);
+    if (!client || !server) return;
+    client->keep_self_trust();
+    server->keep_self_trust();
+}
+
+void certificates::add_for_jwks(const std::string& listener,
+                                const std::shared_ptr<tls::context>& context) {
+    if (context) insert({.listener = listener, .context = context, .use = side::jwks_client});
 }
 
 void certificates::start(io::shard& home, const config::broker_config& startup) {
     advertised_ = startup.advertised;
+    has_peers_ = startup.has_other_voters();
     watcher_ = std::make_unique<watcher>(home);
     for (auto& each : entries_) {
         if (const auto context = each.context.lock()) review(each, *context);
@@ -109,7 +116,8 @@ io::task<void> certificates::watch() {
             std::expected<bool, std::string> has_changed;
             auto reload = [&] { has_changed = context->reload_if_changed(); };
             co_await io::run_blocking(home, reader, reload);
-            log_reload(entries_[index], *context, has_changed);
+            if (entries_[index].context.lock() != context) continue;
+            log_reload(entries_[index], has_changed);
             review(entries_[index], *context);
         }
     }
@@ -127,42 +135,105 @@ void certificates::review(entry& watched, const tls::context& context) {
     if (now_ms < watched.next_warning_ms || !is_reported(watched)) return;
     const auto own = context.certificate();
     const auto host = advertised_host(watched.listener);
-    if (watched.next_warning_ms == 0 && !host.empty() && !context.covers(host)) {
+    const bool is_first = watched.next_warning_ms == 0;
+    if (is_first && own.expires_ms != 0 && !host.empty() && !context.covers(host)) {
         base::log_warn("listener {} advertises {}, but its certificate is for {}", watched.listener,
                        host, own.names_text());
     }
-    // Short-lived certificates are usually renewed after two thirds of their lifetime.
-    const auto notice_ms =
-        std::clamp<std::int64_t>((own.expires_ms - own.valid_from_ms) / 4, 0, expiry_notice_ms_max);
-    watched.next_warning_ms = own.expires_ms - notice_ms;
-    if (now_ms >= own.valid_from_ms && now_ms < watched.next_warning_ms) return;
-    base::log_warn("the certificate {} of listener {} {}; replacing its file needs no restart",
-                   own.subject, watched.listener, own.validity_text(now_ms));
-    watched.next_warning_ms = now_ms + expiry_warning_interval_ms;
-    if (now_ms < own.expires_ms)
-        watched.next_warning_ms = std::min(watched.next_warning_ms, own.expires_ms);
+    const auto found = tls::notices_of(context.validity_at(now_ms), owner_of(watched), now_ms);
+    for (const auto& line : found.lines)
+        base::log_warn("{}", line);
+    watched.next_warning_ms = found.next_ms;
 }
 
-std::shared_ptr<tls::context> certificates::find(std::string_view listener, bool is_server) const {
+std::shared_ptr<tls::context> certificates::find(std::string_view listener, side use) const {
     std::shared_ptr<tls::context> latest;
     for (const auto& each : entries_) {
         const auto context = each.context.lock();
-        if (context && each.listener == listener && context->is_server() == is_server)
-            latest = context;
+        if (context && each.listener == listener && each.use == use) latest = context;
     }
     return latest;
 }
 
 bool certificates::is_reported(const entry& watched) const {
-    auto context = find(watched.listener, false);  // the client is added first
-    if (!context) context = find(watched.listener, true);
-    return context && context == watched.context.lock() && context->certificate().expires_ms != 0;
+    // The client is added first, and always uses the trust store.
+    auto context =
+        find(watched.listener, watched.use == side::jwks_client ? watched.use : side::client);
+    if (!context) context = find(watched.listener, side::server);
+    return context && context == watched.context.lock();
+}
+
+std::string certificates::trouble_of(const std::string& listener, std::int64_t now_ms) const {
+    if (const auto server = find(listener, side::server)) {
+        auto found = server->validity_at(now_ms);
+        if (found.own_failure.empty() && server->client_auth() == tls::client_auth::required)
+            found.own_failure = found.trust_failure;
+        if (!found.own_failure.empty())
+            return fmt::format("listener {} lets no new client in: {}", listener,
+                               found.own_failure);
+    }
+    const auto client = has_peers_ ? find(listener, side::client) : nullptr;
+    if (!client) return {};
+    auto found = client->validity_at(now_ms);
+    if (found.trust_failure.empty() && client->client_auth() != tls::client_auth::none)
+        found.trust_failure = found.own_failure;
+    if (found.trust_failure.empty()) return {};
+    return fmt::format("this node cannot connect to listener {} of other nodes: {}", listener,
+                       found.trust_failure);
+}
+
+std::string certificates::trouble() const {
+    std::string text;
+    for (const auto& each : entries_) {
+        if (each.use == side::jwks_client || !is_reported(each)) continue;
+        const auto line = trouble_of(each.listener, base::wall_ms());
+        if (!line.empty()) text += line + "; replacing its file needs no restart\n";
+    }
+    return text;
+}
+
+std::vector<std::string> certificates::notices() const {
+    std::vector<std::string> lines;
+    const auto now_ms = base::wall_ms();
+    for (const auto& each : entries_) {
+        const auto context = each.context.lock();
+        if (!context || !is_reported(each)) continue;
+        const auto found = tls::notices_of(context->validity_at(now_ms), owner_of(each), now_ms);
+        lines.insert(lines.end(), found.lines.begin(), found.lines.end());
+    }
+    return lines;
+}
+
+std::vector<base::metric_sample> certificates::own_expiry() const {
+    std::vector<base::metric_sample> samples;
+    for (const auto& each : entries_) {
+        const auto context = each.context.lock();
+        if (!context || !is_reported(each)) continue;
+        const auto expires_ms = context->certificate().expires_ms;
+        if (expires_ms == 0) continue;
+        samples.push_back({.labels = {{"listener", each.listener}},
+                           .value = static_cast<double>(expires_ms) / 1000});
+    }
+    return samples;
+}
+
+std::vector<base::metric_sample> certificates::chain_expiry() const {
+    std::vector<base::metric_sample> samples;
+    for (const auto& each : entries_) {
+        const auto context = each.context.lock();
+        if (!context || !is_reported(each)) continue;
+        const auto found = tls::expiry_samples(
+            context->validity_at(base::wall_ms()),
+            {{"listener", each.listener}, {"use", each.use == side::jwks_client ? "jwks" : "tls"}});
+        samples.insert(samples.end(), found.begin(), found.end());
+    }
+    return samples;
 }
 
 std::string certificates::check_listener(const config::listener_config& wanted,
                                          const config::broker_config& next) const {
-    const auto server = find(wanted.name, true);
-    const auto client = find(wanted.name, false);
+    const auto server = find(wanted.name, side::server);
+    const auto client = find(wanted.name, side::client);
     if (!server && !client) return {};
     const auto made =
         server ? tls::context::for_server(wanted.tls) : tls::context::for_client(wanted.tls);
@@ -199,14 +270,21 @@ std::optional<std::string> certificates::check(const config::broker_config& next
     return std::nullopt;
 }
 
+void certificates::remove(std::string_view listener) {
+    for (auto& each : entries_) {
+        if (each.listener == listener && each.use != side::client) each.context.reset();
+    }
+}
+
 void certificates::apply(const config::broker_config& next) {
     advertised_ = next.advertised;
     for (auto& each : entries_) {
         const auto context = each.context.lock();
-        const auto* wanted = find_tls_listener(next, each.listener);
-        if (!context || wanted == nullptr) continue;
+        const auto* wanted = next.security ? next.security->find(each.listener) : nullptr;
+        if (!context || each.use == side::jwks_client) continue;
+        if (wanted == nullptr || !config::has_tls(wanted->protocol)) continue;
         const auto options = context->is_server() ? wanted->tls : config::client_tls(next, *wanted);
-        log_reload(each, *context, context->replace(options));
+        log_reload(each, context->replace(options));
         review(each, *context);
     }
 }

@@ -1,6 +1,6 @@
 // certificates: keeps the TLS contexts of a node up to date with their files and with the options
-// that are changed at run time, and warns about certificates that clients will reject. Owned by
-// the first shard.
+// that are changed at run time, and reports certificates and authorities whose dates keep clients
+// out. Owned by the first shard.
 #pragma once
 
 #include <expected>
@@ -9,7 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "base/metrics.hpp"
 #include "base/tls/context.hpp"
+#include "base/tls/validity.hpp"
 #include "broker/io/blocking.hpp"
 #include "broker/io/task_group.hpp"
 #include "config/broker_config.hpp"
@@ -20,14 +22,21 @@ namespace weir::broker::server {
 
 class certificates {
   public:
+    enum class side : std::uint8_t { server, client, jwks_client };
     struct entry {
         std::string listener;
         std::weak_ptr<base::tls::context> context;
+        side use = side::server;
         std::int64_t next_warning_ms = 0;  // 0: the certificate has not been reviewed yet
     };
 
     // `context` serves the listener, or connects to it on other nodes.
     void add(const std::string& listener, const std::shared_ptr<base::tls::context>& context);
+    // `context` has the authorities for the server of the listener's JWKS.
+    void add_for_jwks(const std::string& listener,
+                      const std::shared_ptr<base::tls::context>& context);
+    // The listener was closed at run time.
+    void remove(std::string_view listener);
     // Watches the files while there are contexts.
     void start(io::shard& home, const config::broker_config& startup);
     io::task<void> stop();
@@ -38,9 +47,14 @@ class certificates {
                                      const config::dynamic_change& change) const;
     void apply(const config::broker_config& next);
 
-    const std::vector<entry>& entries() const { return entries_; }
-    // True for one entry of each listener with a certificate, which both its sides use.
-    bool is_reported(const entry& watched) const;
+    // A line for each listener that no new client can use, or on which this node cannot reach the
+    // others, because of a certificate's dates.
+    std::string trouble() const;
+    // The certificates that are near their end, or past it.
+    std::vector<std::string> notices() const;
+    // When each listener's own certificate expires, and when every certificate in use does.
+    std::vector<base::metric_sample> own_expiry() const;
+    std::vector<base::metric_sample> chain_expiry() const;
 
   private:
     struct watcher {
@@ -52,16 +66,21 @@ class certificates {
         bool is_stopping = false;
     };
 
+    void insert(entry added);
+    // True for one entry of each listener, because both its sides use the same stores.
+    bool is_reported(const entry& watched) const;
+    std::string trouble_of(const std::string& listener, std::int64_t now_ms) const;
     void start_watching();
     io::task<void> watch();
     void review(entry& watched, const base::tls::context& context);
     std::string_view advertised_host(std::string_view listener) const;
-    std::shared_ptr<base::tls::context> find(std::string_view listener, bool is_server) const;
+    std::shared_ptr<base::tls::context> find(std::string_view listener, side use) const;
     std::string check_listener(const config::listener_config& wanted,
                                const config::broker_config& next) const;
 
     std::vector<entry> entries_;
     std::vector<config::listener> advertised_;
+    bool has_peers_ = false;
     std::unique_ptr<watcher> watcher_;
 };
 

@@ -10,6 +10,7 @@
 
 #include "base/metrics.hpp"
 #include "broker/api/client_quotas.hpp"
+#include "broker/network/key_refresher.hpp"
 #include "broker/protocol/messages/api_keys.hpp"
 #include "broker/server/certificates.hpp"
 
@@ -336,12 +337,14 @@ void add_disk(page& to, io::disk& disk) {
     }
 }
 
-void add_certificates(page& to, const certificates& all) {
-    for (const auto& each : all.entries()) {
-        const auto context = each.context.lock();
-        if (!all.is_reported(each)) continue;
-        const auto expires_ms = static_cast<double>(context->certificate().expires_ms);
-        to.add(metric::certificate_expiry, expires_ms / 1000, {{"listener", each.listener}});
+void add_trust(page& to, const metrics_sources& from) {
+    to.family(metric::certificate_expiry).samples = from.tls.own_expiry();
+    to.family(metric::chain_expiry).samples = from.tls.chain_expiry();
+    for (const auto* each : from.all_servers) {
+        const auto* keys = each->token_keys();
+        if (keys == nullptr) continue;
+        to.add(metric::jwks_loaded, keys->has_keys() ? 1 : 0,
+               {{"listener", each->options().listener_name}});
     }
 }
 
@@ -454,7 +457,7 @@ io::task<std::vector<metric_family>> gather_metrics(metrics_sources from) {
         add_process(made);
     };
     co_await io::run_blocking(home, from.builder, std::move(build));
-    add_certificates(made, from.tls);
+    add_trust(made, from);
     add_flushes(made, shards);
     add_cleaning(made, shards);
     add_request_memory(made, shards);

@@ -20,7 +20,8 @@ struct metrics_sources {
     io::blocking_thread& builder;  // makes the samples, so that a large page delays no request
     const certificates& tls;
     std::vector<network::server*> servers;
-    std::vector<std::string> listeners;  // the names of the servers
+    std::vector<std::string> listeners;         // the names of the servers
+    std::vector<network::server*> all_servers;  // with those of the controller
 };
 
 // Runs on the first shard.

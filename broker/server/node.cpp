@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <fstream>
 #include <future>
 #include <random>
@@ -13,6 +14,7 @@
 #include "broker/io/asio/connector.hpp"
 #include "broker/io/posix_disk.hpp"
 #include "broker/network/http_pages.hpp"
+#include "broker/network/key_refresher.hpp"
 #include "broker/server/certificates.hpp"
 #include "broker/server/engine.hpp"
 #include "broker/server/jobs.hpp"
@@ -24,6 +26,7 @@
 #include "broker/server/service_options.hpp"
 #include "config/http_config.hpp"
 #include "config/own_login.hpp"
+#include "config/setting_changes.hpp"
 
 namespace weir::broker {
 namespace {
@@ -73,7 +76,10 @@ io::task<void> finish_into(io::task<T> work, std::promise<T>& done) {
 
 // The engine and what connects it to the machine, in the order in which they are made.
 struct node::parts {
-    config::broker_config config;  // as at startup
+    config::broker_config config;  // as at startup, except for the users
+    // Other threads may still use the settings that a reload has replaced.
+    std::vector<std::shared_ptr<const config::security_config>> replaced_security;
+    std::atomic<const config::security_config*> security = nullptr;
     node_options options;
     std::unique_ptr<server::directory_lock> lock;
     std::unique_ptr<io::disk> disk;
@@ -85,7 +91,7 @@ struct node::parts {
     std::unique_ptr<server::engine> engine;
     std::unique_ptr<network::shared_limits> limits;
     std::unique_ptr<network::shared_limits> controller_limits;
-    std::unique_ptr<network::server> controller_listener;
+    server::listener_set::entries controller_listeners;
     std::unique_ptr<server::listener_set> listeners;
     std::unique_ptr<server::option_changes> changes;
     std::unique_ptr<network::http_pages> pages;
@@ -120,11 +126,16 @@ struct node::parts {
         const config::listener& listener, const config::broker_config& current);
     server::listener_set::made_server make_server(const config::listener& listener,
                                                   const config::broker_config& current);
+    std::expected<void, std::string> open_controller_listener(const config::listener& wanted);
     std::expected<void, std::string> listen_as_controller();
     std::expected<void, std::string> listen();
     std::expected<void, std::string> admit_own_clients();
     std::expected<void, std::string> serve_pages(const std::optional<config::listener>& at);
     io::task<std::expected<void, std::string>> start();
+    io::task<void> replace_users(const config::broker_config& next);
+    std::vector<network::server*> servers() const;
+    io::task<std::string> trouble(status_check check);
+    std::vector<std::string> problems() const;
     server::metrics_sources sources();
     io::task<network::page> metrics_page();
     io::task<network::page> status(status_check check);
@@ -227,7 +238,7 @@ std::expected<network::server_options, std::string> node::parts::options_of(
         made.is_for_brokers = true;  // other clients must not use up the worker's connections
         return made;
     }
-    const auto secured = server::secure_listener(current, listener, options);
+    const auto secured = server::secure_listener(current, listener, options, certificates);
     if (!secured) {
         const bool is_stored = &current == &engine->config() && current.security != config.security;
         const auto* advice =
@@ -236,7 +247,6 @@ std::expected<network::server_options, std::string> node::parts::options_of(
         return std::unexpected(secured.error() + (is_stored ? advice : ""));
     }
     made.security = *secured;
-    if (*secured) certificates.add(listener.name, (*secured)->tls);
     return made;
 }
 
@@ -252,28 +262,37 @@ server::listener_set::made_server node::parts::make_server(const config::listene
                                              std::move(*settings));
 }
 
-std::expected<void, std::string> node::parts::listen_as_controller() {
-    const auto& wanted = config.cluster.controller_listener;
-    if (!wanted) return {};
-    auto settings = options_of(*wanted, config);
+std::expected<void, std::string> node::parts::open_controller_listener(
+    const config::listener& wanted) {
+    auto settings = options_of(wanted, config);
     if (!settings) return std::unexpected(settings.error());
-    const auto first = std::span(shard_list).first(1);
-    controller_limits =
-        std::make_unique<network::shared_limits>(first, controller_memory, server::maxima_of({}));
     auto made = std::make_unique<network::server>(
-        first, std::vector{engine->handler(0, api::listener_kind::controller)}, *controller_limits,
+        std::span(shard_list).first(1),
+        std::vector{engine->handler(0, api::listener_kind::controller)}, *controller_limits,
         std::move(*settings));
     if (const auto bound = made->listen(); !bound) {
         if (config.has_other_voters() || !config.cluster.is_broker) {
             return std::unexpected(fmt::format("{}; it is the address of the listener {}",
-                                               bound.error().message, wanted->name));
+                                               bound.error().message, wanted.name));
         }
         base::log_warn("starting without the listener {}, so no other node can join: {}",
-                       wanted->name, bound.error().message);
+                       wanted.name, bound.error().message);
         return {};
     }
-    controller_listener = std::move(made);
-    controller_listener->start();
+    made->start();
+    controller_listeners.push_back(
+        {.configured = wanted, .port = wanted.port, .server = std::move(made)});
+    return {};
+}
+
+std::expected<void, std::string> node::parts::listen_as_controller() {
+    const auto wanted = config::controller_listeners(config);
+    if (wanted.empty()) return {};
+    controller_limits = std::make_unique<network::shared_limits>(
+        std::span(shard_list).first(1), controller_memory, server::maxima_of({}));
+    for (const auto& each : wanted) {
+        if (auto opened = open_controller_listener(each); !opened) return opened;
+    }
     return {};
 }
 
@@ -367,9 +386,46 @@ io::task<std::expected<void, std::string>> node::parts::start() {
     co_return done;
 }
 
+io::task<void> node::parts::replace_users(const config::broker_config& next) {
+    replaced_security.push_back(std::exchange(config.security, next.security));
+    config.written = next.written;
+    security = config.security.get();
+    auto written = config.written;
+    if (pages) pages->gate().replace_users(config::read_http_policy(written).users);
+    co_await changes->apply_users(controller_listeners, metrics_thread);
+}
+
+std::vector<network::server*> node::parts::servers() const {
+    std::vector<network::server*> all;
+    for (const auto* group : {&listeners->open(), &controller_listeners}) {
+        for (const auto& each : *group)
+            all.push_back(each.server.get());
+    }
+    return all;
+}
+
+io::task<std::string> node::parts::trouble(status_check check) {
+    auto text = co_await engine->trouble(check);
+    text += certificates.trouble();
+    for (const auto* each : servers()) {
+        if (const auto* keys = each->token_keys()) text += keys->trouble();
+    }
+    co_return pages ? text + pages->gate().trouble() : text;
+}
+
+std::vector<std::string> node::parts::problems() const {
+    auto found = engine->problems();
+    std::ranges::move(certificates.notices(), std::back_inserter(found));
+    if (pages) std::ranges::move(pages->gate().notices(), std::back_inserter(found));
+    return found;
+}
+
 server::metrics_sources node::parts::sources() {
-    server::metrics_sources out{
-        .node = *engine, .limits = *limits, .builder = metrics_thread, .tls = certificates};
+    server::metrics_sources out{.node = *engine,
+                                .limits = *limits,
+                                .builder = metrics_thread,
+                                .tls = certificates,
+                                .all_servers = servers()};
     for (const auto& each : listeners->open()) {
         out.servers.push_back(each.server.get());
         out.listeners.push_back(each.configured.name);
@@ -380,6 +436,7 @@ server::metrics_sources node::parts::sources() {
 io::task<network::page> node::parts::metrics_page() {
     auto gathering = server::gather_metrics(sources());
     auto families = co_await std::move(gathering);
+    if (pages) std::ranges::move(pages->gate().metrics(), std::back_inserter(families));
     network::page made;
     auto print = [&] { made.text = base::metrics_page(std::exchange(families, {})); };
     co_await io::run_blocking(home(), metrics_thread, std::move(print));
@@ -387,10 +444,10 @@ io::task<network::page> node::parts::metrics_page() {
 }
 
 io::task<network::page> node::parts::status(status_check check) {
-    const auto trouble = co_await engine->trouble(check);
-    network::page made{.text = trouble.empty() ? "ok\n" : trouble, .unavailable = !trouble.empty()};
+    const auto found = co_await trouble(check);
+    network::page made{.text = found.empty() ? "ok\n" : found, .unavailable = !found.empty()};
     if (check != status_check::health) co_return made;
-    for (const auto& each : engine->problems())
+    for (const auto& each : problems())
         made.text += each + "\n";
     co_return made;
 }
@@ -408,7 +465,8 @@ io::task<void> node::parts::shut_down() {
     co_await engine->leave();
     co_await listeners->stop();
     co_await engine->retire();
-    if (controller_listener) co_await controller_listener->stop();
+    for (const auto& each : controller_listeners)
+        co_await each.server->stop();
     co_await engine->stop();
 }
 
@@ -441,13 +499,24 @@ std::vector<base::metric_family> node::metrics() const {
 }
 
 std::string node::trouble(status_check check) const {
-    return parts_->is_running ? parts_->run(parts_->engine->trouble(check)) : std::string();
+    return parts_->is_running ? parts_->run(parts_->trouble(check)) : std::string();
 }
 
 std::vector<std::string> node::problems() const {
     auto& in = *parts_;
     if (!in.is_running) return {};
-    return run_here(in.home(), [&in] { return in.engine->problems(); });
+    return run_here(in.home(), [&in] { return in.problems(); });
+}
+
+std::expected<void, std::string> node::reload_users(const config::broker_config& next) {
+    auto& in = *parts_;
+    if (!in.is_running) return std::unexpected("the node has stopped");
+    if (auto reason = config::why_restart_is_needed(in.config, next); !reason.empty())
+        return std::unexpected(std::move(reason));
+    if (const auto errors = server::security_errors(next); !errors.empty())
+        return std::unexpected(errors.front().text());
+    in.run(in.replace_users(next));
+    return {};
 }
 
 bool node::offer_jobs(std::vector<std::string> names) {
@@ -487,7 +556,7 @@ std::int32_t node::replica_count(const std::string& topic) const {
 }
 
 const config::security_config* node::security_settings() const {
-    return parts_->config.security.get();
+    return parts_->security;
 }
 
 std::shared_ptr<const security::acl_set> node::acls() const {
@@ -518,6 +587,7 @@ std::expected<std::unique_ptr<node>, std::string> node::start(config::broker_con
     auto made = std::unique_ptr<node>(new node(std::make_unique<parts>()));
     auto& in = *made->parts_;
     in.config = std::move(config);
+    in.security = in.config.security.get();
     in.options = std::move(options);
     if (auto valid = in.check_security(); !valid) return std::unexpected(valid.error());
     if (auto opened = in.open_data(); !opened) return std::unexpected(opened.error());

@@ -42,6 +42,11 @@ struct node_options {
     // Returns the body of an http or https URL, for sasl.oauthbearer.jwks.endpoint.url. It runs on
     // a separate thread, and stop() waits for it.
     std::function<std::expected<std::string, std::string>(const std::string& url)> fetch_url = {};
+    // Replaces fetch_url. `authorities` is the PEM text of the trust store for the JWKS, or empty
+    // if the system's authorities apply.
+    std::function<std::expected<std::string, std::string>(const std::string& url,
+                                                          const std::string& authorities)>
+        fetch_url_trusting = {};
 };
 
 struct client_access {
@@ -75,6 +80,10 @@ class node {
     std::string trouble(status_check check = status_check::health) const;
     // Lasting problems that fail no check, one line each. Blocks like metrics().
     std::vector<std::string> problems() const;
+    // Applies the users and super users of `next`, and closes the connections of users whose
+    // password no longer works. Changes nothing and returns the reason if another setting differs.
+    // Blocks like metrics(); only one thread may call it.
+    std::expected<void, std::string> reload_users(const config::broker_config& next);
     // Whether other nodes can be part of this node's cluster.
     bool is_clustered() const;
     // Offers to run the named jobs, instead of those named before. False if the controller has not

@@ -7,6 +7,7 @@
 #include "base/time/clock.hpp"
 #include "base/tls/context.hpp"
 #include "base/tls/session.hpp"
+#include "broker/server/certificates.hpp"
 #include "broker/server/token_keys.hpp"
 #include "config/broker_file.hpp"
 #include "config/listener_values.hpp"
@@ -27,8 +28,8 @@ std::string option_named_in(const std::string& message, const config::settings& 
 }
 
 bool is_served(const config::broker_config& config, const std::string& name) {
-    const auto& controller = config.cluster.controller_listener;
-    return (controller && controller->name == name) ||
+    const auto controllers = config::controller_listeners(config);
+    return std::ranges::count(controllers, name, &config::listener::name) > 0 ||
            std::ranges::count(config.listeners, name, &config::listener::name) > 0;
 }
 
@@ -105,9 +106,11 @@ void check_security(const config::broker_config& config, config::settings& into)
     for (const auto& each : config.security->listeners) {
         const config::listener_values values{problems, used, config::listener_prefix(each.name)};
         if (each.tokens.jwks_url.starts_with("file:")) {
-            const auto tokens = make_token_validator(each.tokens, {});
+            const auto tokens = make_token_validator(each.tokens, nullptr, {});
             if (!tokens) problems.error("listeners", tokens.error());
         }
+        if (const auto trust = open_jwks_trust(each.tokens); !trust)
+            problems.error(option_named_in(trust.error(), into), trust.error());
         if (!has_tls(each.protocol)) continue;
         const auto context = is_served(config, each.name)
                                  ? base::tls::context::for_server(each.tls)
@@ -132,7 +135,7 @@ std::vector<config::problem> security_errors(const config::broker_config& config
 
 std::expected<std::shared_ptr<const security::listener_security>, std::string> secure_listener(
     const config::broker_config& config, const config::listener& listener,
-    const node_options& options) {
+    const node_options& options, certificates& watched) {
     if (listener.protocol == config::security_protocol::plaintext) return nullptr;
     const auto* wanted = config.security ? config.security->find(listener.name) : nullptr;
     // A listener without mechanisms would ask for no login.
@@ -156,9 +159,26 @@ std::expected<std::shared_ptr<const security::listener_security>, std::string> s
         auto& enabled = made->mechanisms.emplace_back(*kind, each.users);
         enabled.session_ms_max = each.session_ms_max;
         if (kind != security::sasl::mechanism::oauthbearer) continue;
-        const auto tokens = make_token_validator(wanted->tokens, options.fetch_url);
+        const auto trust = open_jwks_trust(wanted->tokens);
+        if (!trust) return std::unexpected(trust.error());
+        const auto tokens = make_token_validator(wanted->tokens, *trust, options);
         if (!tokens) return std::unexpected(tokens.error());
         enabled.tokens = *tokens;
+        watched.add_for_jwks(listener.name, *trust);
+    }
+    watched.add(listener.name, made->tls);
+    return made;
+}
+
+std::shared_ptr<const security::listener_security> with_users(
+    const security::listener_security& current, const config::listener_config& wanted) {
+    auto made = std::make_shared<security::listener_security>(current);
+    for (auto& enabled : made->mechanisms) {
+        for (const auto& each : wanted.mechanisms) {
+            if (each.name != name_of(enabled.kind) || enabled.tokens) continue;
+            enabled = security::sasl::enabled_mechanism(enabled.kind, each.users);
+            enabled.session_ms_max = each.session_ms_max;
+        }
     }
     return made;
 }

@@ -14,10 +14,16 @@ void check_security(const config::broker_config& config, config::settings& into)
 // Only the errors, for a caller that then starts the node, which logs the warnings.
 std::vector<config::problem> security_errors(const config::broker_config& config);
 
-// Null for PLAINTEXT.
+class certificates;
+
+// Null for PLAINTEXT. Adds the listener's TLS contexts to `watched`.
 std::expected<std::shared_ptr<const security::listener_security>, std::string> secure_listener(
     const config::broker_config& config, const config::listener& listener,
-    const node_options& options);
+    const node_options& options, certificates& watched);
+
+// A copy of `current` with the users of `wanted`. Takes milliseconds for each user.
+std::shared_ptr<const security::listener_security> with_users(
+    const security::listener_security& current, const config::listener_config& wanted);
 
 // For connections to other nodes. Null for PLAINTEXT, and if the node has no login.
 std::expected<std::shared_ptr<const security::client_security>, std::string> secure_link(

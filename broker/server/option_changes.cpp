@@ -1,6 +1,10 @@
 #include "broker/server/option_changes.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include "base/log.hpp"
+#include "broker/server/node_security.hpp"
 #include "broker/server/service_options.hpp"
 
 namespace weir::broker::server {
@@ -21,6 +25,22 @@ void log_changes(const api::config_update& done, const std::vector<config::probl
             if (warning.key == each.name) base::log_warn("{}", warning.text());
         }
     }
+}
+
+// The users whose password in `before` no longer works.
+std::set<std::string> revoked_users(const config::listener_config& before,
+                                    const config::listener_config& now) {
+    std::set<std::string> revoked;
+    for (const auto& old : before.mechanisms) {
+        const auto same =
+            std::ranges::find(now.mechanisms, old.name, &config::mechanism_config::name);
+        if (same == now.mechanisms.end()) continue;
+        for (const auto& [name, password] : old.users) {
+            const auto kept = same->users.find(name);
+            if (kept == same->users.end() || kept->second != password) revoked.insert(name);
+        }
+    }
+    return revoked;
 }
 
 }  // namespace
@@ -62,6 +82,11 @@ io::task<controller::failure> option_changes::commit(const api::config_update& w
     // Setting the same location again writes no record, but must load the file again.
     certificates_.apply(checked.next.config);
     if (!checked.changes_listeners) co_return outcome;
+    for (const auto& each : listeners_.open()) {
+        const auto& name = each.configured.name;
+        if (std::ranges::count(checked.next.config.listeners, name, &config::listener::name) == 0)
+            certificates_.remove(name);
+    }
     listeners_.retain(checked.next.config.listeners);
     listeners_.add(std::move(checked.bound));
     auto profile = lifecycle.profile();
@@ -90,6 +115,41 @@ io::task<controller::failure> option_changes::apply(api::config_update wanted) {
         idle_.notify_all();
     }
     co_return outcome;
+}
+
+io::task<void> option_changes::replace_users(network::server& server,
+                                             const config::security_config& before,
+                                             const config::security_config& now,
+                                             io::blocking_thread& deriver) {
+    const auto* was = before.find(server.options().listener_name);
+    const auto* wanted = now.find(server.options().listener_name);
+    const auto current = server.options().security;
+    if (was == nullptr || wanted == nullptr || !current) co_return;
+    constexpr auto users = &config::mechanism_config::users;
+    if (std::ranges::equal(was->mechanisms, wanted->mechanisms, {}, users, users)) co_return;
+    std::shared_ptr<const security::listener_security> next;
+    auto derive = [&] { next = with_users(*current, *wanted); };
+    co_await io::run_blocking(home_, deriver, derive);
+    co_await server.replace_users(std::move(next), revoked_users(*was, *wanted));
+}
+
+io::task<void> option_changes::apply_users(const listener_set::entries& controllers,
+                                           io::blocking_thread& deriver) {
+    while (is_busy_)
+        co_await idle_.wait();
+    if (is_stopping_) co_return;
+    is_busy_ = true;
+    const auto before = node_.config().security;
+    co_await node_.replace_users(startup_);
+    const auto now = node_.config().security;
+    const std::array groups{&listeners_.open(), &controllers};
+    for (const auto* group : groups) {
+        for (const auto& each : *group) {
+            if (before && now) co_await replace_users(*each.server, *before, *now, deriver);
+        }
+    }
+    is_busy_ = false;
+    idle_.notify_all();
 }
 
 io::task<void> option_changes::stop() {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/bounded_file.hpp"
+#include "base/log.hpp"
 #include "base/text/percent.hpp"
 #include "broker/security/sasl/key_set.hpp"
 #include "broker/security/sasl/token_validator.hpp"
@@ -25,8 +26,15 @@ std::unexpected<std::string> invalid_url(std::string_view reason) {
 
 }  // namespace
 
+std::expected<std::shared_ptr<base::tls::context>, std::string> open_jwks_trust(
+    const config::token_config& config) {
+    if (config.jwks_tls.trust_store.value.empty()) return nullptr;
+    return base::tls::context::for_client(config.jwks_tls);
+}
+
 std::expected<std::shared_ptr<security::sasl::token_validator>, std::string> make_token_validator(
-    const config::token_config& config, const url_fetcher& fetch_url) {
+    const config::token_config& config, const std::shared_ptr<base::tls::context>& trust,
+    const node_options& options) {
     const auto& url = config.jwks_url;
     const bool is_file = url.starts_with("file:");
     security::sasl::key_source source;
@@ -34,10 +42,19 @@ std::expected<std::shared_ptr<security::sasl::token_validator>, std::string> mak
         source = file_source(url);
     } else if (!url.starts_with("http:") && !url.starts_with("https:")) {
         return invalid_url("it must begin with https:, http: or file:");
-    } else if (!fetch_url) {
+    } else if (options.fetch_url_trusting) {
+        source.read = [fetch = options.fetch_url_trusting, url, trust] {
+            return fetch(url, trust ? trust->authorities() : "");
+        };
+        source.refresh_ms = config.refresh_ms;
+    } else if (!options.fetch_url) {
         return invalid_url("an embedded broker needs a file: URL or node_options::fetch_url");
     } else {
-        source.read = [fetch_url, url] { return fetch_url(url); };
+        if (trust) {
+            base::log_warn("{} has no effect without node_options::fetch_url_trusting",
+                           config.jwks_tls.trust_store.name);
+        }
+        source.read = [fetch = options.fetch_url, url] { return fetch(url); };
         source.refresh_ms = config.refresh_ms;
     }
     security::sasl::token_rules rules{.issuer = config.issuer,

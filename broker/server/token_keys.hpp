@@ -2,19 +2,23 @@
 #pragma once
 
 #include <expected>
-#include <functional>
 #include <memory>
 #include <string>
 
+#include "base/tls/context.hpp"
 #include "broker/security/sasl/server.hpp"
+#include "broker/server/node.hpp"
 #include "config/security_config.hpp"
 
 namespace weir::broker::server {
 
-using url_fetcher = std::function<std::expected<std::string, std::string>(const std::string& url)>;
+// The authorities for an https URL. Null if they are the system's.
+std::expected<std::shared_ptr<base::tls::context>, std::string> open_jwks_trust(
+    const config::token_config& config);
 
 // Reads a file at once. Other URLs are fetched when the listener starts.
 std::expected<std::shared_ptr<security::sasl::token_validator>, std::string> make_token_validator(
-    const config::token_config& config, const url_fetcher& fetch_url);
+    const config::token_config& config, const std::shared_ptr<base::tls::context>& trust,
+    const node_options& options);
 
 }  // namespace weir::broker::server

@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "base/http/gate.hpp"
 #include "broker/server/node.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
 #include "connect/herder/declarations.hpp"
@@ -31,10 +32,10 @@ class survey_cache;
 
 struct context {
     connect::herder::member& member;
-    broker::node* node;                      // null with [kafka]
-    connect::pipeline::pipeline settings;    // as at the start, without components and tests
-    pipeline_tools::cluster_access cluster;  // with the worker's login
-    base::http::policy policy;               // of the HTTP port
+    broker::node* node;                            // null with [kafka]
+    connect::pipeline::pipeline settings;          // as at the start, without components and tests
+    pipeline_tools::cluster_access cluster;        // with the worker's login
+    std::shared_ptr<const base::http::gate> gate;  // of the HTTP port
 
     // add_routes() creates these.
     std::shared_ptr<rights_source> rights = {};

@@ -15,8 +15,9 @@ json denial_json(const std::expected<void, std::string>& allowed) {
 
 response get_session(const backend& from, const request& asked) {
     using base::http::access;
+    const auto rules = context_of(from).gate->rules();
     const auto refusal = [&](access needed) {
-        return null_if_empty(decide(context_of(from).policy, needed, asked.caller()).message);
+        return null_if_empty(decide(*rules, needed, asked.caller()).message);
     };
     const auto rights = rights_of(from, asked);
     auto topics = json::object();

@@ -12,10 +12,10 @@
 #include "broker/server/node_security.hpp"
 #include "cli/fetch_url.hpp"
 #include "cli/pipeline/loading.hpp"
-#include "cli/pipeline/run_signals.hpp"
 #include "cli/pipeline/service.hpp"
 #include "cli/pipeline/worker_setup.hpp"
 #include "cli/process.hpp"
+#include "cli/run_signals.hpp"
 #include "cli/verb.hpp"
 #include "config/broker_file.hpp"
 #include "connect/stores/component_store.hpp"
@@ -61,7 +61,7 @@ std::expected<std::unique_ptr<broker::node>, std::string> start_broker(
                                                         .is_cancelled = is_stop_pending,
                                                         .startup_pages = pages,
                                                         .has_own_clients = true,
-                                                        .fetch_url = fetch_url});
+                                                        .fetch_url_trusting = fetch_url});
     if (node) base::log_info("the broker is ready: clients connect to port {}", (*node)->port());
     return node;
 }
@@ -76,7 +76,7 @@ std::expected<void, std::string> check_worker_files(const std::filesystem::path&
 }
 
 void serve(pipeline_service& pipeline, run_signals& signals) {
-    while (signals.wait_for_reload()) {
+    while (signals.wait_for_reload("; send it again to exit immediately")) {
         base::log_info("reload: reading the pipeline again");
         pipeline.reload();
     }
@@ -155,7 +155,7 @@ int run_pipeline(const arguments& given) {
     log_fatal_exceptions();
     raise_descriptor_limit();
     enlarge_futex_table();
-    return run(path, block_signals(true));
+    return run(path, block_signals());
 }
 
 }  // namespace weir::cli

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/http/gate.hpp"
 #include "base/log.hpp"
 #include "cli/console/job_table.hpp"
 #include "cli/console/page_files.hpp"
@@ -9,7 +10,6 @@
 #include "cli/pipeline/worker_setup.hpp"
 #include "config/http_config.hpp"
 #include "connect/herder/topic_access.hpp"
-#include "connect/http/client/get.hpp"
 #include "connect/http/rest/routes.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
@@ -39,6 +39,23 @@ rest::backend backend_of(connect::herder::herder& herder, connect::herder::membe
         return node->trouble(probe == rest::probe::ready ? ready : cluster);
     };
     return out;
+}
+
+// Adds the certificates of the HTTP port to the status pages.
+void report_certificates(const base::http::gate& gate, rest::backend& into) {
+    into.trouble = [&gate, others = into.trouble](rest::probe probe) {
+        return others(probe) + gate.trouble();
+    };
+    into.broker_problems = [&gate, others = into.broker_problems] {
+        auto found = others ? others() : std::vector<std::string>();
+        std::ranges::move(gate.notices(), std::back_inserter(found));
+        return found;
+    };
+    into.broker_metrics = [&gate, others = into.broker_metrics] {
+        auto found = others ? others() : std::vector<base::metric_family>();
+        std::ranges::move(gate.metrics(), std::back_inserter(found));
+        return found;
+    };
 }
 
 // A browser cannot open a wildcard address.
@@ -109,10 +126,12 @@ std::expected<void, std::string> pipeline_service::start(connect::pipeline::read
 
 std::expected<void, std::string> pipeline_service::start_server() {
     if (current_.http.empty()) return {};
-    const connect::http::server_options options{
+    connect::http::server_options options{
         .listen = current_.http,
         .security = weir::config::read_http_policy(current_.http_settings)};
+    options.gate = gate_ = std::make_shared<base::http::gate>(options.security);
     auto backend = backend_of(*requests_, *member_, node_);
+    report_certificates(*gate_, backend);
     backend.registry_metrics = [this] { return registry_->metrics(); };
     backend.registry_problems = [this] {
         auto problems = registry_->problems();
@@ -125,12 +144,9 @@ std::expected<void, std::string> pipeline_service::start_server() {
                                         .node = node_,
                                         .settings = current_,
                                         .cluster = {worker.bootstrap, worker.client_settings},
-                                        .policy = options.security});
+                                        .gate = gate_});
     console_->settings.components.clear();
     console_->settings.tests.clear();
-    // The server also accepts the host name that it listens on.
-    const auto listen = connect::http::client::parse_address(current_.http);
-    if (listen && listen->host != "*") console_->policy.hosts.push_back(listen->host);
     console::add_routes(*console_, backend);
     auto routes = rest::routes(std::move(backend));
     console::add_page_routes(routes);
@@ -146,6 +162,19 @@ std::expected<void, std::string> pipeline_service::start_server() {
     base::log_info("status pages: {}://{}/metrics, /health and /connectors", scheme,
                    server_->address());
     base::log_info("console: {}://{}/console/", scheme, browser_address(*server_));
+    return {};
+}
+
+std::expected<void, std::string> pipeline_service::replace_users(
+    const connect::pipeline::pipeline& next) {
+    if (auto written = next.broker; written && node_ != nullptr) {
+        auto applied = node_->reload_users(weir::config::make_broker_config(*written));
+        if (!applied) return applied;
+    }
+    auto written = next.http_settings;
+    const auto users = weir::config::read_http_policy(written).users;
+    if (gate_) gate_->replace_users(users);
+    registry_->replace_users(users);
     return {};
 }
 
@@ -166,6 +195,13 @@ void pipeline_service::reload() {
         base::log_error("reload: refused, nothing has changed: {} needs a restart",
                         fmt::join(changes.needs_restart, ", "));
         return;
+    }
+    if (!changes.users.empty()) {
+        if (const auto applied = replace_users(read.result); !applied) {
+            base::log_error("reload: refused, nothing has changed: {}", applied.error());
+            return;
+        }
+        base::log_info("reload: changed {}", fmt::join(changes.users, ", "));
     }
     for (const auto& each : changes.components)
         base::log_info("reload: {}", each.text());

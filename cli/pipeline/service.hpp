@@ -32,6 +32,7 @@ class pipeline_service {
   private:
     connect::herder::file_content adopt(connect::pipeline::reading read);
     std::expected<void, std::string> start_server();
+    std::expected<void, std::string> replace_users(const connect::pipeline::pipeline& next);
 
     broker::node* node_;
     pipeline_loader& loader_;
@@ -41,6 +42,7 @@ class pipeline_service {
     std::unique_ptr<connect::herder::member> member_;
     std::unique_ptr<connect::herder::herder> requests_;
     std::unique_ptr<console::context> console_;
+    std::shared_ptr<base::http::gate> gate_;  // null without an HTTP port
     std::unique_ptr<connect::http::server> server_;
 };
 

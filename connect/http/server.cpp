@@ -74,9 +74,10 @@ struct server::state {
     state(server_options given, router table)
         : options(std::move(given)),
           routes(std::move(table)),
-          gate(options.security),
+          gate(options.gate ? options.gate : std::make_shared<base::http::gate>(options.security)),
           acceptor(loop),
           timer(loop),
+          certificate_timer(loop),
           handlers({.threads_per_lane = options.threads_per_lane_max,
                     .queued = options.queued_requests_max}) {}
 
@@ -88,14 +89,16 @@ struct server::state {
     void admit(tcp::socket socket);
     void begin_stop(milliseconds patience) noexcept;
     void left(connection* which);
+    void watch_certificate();
 
     server_options options;
     router routes;
-    base::http::gate gate;
+    std::shared_ptr<base::http::gate> gate;
     std::string address;
     asio::io_context loop{1};
     tcp::acceptor acceptor;
     asio::steady_timer timer;
+    asio::steady_timer certificate_timer;
     std::set<connection*> connections;
     bool stopping = false;
     std::jthread thread;
@@ -109,7 +112,7 @@ class server::connection : public std::enable_shared_from_this<server::connectio
         : owner_(owner),
           stream_(std::move(socket)),
           timer_(owner.loop),
-          transport_(owner.gate, peer_of(stream_.socket())) {
+          transport_(*owner.gate, peer_of(stream_.socket())) {
         owner_.connections.insert(this);
     }
     ~connection() { owner_.left(this); }
@@ -268,8 +271,8 @@ base::http::verdict server::connection::check_access(request& asked) {
     error_code ignored;
     asked.address = transport_.peer_address();
     asked.local_address = stream_.socket().local_endpoint(ignored).address().to_string();
-    return owner_.gate.admit(owner_.routes.needed_by(asked), asked.caller(),
-                             asked.method + " " + asked.path);
+    return owner_.gate->admit(owner_.routes.needed_by(asked), asked.caller(),
+                              asked.method + " " + asked.path);
 }
 
 void server::connection::dispatch(request asked, bool with_body, bool keep_alive) {
@@ -368,7 +371,7 @@ std::expected<void, std::string> server::state::listen() {
         return std::unexpected(
             fmt::format("cannot listen on {}: {}", options.listen, error.message()));
     };
-    if (auto opened = gate.open(); !opened) return opened;
+    if (auto opened = gate->open(); !opened) return opened;
     const auto where = client::parse_address(options.listen);
     if (!where) return std::unexpected(fmt::format("cannot listen: {}", where.error()));
     error_code error;
@@ -385,7 +388,8 @@ std::expected<void, std::string> server::state::listen() {
     const auto number = bound.address().to_string();
     address = fmt::format(fmt::runtime(bound.address().is_v6() ? "[{}]:{}" : "{}:{}"), number,
                           bound.port());
-    gate.note_listening(where->host, number);
+    gate->note_listening(where->host, number);
+    if (gate->has_tls()) watch_certificate();
     if (!bound.address().is_loopback() && options.security.users.empty()) {
         base::log_warn(
             "{} is not a loopback address: anyone who can reach it can view and pause connectors "
@@ -425,6 +429,14 @@ void server::state::accept_later() noexcept {
     });
 }
 
+void server::state::watch_certificate() {
+    gate->check_certificate();
+    certificate_timer.expires_after(std::chrono::seconds(1));
+    certificate_timer.async_wait([this](error_code) {
+        if (!stopping) watch_certificate();
+    });
+}
+
 void server::state::admit(tcp::socket socket) {
     if (connections.size() >= options.connections_max + refused_max) return;
     const bool is_full = connections.size() >= options.connections_max;
@@ -443,6 +455,7 @@ void server::state::begin_stop(milliseconds patience) noexcept {
     stopping = true;
     error_code ignored;
     acceptor.close(ignored);
+    certificate_timer.cancel();
     for (auto* each : connections) {
         if (each->is_idle()) each->close();
     }

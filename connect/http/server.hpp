@@ -12,6 +12,7 @@
 #include <memory>
 #include <string>
 
+#include "base/http/gate.hpp"
 #include "connect/http/router.hpp"
 
 namespace weir::connect::http {
@@ -31,6 +32,8 @@ struct server_options {
     std::size_t threads_per_lane_max = 16;
     std::size_t queued_requests_max = 128;  // beyond: 503
     base::http::policy security;
+    // For an owner that replaces the users or reports on the certificate. Null: made of `security`.
+    std::shared_ptr<base::http::gate> gate = {};
 };
 
 class server {

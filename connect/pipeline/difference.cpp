@@ -10,6 +10,7 @@
 #include "base/crc32c.hpp"
 #include "config/broker_file.hpp"
 #include "config/http_config.hpp"
+#include "config/setting_changes.hpp"
 #include "config/substitution.hpp"
 
 namespace weir::connect::pipeline {
@@ -188,19 +189,25 @@ std::vector<std::string> node_changes(const pipeline& before, const pipeline& no
     compare("kafka.group", before.group, now.group);
     compare("kafka.session_timeout", before.session_timeout, now.session_timeout);
     if (!now.broker) compare("kafka", before.client_settings, now.client_settings);
-    std::map<std::string, std::pair<std::string, std::string>> values;
-    // The broker's settings include those of the HTTP port.
-    for (const auto& [name, each] : (before.broker ? *before.broker : before.http_settings).values)
-        values[name].first = "=" + each.value;
-    for (const auto& [name, each] : (now.broker ? *now.broker : now.http_settings).values)
-        values[name].second = "=" + each.value;
-    for (const auto& [name, both] : values) {
-        const bool is_short = name.starts_with(config::http_prefix) ||
-                              name.starts_with("weir.users.") || name.starts_with("weir.tls.");
-        const auto key = is_short ? config::written_name(name) : "broker." + name;
-        if (name != "log.dirs") compare(key, both.first, both.second);
-    }
     return out;
+}
+
+std::string key_in_file(const std::string& option) {
+    const bool is_short = option.starts_with(config::http_prefix) ||
+                          option.starts_with("weir.users.") || option.starts_with("weir.tls.");
+    return is_short ? config::written_name(option) : "broker." + option;
+}
+
+// The broker's settings include those of the HTTP port.
+void add_setting_changes(const pipeline& before, const pipeline& now, difference& into) {
+    const auto changes =
+        config::compare_settings(before.broker ? *before.broker : before.http_settings,
+                                 now.broker ? *now.broker : now.http_settings);
+    for (const auto& name : changes.needs_restart) {
+        if (name != "log.dirs") into.needs_restart.push_back(key_in_file(name));
+    }
+    for (const auto& name : changes.users)
+        into.users.push_back(config::written_name(name));
 }
 
 }  // namespace
@@ -230,14 +237,15 @@ std::string component_change::text() const {
 }
 
 bool difference::nothing() const {
-    return needs_restart.empty() && std::ranges::all_of(components, [](const auto& each) {
-               return each.kind == change_kind::unchanged;
-           });
+    return needs_restart.empty() && users.empty() &&
+           std::ranges::all_of(
+               components, [](const auto& each) { return each.kind == change_kind::unchanged; });
 }
 
 difference difference_of(const pipeline& before, const pipeline& now) {
     difference out;
     out.needs_restart = node_changes(before, now);
+    add_setting_changes(before, now, out);
     for (const auto& each : before.components) {
         if (find(now, each) != nullptr) continue;
         out.components.push_back(

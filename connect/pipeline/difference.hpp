@@ -24,6 +24,8 @@ struct difference {
     std::vector<component_change> components;
     // What of [node], [broker] and [kafka] is another: it needs a restart.
     std::vector<std::string> needs_restart;
+    // The changed keys with users of the broker or of the HTTP port.
+    std::vector<std::string> users;
 
     bool nothing() const;
 };

@@ -1,5 +1,6 @@
 #include "connect/registry/service.hpp"
 
+#include "base/http/gate.hpp"
 #include "base/log.hpp"
 #include "connect/registry/embedded.hpp"
 #include "connect/registry/locations.hpp"
@@ -11,6 +12,7 @@ namespace weir::connect::registry {
 service::service(const pipeline::registry_config& config, stores::log_options cluster,
                  base::http::policy security)
     : port_{.listen = config.listen, .security = std::move(security)} {
+    port_.gate = std::make_shared<base::http::gate>(port_.security);
     std::shared_ptr<data::schema_registry> embedded;
     if (config.is_embedded()) {
         cluster.topic = config.settings.text("topic");
@@ -42,6 +44,10 @@ std::expected<void, std::string> service::listen(std::function<std::string()> cl
     server_ = std::move(*made);
     base::log_info("schema registry: {}", url_of(server_->address()));
     return {};
+}
+
+void service::replace_users(std::vector<base::http::user> users) {
+    port_.gate->replace_users(std::move(users));
 }
 
 // The store closes first, which ends the requests that wait for the cluster.

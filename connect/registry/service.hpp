@@ -22,6 +22,7 @@ class service {
 
     // Opens the port of the embedded registry.
     std::expected<void, std::string> listen(std::function<std::string()> cluster_id);
+    void replace_users(std::vector<base::http::user> users);
     void stop();
 
     const std::shared_ptr<directory>& registries() const { return directory_; }

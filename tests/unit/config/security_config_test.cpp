@@ -240,6 +240,35 @@ TEST(external_settings, bitnamis_image_has_users_but_no_default_passwords) {
     EXPECT_TRUE(secured(text, variables, files).errors.contains("no default passwords"));
 }
 
+TEST(external_settings, bitnamis_clients_cannot_log_in_on_a_second_controller_listener) {
+    const secured made(
+        two_voters +
+            "controller.listener.names=OLD,NEXT\nsasl.mechanism.controller.protocol=PLAIN\n"
+            "listener.security.protocol.map=OLD:PLAINTEXT,NEXT:SASL_PLAINTEXT",
+        {{"KAFKA_CFG_LISTENERS", "PLAINTEXT://127.0.0.1:1,OLD://127.0.0.1:2,NEXT://127.0.0.1:4"},
+         {"KAFKA_CLIENT_USERS", "a"},
+         {"KAFKA_CLIENT_PASSWORDS", "1"},
+         {"KAFKA_CONTROLLER_PASSWORD", "4"}});
+    ASSERT_EQ(made.errors, "");
+    EXPECT_EQ(made.users("NEXT"), (text_map{{"controller_user", "4"}}));
+}
+
+TEST(security_config, a_second_controller_listener_knows_the_scram_login_of_the_nodes) {
+    const auto text = two_voters +
+                      "listeners=PLAINTEXT://127.0.0.1:1,OLD://127.0.0.1:2,NEXT://127.0.0.1:4\n"
+                      "listener.security.protocol.map=OLD:PLAINTEXT,NEXT:SASL_PLAINTEXT\n"
+                      "sasl.enabled.mechanisms=SCRAM-SHA-256\n"
+                      "sasl.mechanism.controller.protocol=SCRAM-SHA-256\n"
+                      "listener.name.next.scram-sha-256.sasl.jaas.config=" +
+                      scram_module + " username=n password=p;\ncontroller.listener.names=";
+    const secured made(text + "OLD,NEXT");
+    ASSERT_EQ(made.errors + made.warnings, "");
+    EXPECT_EQ(controller_listeners(made.config).size(), 2U);
+    EXPECT_EQ(made.config.security->to_controllers.listener, "OLD");
+    EXPECT_EQ(made.users("NEXT"), (text_map{{"n", "p"}}));
+    EXPECT_TRUE(secured(text + "NEXT,OLD").warnings.contains("list the ports of NEXT"));
+}
+
 TEST(external_settings, kafkas_providers_are_resolved) {
     const std::string package = ".class=org.apache.kafka.common.config.provider.";
     const secured made(

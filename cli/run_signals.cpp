@@ -1,4 +1,4 @@
-#include "cli/pipeline/run_signals.hpp"
+#include "cli/run_signals.hpp"
 
 #include <cerrno>
 #include <cstdio>
@@ -50,11 +50,11 @@ int run_signals::next_signal() {
     return signal;
 }
 
-bool run_signals::wait_for_reload() {
+bool run_signals::wait_for_reload(std::string_view hint) {
     while (true) {
         const int signal = next_signal();
         if (signal != SIGHUP) {
-            base::log_info("stopping on signal {}; send it again to exit immediately", signal);
+            base::log_info("stopping on signal {}{}", signal, hint);
             return false;
         }
         if (!is_attached_ || !loses_terminal()) return true;

@@ -1,4 +1,4 @@
-// run_signals: turns the signals of `weir run` into requests to reload or to stop.
+// run_signals: turns the signals of `weir run` and `weir broker` into requests to reload or stop.
 //
 // SIGHUP has two meanings, and the sender does not tell them apart: a shell uses kill() both for
 // `kill -HUP` and to pass on a hang-up. A SIGHUP therefore counts as a hang-up when the process
@@ -6,6 +6,7 @@
 #pragma once
 
 #include <csignal>
+#include <string_view>
 
 namespace weir::cli {
 
@@ -15,7 +16,8 @@ class run_signals {
     explicit run_signals(const sigset_t& blocked);
 
     // Waits for a request. Returns true to reload; logs the reason and returns false to stop.
-    bool wait_for_reload();
+    // `hint` follows the number of a stop signal in the log.
+    bool wait_for_reload(std::string_view hint = {});
 
   private:
     int next_signal();
