@@ -10,6 +10,8 @@ import os
 import pathlib
 import ssl
 import subprocess
+import tempfile
+import time
 
 PASSWORD = "store-secret"
 ELLIPTIC = ("ec", "-pkeyopt", "ec_paramgen_curve:P-256")
@@ -21,6 +23,24 @@ def run(*command: str, stdin: bytes = b"") -> bytes:
     done = subprocess.run(command, input=stdin, capture_output=True, timeout=120, check=False)
     assert done.returncode == 0, (command, done.stdout, done.stderr)
     return done.stdout
+
+
+def resigned(cert: str, key: str, issuer: "Authority | None", days: tuple[float, float]) -> bytes:
+    """The same certificate with other dates, in days from now. Without `issuer` it signs itself."""
+    begin, end = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + each * 86400))
+                  for each in days)
+    with tempfile.TemporaryDirectory() as place:
+        index, settings, request = (pathlib.Path(place, name) for name in ("index", "cnf", "csr"))
+        index.touch()
+        settings.write_text(f"[ca]\ndefault_ca=it\n[it]\ndatabase={index}\n"
+                            "rand_serial=yes\ndefault_md=sha256\ncopy_extensions=copy\n"
+                            "policy=names\n[names]\ncommonName=supplied\n", encoding="ascii")
+        run("openssl", "x509", "-x509toreq", "-in", cert, "-key", key, "-copy_extensions", "copy",
+            "-ext", "subjectAltName,basicConstraints", "-out", str(request))
+        signer = ("-cert", issuer.cert) if issuer else ("-selfsign",)
+        return run("openssl", "ca", "-batch", "-notext", "-config", str(settings), *signer,
+                   "-keyfile", issuer.key if issuer else key, "-in", str(request),
+                   "-outdir", place, "-startdate", begin, "-enddate", end)
 
 
 @dataclasses.dataclass

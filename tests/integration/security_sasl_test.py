@@ -266,11 +266,16 @@ class TokenKeys(unittest.TestCase):
         with SecureNode("SASL_PLAINTEXT", settings=settings, environment={"no_proxy": "*"}) as node:
             self.assertFalse(accepts(node, token))
             await_log(node, "/keys: HTTP 503")
+            self.assertEqual(node.page("/health")[0], 503)
+            self.assertIn("listener CLIENT accepts no token", node.page("/health")[1])
+            self.assertEqual(node.metric('weir_jwks_loaded{listener="CLIENT"}'), 0)
             status = 200
             wait_for(lambda: accepts(node, token), 60, "the keys are loaded")
             status = 500
             await_log(node, "HTTP 500")
             self.assertTrue(accepts(node, token))
+            self.assertEqual(node.page("/health")[0], 200)
+            self.assertEqual(node.metric('weir_jwks_loaded{listener="CLIENT"}'), 1)
             self.assertNotIn("key=hidden", node.log())
             node.stop()
 
