@@ -26,6 +26,10 @@ target_link_libraries(weir PRIVATE weir_broker_verb
 # The plugins are in a folder beside the program.
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 add_dependencies(weir ${connectors})
+get_property(optional GLOBAL PROPERTY WEIR_OPTIONAL_CONNECTORS)
+list(TRANSFORM optional PREPEND weir_plugin_)
+add_custom_target(weir_with_all_connectors ALL)
+add_dependencies(weir_with_all_connectors weir ${optional})
 # Beside the program: links with the names of Kafka's tools.
 add_custom_command(TARGET weir POST_BUILD
   COMMAND $<TARGET_FILE:weir> tool --install $<TARGET_FILE_DIR:weir> VERBATIM)

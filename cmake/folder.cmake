@@ -33,11 +33,49 @@ function(weir_plugin_library name)
   endif()
 endfunction()
 
-# weir_connector(NAME sources... LINK libraries...): a folder of connectors/ as the static library
-# weir_connector_NAME, for tests, and as the plugin bin/connectors/NAME.so. The file plugin.cpp,
-# which has the entry symbol, is in the plugin only.
+# Writes bin/connectors/TYPE.optional, the command that `weir check` prints for a missing type.
+function(weir_describe_optional name)
+  set(types ${ARGN})
+  if(NOT types)
+    set(types ${name})
+  endif()
+  file(RELATIVE_PATH build ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+  string(CONCAT command "tests/setup.sh --with ${name} && cmake -B ${build} && "
+                        "cmake --build ${build} --target weir_plugin_${name}")
+  foreach(type ${types})
+    file(WRITE ${PROJECT_BINARY_DIR}/bin/connectors/${type}.optional "${command}")
+  endforeach()
+endfunction()
+
+# weir_connector(NAME [OPTIONAL] sources... LINK libraries... [MODULES modules...]
+# [TYPES types...]): a folder of connectors/ as the static library weir_connector_NAME, for tests,
+# and as the plugin bin/connectors/NAME.so. The file plugin.cpp, which has the entry symbol, is in
+# the plugin only.
+#
+# The target weir does not build an OPTIONAL connector, and needs none of its pkg-config MODULES.
+# TYPES are its connector types (default: NAME).
 function(weir_connector name)
-  weir_plugin_library(weir_connector_${name} ${ARGN})
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "OPTIONAL" "" "MODULES;TYPES;COLD;LINK")
+  if(ARG_OPTIONAL)
+    set_property(GLOBAL APPEND PROPERTY WEIR_OPTIONAL_CONNECTORS ${name})
+    weir_describe_optional(${name} ${ARG_TYPES})
+  else()
+    set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS weir_plugin_${name})
+  endif()
+  if(ARG_MODULES)
+    find_package(PkgConfig REQUIRED)
+    pkg_check_modules(weir_${name}_modules QUIET IMPORTED_TARGET GLOBAL ${ARG_MODULES})
+    if(NOT weir_${name}_modules_FOUND)
+      add_custom_target(weir_plugin_${name} VERBATIM
+        COMMAND ${CMAKE_COMMAND} -E echo "the connector ${name} needs" ${ARG_MODULES}
+                "- run tests/setup.sh --with ${name}, then cmake --preset again"
+        COMMAND ${CMAKE_COMMAND} -E false)
+      return()
+    endif()
+    list(APPEND ARG_LINK PkgConfig::weir_${name}_modules)
+  endif()
+  weir_plugin_library(weir_connector_${name} ${ARG_UNPARSED_ARGUMENTS}
+                      COLD ${ARG_COLD} LINK ${ARG_LINK})
   target_link_libraries(weir_connector_${name} PUBLIC weir_data weir_json weir_limits weir_time)
   add_library(weir_plugin_${name} MODULE plugin.cpp)
   set_target_properties(weir_plugin_${name} PROPERTIES
@@ -46,7 +84,6 @@ function(weir_connector name)
   target_link_libraries(weir_plugin_${name} PRIVATE weir_connector_${name})
   # Each plugin keeps its copy of the static libraries private.
   target_link_options(weir_plugin_${name} PRIVATE -Wl,--exclude-libs,ALL)
-  set_property(GLOBAL APPEND PROPERTY WEIR_CONNECTORS weir_plugin_${name})
 endfunction()
 
 # weir_targets_below(FOLDER VARIABLE): the targets of a folder and its subfolders.

@@ -8,6 +8,13 @@ set(generated ${PROJECT_BINARY_DIR}/packaging)
 install(TARGETS weir RUNTIME DESTINATION bin COMPONENT program)
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 install(TARGETS ${connectors} LIBRARY DESTINATION lib/weir/connectors COMPONENT program)
+get_property(optional GLOBAL PROPERTY WEIR_OPTIONAL_CONNECTORS)
+foreach(name ${optional})
+  if(TARGET weir_connector_${name})  # its libraries are installed
+    install(TARGETS weir_plugin_${name} LIBRARY DESTINATION lib/weir/connectors COMPONENT program
+            OPTIONAL)
+  endif()
+endforeach()
 # An installation may have outdated copies in bin/connectors. Other plugins there keep working.
 foreach(connector ${connectors})
   set(copy "\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/bin/connectors/$<TARGET_FILE_NAME:${connector}>")
@@ -65,5 +72,5 @@ foreach(component sdk broker)
 endforeach()
 
 add_custom_target(weir_installable ALL DEPENDS ${generated}/weir.1)
-add_dependencies(weir_installable weir weir_broker connector_check)
+add_dependencies(weir_installable weir_with_all_connectors weir_broker connector_check)
 include(${packaging}/debian/package.cmake)

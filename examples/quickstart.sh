@@ -4,8 +4,18 @@
 # private Postgres server, and examples/sync copies it into a second database. The script prints the
 # results and runs until Ctrl-C, then cleans up.
 # QUICKSTART_ONCE=1 exits after the results. WEIR_LOGS names a log directory other than /var/log.
+# --with NAME also builds an optional connector.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+with=("$@") targets=(weir)
+while [ $# -gt 0 ]; do
+  case $1:${2:-} in
+    --with:all) targets+=(weir_with_all_connectors) ;;
+    --with:?*) targets+=("weir_plugin_$2") ;;
+    *) echo "usage: examples/quickstart.sh [--with CONNECTOR]..." >&2; exit 2 ;;
+  esac
+  shift 2
+done
 data=$(mktemp -d "${TMPDIR:-/tmp}/weir-quickstart.XXXXXX")
 chmod 711 "$data"  # as root, Postgres runs as another user
 pids=()  # receiver, trader and `weir run`, each in a process group of its own: Ctrl-C is ours
@@ -36,9 +46,9 @@ Weir in ./build, which takes about 13 CPU minutes, shared among the $(nproc) cor
 
 END
 {
-  ./tests/setup.sh
+  ./tests/setup.sh "${with[@]}"
   cmake --preset release > /dev/null
-  cmake --build --preset release --target weir
+  cmake --build --preset release --target "${targets[@]}"
 } 2>&1 | tee "$data/installation.log"
 weir=build/release/bin/weir
 
