@@ -59,15 +59,16 @@ help_page plugins_help() {
 }
 
 help_page broker_help() {
-    return {
-        .usage = "weir broker [FILE]",
-        .text = "Runs a Kafka-compatible broker without a pipeline. SIGINT or SIGTERM stops it.",
-        .arguments = {{"FILE",
-                       "Kafka's server.properties, or a *.toml file (default: listen on "
-                       "127.0.0.1:9092 and store data in ./data)"}},
-        .environment = {{"KAFKA_*, KAFKA_CFG_*",
-                         "Broker options, which override the file. For example, KAFKA_LOG_DIRS "
-                         "sets log.dirs"}}};
+    return {.usage = "weir broker [FILE]",
+            .text =
+                "Runs a Kafka-compatible broker without a pipeline. SIGINT or SIGTERM stops it. "
+                "`kill -HUP` reloads the users.",
+            .arguments = {{"FILE",
+                           "Kafka's server.properties, or a *.toml file (default: listen on "
+                           "127.0.0.1:9092 and store data in ./data)"}},
+            .environment = {{"KAFKA_*, KAFKA_CFG_*",
+                             "Broker options, which override the file. For example, KAFKA_LOG_DIRS "
+                             "sets log.dirs"}}};
 }
 
 help_page acls_help() {

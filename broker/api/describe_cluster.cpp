@@ -1,6 +1,7 @@
 // DescribeCluster (key 60): cluster id, controller and brokers (KIP-700).
 //   v1    endpoint type: brokers (1) on a client listener, controllers (2) on the controller
 //   listener v2    fenced brokers on request (KIP-1073)
+#include <algorithm>
 #include <string>
 
 #include "broker/api/authorization.hpp"
@@ -9,6 +10,31 @@
 #include "broker/protocol/messages/describe_cluster_response.hpp"
 
 namespace weir::broker::api {
+namespace {
+
+// The voters have the addresses of the first controller listener. Those of the others are known
+// from the controllers' registrations.
+void add_controllers(const request_context& context, protocol::describe_cluster_response& into) {
+    const auto& own = context.node.config.controllers;
+    const auto& listener = context.connection.listener;
+    const auto used = std::ranges::find(own, listener, &config::listener::name);
+    const auto& registered = context.node.image().controllers();
+    for (const auto& [id, address] : context.node.quorum.settings().voters) {
+        const auto found = registered.find(id);
+        if (used == own.begin() || used == own.end()) {
+            into.brokers.push_back({.broker_id = id, .host = address.host, .port = address.port});
+        } else if (id == context.node.self) {
+            into.brokers.push_back({.broker_id = id, .host = address.host, .port = used->port});
+        } else if (found != registered.end()) {
+            for (const auto& each : found->second.end_points) {
+                if (each.name != listener) continue;
+                into.brokers.push_back({.broker_id = id, .host = each.host, .port = each.port});
+            }
+        }
+    }
+}
+
+}  // namespace
 
 io::task<protocol::describe_cluster_response> describe_cluster(
     request_context& context, protocol::describe_cluster_request request) {
@@ -40,9 +66,7 @@ io::task<protocol::describe_cluster_response> describe_cluster(
     response.controller_id =
         of_controllers ? context.node.quorum.leader() : controller_for(context);
     if (of_controllers) {
-        for (const auto& [id, address] : context.node.quorum.settings().voters)
-            response.brokers.push_back(
-                {.broker_id = id, .host = address.host, .port = address.port});
+        add_controllers(context, response);
         co_return response;
     }
     for (const auto& [id, broker] : context.node.image().brokers()) {

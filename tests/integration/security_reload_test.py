@@ -134,6 +134,7 @@ class Reload(unittest.TestCase):
             answer = session(second, "admin").ask("describe_cluster", 1, endpoint_type=2,
                                                   include_cluster_authorized_operations=False)
             self.assertEqual((answer["error_code"], answer["controller_id"]), (0, 1))
+            self.assertEqual([each["port"] for each in answer["brokers"]], [second])
             self.assertIsNone(session(second, "alice"))
             self.assertIn("reload: done", reload(node, {"super.users": "User:admin;User:alice"}))
             self.assertTrue(session(second, "alice"))
