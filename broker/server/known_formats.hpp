@@ -19,6 +19,7 @@ struct starting_node {
     bool is_alone = false;  // no other node can reach it
     bool has_authorizer = false;
 };
+// Calls cut_client_records() first.
 // The error says what of the cluster's metadata node `self` cannot serve.
 std::expected<void, std::string> check_metadata(io::disk& disk, const starting_node& self);
 
