@@ -73,6 +73,7 @@ std::expected<std::unique_ptr<member>, std::string> member::create(driver_option
         std::make_unique<removals>(parts.core, parts.configs, runner, parts.options.brokers);
     parts.removals_->find_absent(file);
     parts.set_file(std::move(file));
+    parts.own_topics_ = std::make_unique<stores::own_topic_watch>(watch_options_of(parts));
     return made;
 }
 
@@ -121,6 +122,8 @@ std::vector<std::string> member::problems() {
     for (const auto& each : {configs.problem(), statuses ? statuses->problem() : ""}) {
         if (!each.empty()) out.push_back(secrets.remove_from(each));
     }
+    for (auto& each : own_topics_->problems())
+        out.push_back(std::move(each));
     const std::lock_guard lock(mutex_);
     for (const auto& each : hazards_)
         out.push_back(each);

@@ -5,6 +5,7 @@
 #include "connect/herder/deployer.hpp"
 #include "connect/herder/snapshot_relay.hpp"
 #include "connect/herder/status_topic.hpp"
+#include "connect/stores/own_topic_watch.hpp"
 
 namespace weir::connect::herder {
 
@@ -57,6 +58,8 @@ class member {
     std::int64_t brokers_due_ms_ = 0;
     std::int64_t refresh_due_ms_ = 0;
     std::thread loop_;
+
+    std::unique_ptr<stores::own_topic_watch> own_topics_;  // last, because it uses the others
 };
 
 }  // namespace weir::connect::herder

@@ -4,7 +4,6 @@
 #include "connect/configs/export.hpp"
 #include "connect/herder/group_metrics.hpp"
 #include "connect/herder/requests.hpp"
-#include "connect/herder/topic_access.hpp"
 
 namespace weir::connect::herder {
 
@@ -47,12 +46,8 @@ std::optional<connector_view> requests::view_of(const std::string& name) {
     return view;
 }
 
-requests::requests(member& self) : self_(self), own_topics_(watch_options_of(self)) {}
-
 std::vector<std::string> requests::problems() {
     auto out = self_.problems();
-    for (auto& each : own_topics_.problems())
-        out.push_back(std::move(each));
     for (auto& each : self_.tasks->problems())
         out.push_back(std::move(each));
     return out;
@@ -61,7 +56,7 @@ std::vector<std::string> requests::problems() {
 std::vector<base::metric_family> requests::metrics() {
     auto out = self_.runner->metrics();
     const auto status = self_.core.lock()->status();
-    add_group_metrics(status, !self_.problems().empty() || !own_topics_.problems().empty(), out);
+    add_group_metrics(status, !self_.problems().empty(), out);
     add_unloaded_tasks(self_.tasks->failed_orders(), out);
     return out;
 }

@@ -5,13 +5,12 @@
 #include "connect/herder/herder.hpp"
 #include "connect/herder/member.hpp"
 #include "connect/offsets/offsets.hpp"
-#include "connect/stores/own_topic_watch.hpp"
 
 namespace weir::connect::herder {
 
 class requests final : public herder {
   public:
-    explicit requests(member& self);
+    explicit requests(member& self) : self_(self) {}
 
     std::vector<std::string> problems() override;
     std::vector<base::metric_family> metrics() override;
@@ -59,7 +58,6 @@ class requests final : public herder {
     member& self_;
     std::mutex mutex_;
     std::set<std::string> altering_;  // connectors whose offsets this member is changing
-    stores::own_topic_watch own_topics_;
 };
 
 }  // namespace weir::connect::herder

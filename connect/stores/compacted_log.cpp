@@ -168,7 +168,7 @@ outcome compacted_log::state::check_topic() {
     if (!info) return std::unexpected(info.error());
     if (generation == 0 || info->partitions.empty())
         return write_failure(kafka::client_errc::unknown_topic, "not all brokers know it yet");
-    if (info->partitions.size() > 1) {
+    if (info->partitions.size() > 1 && !options.ignores_other_partitions) {
         return write_failure(kafka::client_errc::bad_setting,
                              "it has several partitions; create it again with one");
     }
