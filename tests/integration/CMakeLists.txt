@@ -75,6 +75,8 @@ weir_integration_tests("console;kafka;security" console_rights)
 weir_integration_tests(console console_browser)
 weir_integration_tests(docs docs examples dashboards restore)
 weir_integration_tests(security security_quotas security_tls security_config security_cluster)
+weir_integration_tests(security security_expiry security_reload)
+weir_integration_tests("security;cluster;full_only" security_rollout)
 weir_script_test(security_faults_test "tests/integration/cluster_faults_test.py;2;secure"
   LABELS integration security full_only)
 # With --full, these also run Apache Kafka or its tools.
