@@ -172,6 +172,9 @@ void fetch_core::pump_leader(std::int32_t leader, std::size_t share, time_us now
     if (lookups.empty() && (due.empty() || waiting * 2 > share)) return;
     auto* to = link_to(leader, now, out);
     if (to == nullptr) return;
+    // After read_again(), the response to an earlier Fetch would be taken for that of the next one.
+    if (std::ranges::count(to->requests, asked_for::records, &request_under_way::purpose) > 0)
+        return;
     // First: behind a request for records they would wait for these.
     if (!lookups.empty()) return ask_offsets(*to, lookups, now, out);
     ask_records(*to, due, share, now, out);

@@ -270,6 +270,21 @@ TEST(fetch_core, reads_again_what_came_damaged) {
     EXPECT_EQ(here.ends, (std::vector<std::int64_t>{2}));
 }
 
+TEST(fetch_core, skips_nothing_when_a_fetch_is_in_flight_as_it_reads_again) {
+    scene here;
+    here.logs.append("events", 0, {"a"});
+    here.core.add("events", 0, 0);
+    EXPECT_EQ(here.run(), (strings{"0=a"}));
+    effects out;
+    here.core.pump(here.now, out);
+    here.carry_out(out);
+    ASSERT_EQ(here.sent.size(), 1U);
+    here.core.read_again(here.core.find("events", 0), 0, here.now);
+    here.now += 400 * us_per_ms;
+    here.logs.append("events", 0, {"b"});
+    EXPECT_EQ(here.run(), (strings{"0=a", "1=b"}));
+}
+
 TEST(fetch_core, reads_on_where_an_answer_was_cut_off) {
     scene here;
     here.logs.append("events", 0, {"a"});
