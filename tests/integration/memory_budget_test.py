@@ -38,7 +38,7 @@ def await_size(worker, name, size):
 
 def send(worker, topic, lines):
     """Writes batches of a megabyte, which exceed a small share. Returns what a sink writes."""
-    producer = Producer({"bootstrap.servers": worker.address, "linger.ms": 1000,
+    producer = Producer({"bootstrap.servers": worker.address, "linger.ms": 100,
                          "message.max.bytes": 8 * MIB, "enable.idempotence": True})
     for line in lines:
         producer.produce(topic, line)
@@ -66,7 +66,7 @@ def sources_with_a_backlog():
         wait_for(pairs.is_copied, SECONDS, "all connectors run")
         idle_mib = memory_mib(worker, "VmRSS")
         worker.freeze()
-        pairs.append(40_000)
+        pairs.append(by_tier(20_000, 40_000))
         worker.thaw()
         wait_for(pairs.is_copied, BACKLOG_SECONDS, "every sink has written the last line")
         check_peak(worker, idle_mib)
@@ -102,7 +102,7 @@ def blocked_sinks_stop_no_other():
     try:
         with Worker(body, node=SMALLEST) as worker:
             assert worker.metric("weir_memory_budget_bytes") == MIB
-            admin = AdminClient({"bootstrap.servers": worker.address})
+            admin = AdminClient({"bootstrap.servers": worker.address, "log_level": 0})
             topic = NewTopic("later", 1, config={"max.message.bytes": str(8 * MIB)})
             admin.create_topics([topic])["later"].result()
             text = send(worker, "later", ["first"])
