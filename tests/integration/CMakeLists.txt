@@ -58,7 +58,7 @@ weir_integration_tests(pipeline
 weir_integration_tests("pipeline;postgres;full_only" opensearch)
 weir_integration_tests(sql sql transform transform_postgres)
 weir_integration_tests("sql;full_only" captured_types)
-weir_integration_tests(pipeline pipeline_loss)
+weir_integration_tests(pipeline pipeline_loss memory_budget)
 weir_integration_tests(sql sql_output stateful_tools)
 weir_integration_tests(console console_jobs)
 weir_integration_tests(herder
@@ -95,7 +95,8 @@ weir_integration_tests("kafka;pipeline" pipeline_kafka)
 weir_integration_tests("kafka;sql" transform_crash)
 weir_integration_tests("kafka;herder;postgres" herder_failover herder_offsets)
 
-set_tests_properties(bad_load_test cluster_test herder_scale_test PROPERTIES PROCESSORS 2)
+set_tests_properties(bad_load_test cluster_test herder_scale_test memory_budget_test
+  PROPERTIES PROCESSORS 2)
 set_tests_properties(quickstart_test cluster_upgrade_test PROPERTIES TIMEOUT 1800)  # they build
 set_tests_properties(sync_versions_test herder_failover_test PROPERTIES TIMEOUT 1800)
 set_tests_properties(cluster_upgrade_test PROPERTIES RUN_SERIAL TRUE)
