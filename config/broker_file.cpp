@@ -118,6 +118,25 @@ void read_value(std::string_view table, const flat_entry& entry, security_protoc
     into.values[option] = {.value = *text, .place = place};
 }
 
+// A table below a user would make further users, such as "admin.password". Only the dots of a name,
+// as in john.doe = "...", may nest; the table that a dot makes has the place of its key.
+bool is_dotted_user(const document_entry& user) {
+    if (user.value.kind != value_kind::table) return true;
+    const auto is_part = [](const document_entry& each) {
+        return !names_secret(each.key) && is_dotted_user(each);
+    };
+    return user.value.place == user.place && std::ranges::all_of(user.value.entries, is_part);
+}
+
+void check_users(const document_entry& users, settings& into) {
+    for (const auto& each : users.value.entries) {
+        if (is_dotted_user(each)) continue;
+        into.errors.push_back(
+            {each.place, users.key + "." + each.key,
+             "must be the password itself: { NAME = \"PASSWORD\" }; quote a name that has dots"});
+    }
+}
+
 }  // namespace
 
 void read_broker_table(std::string_view name, const document_value& table, settings& into) {
@@ -125,6 +144,10 @@ void read_broker_table(std::string_view name, const document_value& table, setti
     for (const auto& [key, place, value] : table.entries) {
         if (key.starts_with("http_") && value.kind == value_kind::table && flattened(value).empty())
             into.errors.push_back({place, key, "is empty, which would leave the HTTP port open"});
+    }
+    for (const auto& each : table.entries) {
+        if (each.key == "users" || each.key == "http_users" || each.key == "http_viewers")
+            check_users(each, into);
     }
     for (const auto& each : flattened(table))
         read_value(name, each, protocol, into);

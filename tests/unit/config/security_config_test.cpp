@@ -161,6 +161,21 @@ TEST(security_config, an_error_in_the_users_is_the_only_error) {
         EXPECT_EQ(std::ranges::count(errors, '\n'), 1) << errors;
 }
 
+TEST(security_config, a_user_is_not_a_table) {
+    for (const auto* text :
+         {"[broker]\nusers = { a = { password = 'x' } }", "[broker]\nusers.a = { word = 'x' }",
+          "[broker.users.a]\nword = 'x'", "[broker]\nusers = { a = {} }",
+          "[node]\nhttp_users.a.password = 'x'", "[node]\nhttp_viewers = { a = { pw = 'x' } }"}) {
+        const auto errors = secured(text).errors;
+        EXPECT_TRUE(errors.contains("must be the password itself")) << text << errors;
+        EXPECT_FALSE(errors.contains("GSSAPI")) << errors;
+    }
+    const secured dotted("[broker]\nusers = { a.b = 'x', a.c.d = 'y', 'e.password' = 'z' }");
+    EXPECT_EQ(dotted.errors, "");
+    EXPECT_EQ(dotted.users("SASL_PLAINTEXT"),
+              (text_map{{"a.b", "x"}, {"a.c.d", "y"}, {"e.password", "z"}}));
+}
+
 TEST(external_settings, a_reference_is_expanded_or_rejected) {
     const auto plain = sasl_listener + "sasl.enabled.mechanisms=PLAIN\n";
     const auto entry = plain_module + " user_a=\"${a.word}\";";
