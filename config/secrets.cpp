@@ -154,14 +154,15 @@ std::optional<login> login_at(std::string_view text, std::size_t mark) {
                     scheme.ends_with("postgresql") || scheme.ends_with("postgres"));
 }
 
-// The password of "me:secret@host:9200" or "me:secret@db.example", which have no scheme.
+// The password of "me:secret@host:9200". A voter "1@a:9093" or a principal "User:me@corp" has none.
 std::optional<text_span> bare_login(std::string_view text) {
     const auto colon = text.find(':');
     const auto at = text.rfind('@');
-    if (at == text.npos || colon > at || text.contains(scheme_mark)) return std::nullopt;
+    if (at == text.npos || colon > text.find('@') || text.contains(scheme_mark))
+        return std::nullopt;
     if (text.find_first_of(" \t\r\n=") < colon) return std::nullopt;
     const auto host = text.substr(at + 1, text.find_first_of("/?", at) - at - 1);
-    if (host.find_first_of(".:") == host.npos || !is_authority(host)) return std::nullopt;
+    if (!host.contains(':') || !is_authority(host)) return std::nullopt;
     return text_span{colon + 1, at - colon - 1};
 }
 

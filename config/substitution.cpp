@@ -166,8 +166,13 @@ void check_secret(const document_value& value, const std::string& key, value_typ
     });
     if (earlier == errors.end()) {
         errors.push_back({.place = value.place, .key = key, .reason = std::move(*reason)});
-    } else if (!is_one_reference(value.written)) {
-        earlier->reason = std::move(*reason);
+        return;
+    }
+    // A reference in place of a whole secret, as in password=${PASSWORD}, may be quoted.
+    for (const auto [begin, size] : literal_secrets({key, value.written, type})) {
+        auto secret = std::string_view(value.written).substr(begin, size);
+        if (secret.starts_with("Bearer ")) secret.remove_prefix(secret.find(' ') + 1);
+        if (secret.contains("${") && !is_one_reference(secret)) earlier->reason = *reason;
     }
 }
 

@@ -40,7 +40,7 @@ config::value_type guessed_type(std::string_view key, std::string_view text) {
     const bool is_list = key.ends_with("headers") || key.ends_with("headers.additional");
     if (is_list && text.contains(':')) return header_list;
     const auto word = key.substr(key.find_last_of("._") + 1);
-    return word == "url" || word == "uri" || word == "dsn" || word == "hosts" ? address : other;
+    return word == "url" || word == "uri" || word == "dsn" ? address : other;
 }
 
 // Nothing if the value cannot hold a secret.

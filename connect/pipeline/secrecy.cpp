@@ -68,6 +68,7 @@ void collect_secrets(const document_value& value, const std::string& key, config
     for (const auto [begin, size] : config::literal_secrets({key, value.written, type}))
         found.push_back(value.written.substr(begin, size));
     for (auto& each : found) {
+        if (value.text == value.written && config::is_one_reference(each)) continue;
         if (!is_password && public_names.contains(each)) continue;
         if (each.find_first_of("\"\\") != each.npos) {
             const auto quoted =
