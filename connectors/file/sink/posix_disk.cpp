@@ -102,14 +102,29 @@ result<> make_directories(const std::string& path) {
     return {};
 }
 
+using shared_limits = std::shared_ptr<const sdk::confinement>;
+
+// A link may change between the check of a path and its opening, and while the file is open.
+bool allows_open(const sdk::confinement& limits, const descriptor& open) {
+    return !limits.applies ||
+           limits.path_refusal("/proc/self/fd/" + std::to_string(open.number())).empty();
+}
+
 class posix_file final : public writable {
   public:
-    posix_file(descriptor at, std::string path, std::uint64_t size, bool sync)
-        : at_(std::move(at)), path_(std::move(path)), size_(size), sync_(sync) {}
+    posix_file(descriptor at, std::string path, std::uint64_t size, bool sync, shared_limits limits)
+        : at_(std::move(at)),
+          path_(std::move(path)),
+          size_(size),
+          sync_(sync),
+          limits_(std::move(limits)) {}
 
     result<> append(std::string_view data) override {
         if (counts_links_ && has_no_name())
             return restart_for(path_ + " was deleted while it was written");
+        if (!allows_open(*limits_, at_))
+            return restart_for(path_ +
+                               " has become one of Weir's own files, or has left rest_paths");
         std::uint64_t done = 0;
         while (done < data.size()) {
             const auto rest = data.substr(done);
@@ -152,12 +167,14 @@ class posix_file final : public writable {
     std::string path_;
     std::uint64_t size_;
     bool sync_;
+    shared_limits limits_;
     const bool counts_links_ = !has_no_name();  // some file systems always report none
 };
 
 class posix_disk final : public disk {
   public:
-    posix_disk(bool sync, sdk::confinement limits) : sync_(sync), limits_(std::move(limits)) {}
+    posix_disk(bool sync, sdk::confinement limits)
+        : sync_(sync), limits_(std::make_shared<const sdk::confinement>(std::move(limits))) {}
     result<std::unique_ptr<writable>> open(const std::string& path, open_mode mode) override {
         if (!allows(path)) return refused(path);
         const auto parent = parent_of(path);
@@ -165,7 +182,7 @@ class posix_disk final : public disk {
         const bool was_there = exists(path);
         auto at = open_file(path, O_WRONLY | O_CREAT);
         if (at.number() < 0) return failed("cannot open", path, errno);
-        if (!allows(at)) return refused(path);
+        if (!allows_open(*limits_, at)) return refused(path);
         if (mode.exclusive && ::flock(at.number(), LOCK_EX | LOCK_NB) != 0) {
             if (errno == EWOULDBLOCK)
                 return std::unexpected(failure{.reason = path + " is locked by another task",
@@ -182,8 +199,8 @@ class posix_disk final : public disk {
         if (::fstat(at.number(), &facts) != 0) return failed("cannot access", path, errno);
         if (!S_ISREG(facts.st_mode))
             return std::unexpected(failure{path + " is not a regular file"});
-        auto made = std::make_unique<posix_file>(std::move(at), path,
-                                                 static_cast<std::uint64_t>(facts.st_size), sync_);
+        auto made = std::make_unique<posix_file>(
+            std::move(at), path, static_cast<std::uint64_t>(facts.st_size), sync_, limits_);
         if (mode.empty && facts.st_size > 0) {
             if (const auto cut = made->cut(0); !cut) return std::unexpected(cut.error());
         }
@@ -226,7 +243,7 @@ class posix_disk final : public disk {
             if (errno == ENOENT) return std::string();
             return failed("cannot open", path, errno);
         }
-        if (!allows(from)) return refused(path);
+        if (!allows_open(*limits_, from)) return refused(path);
         std::string out(size_max, '\0');
         const auto got = uninterrupted(
             [&] { return ::pread(from.number(), out.data(), out.size(), static_cast<off_t>(at)); });
@@ -236,20 +253,16 @@ class posix_disk final : public disk {
     }
 
   private:
-    bool allows(const std::string& path) const { return limits_.path_refusal(path).empty(); }
-    // A link may change between the check of a path and its opening.
-    [[gnu::cold]] bool allows(const descriptor& open) const {
-        return allows("/proc/self/fd/" + std::to_string(open.number()));
-    }
+    bool allows(const std::string& path) const { return limits_->path_refusal(path).empty(); }
     // The sink continues when the link is removed.
     [[gnu::cold]] std::unexpected<failure> refused(const std::string& path) const {
-        auto why = limits_.path_refusal(path);
+        auto why = limits_->path_refusal(path);
         if (why.empty()) why = path + " leads outside [node] rest_paths";
         return std::unexpected(failure{.reason = std::move(why), .heals = true});
     }
 
     bool sync_;
-    sdk::confinement limits_;
+    shared_limits limits_;
 };
 
 }  // namespace
