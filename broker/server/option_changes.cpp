@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "broker/server/node_security.hpp"
 #include "broker/server/service_options.hpp"
+#include "broker/server/store_links.hpp"
 
 namespace weir::broker::server {
 namespace {
@@ -74,6 +75,14 @@ std::expected<option_changes::checked_change, std::string> option_changes::check
 
 io::task<controller::failure> option_changes::commit(const api::config_update& wanted,
                                                      checked_change& checked) {
+    for (const auto& each : wanted.changes) {
+        auto linked = link_store(startup_.data_dir, {each.name, each.value.value_or("")});
+        if (linked) continue;
+        controller::failure failed;
+        failed.code = error_code::invalid_request;
+        failed.message = std::move(linked.error());
+        co_return failed;
+    }
     auto outcome = co_await api::store_configs(node_.member().gateway(), wanted);
     if (outcome.code != error_code::none) co_return outcome;
     log_changes(wanted, checked.next.warnings);

@@ -14,7 +14,6 @@
 #include "cli/config_files.hpp"
 #include "config/http_config.hpp"
 #include "config/own_login.hpp"
-#include "connect/configs/own_paths.hpp"
 #include "transforms/smt/chain.hpp"
 #include "transforms/views/view_transform.hpp"
 
@@ -120,7 +119,6 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
     };
     auto out = connect::pipeline::read_pipeline(document, options);
     out.files.keys = std::move(external_files);
-    add_node_files(out);
     out.files.merge({.keys = std::move(plugin_directories)});
     out.files.keys.push_back(path_);
     // A file that is added to the directory must not restart the connectors created by REST.
@@ -143,20 +141,8 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
 std::shared_ptr<const connect::configs::connector_loader> pipeline_loader::rest_loader(
     const connect::pipeline::reading& file) const {
     return std::make_shared<const connect::configs::connector_loader>(
-        file, reading_options_of(connectors_, false), directory());
-}
-
-void pipeline_loader::add_node_files(connect::pipeline::reading& read) {
-    if (!started_with_) {
-        started_with_ = connect::configs::files_of_node(read, directory());
-        started_with_->merge(read.files);
-        started_with_->keys.push_back(read.result.data_dir);
-    }
-    read.files.merge(*started_with_);
-}
-
-std::string pipeline_loader::directory() const {
-    return files_.directory.empty() ? fs::path(path_).parent_path().string() : path_;
+        file, reading_options_of(connectors_, false),
+        files_.directory.empty() ? fs::path(path_).parent_path().string() : path_);
 }
 
 void check_http_certificate(connect::pipeline::reading& read) {

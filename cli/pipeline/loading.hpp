@@ -33,12 +33,7 @@ class pipeline_loader {
     const connect::plugin::catalogue& connectors() const { return connectors_; }
 
   private:
-    void add_node_files(connect::pipeline::reading& read);
-    std::string directory() const;
-
     std::string path_;
-    // Of the first load(). The node uses them until it restarts, whatever a reloaded file says.
-    std::optional<config::credential_files> started_with_;
     connect::stores::pipeline_files files_;
     connect::plugin::catalogue connectors_;
 };

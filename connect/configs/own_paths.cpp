@@ -118,6 +118,8 @@ config::credential_files files_of_node(const pipeline::reading& file,
             out.add(
                 {each.name, each.value->text, config::type_of_node_key(name + "." + each.name)});
     }
+    // The broker links the stores that are set at run time there.
+    if (node.broker) out.keys.push_back(node.data_dir + "/stores/*");
     add_referenced(file, "node broker kafka registry", directory, out.keys);
     return out;
 }

@@ -56,7 +56,8 @@ struct confinement {
     // Of the entries of these three lists that contain a file, the innermost decides.
     std::vector<std::string> paths = {};  // resolved
     // The node's data, log, configuration, plugins, keys and passwords. Each check follows their
-    // links again, because a renewed key is usually a link to a new file.
+    // links again, because a renewed key is usually a link to a new file. DIRECTORY/* stands for
+    // the targets of the links in that directory.
     std::vector<std::string> own_paths = {};
     std::vector<std::string> variables = {};    // names, or prefixes followed by *
     std::vector<std::string> trust_paths = {};  // the node's certificates and authorities
@@ -105,6 +106,21 @@ struct confinement {
         return right == real.end() && names[0] == names[1];
     }
 
+    static std::vector<std::string> expanded(const std::vector<std::string>& all) {
+        auto out = all;
+        for (const auto& each : all) {
+            if (!each.ends_with("/*")) continue;
+            std::error_code error;
+            std::filesystem::directory_iterator at(each.substr(0, each.size() - 1), error);
+            for (; !error && at != std::filesystem::directory_iterator(); at.increment(error)) {
+                std::error_code no_link;
+                auto target = read_symlink(at->path(), no_link);
+                if (!no_link) out.push_back(std::move(target));
+            }
+        }
+        return out;
+    }
+
     std::string refusal(const std::string& path, bool includes_trusted) const {
         if (!applies) return {};
         const auto real = resolved_path(path);
@@ -124,7 +140,7 @@ struct confinement {
             if (is_there && !exists(status)) return false;
             return longest_above({resolved_path(own)}, real) >= allowed;
         };
-        if (std::ranges::none_of(own_paths, covers) &&
+        if (std::ranges::none_of(expanded(own_paths), covers) &&
             (!includes_trusted || std::ranges::none_of(trust_paths, covers)))
             return {};
         return path +

@@ -10,9 +10,9 @@ from certificates import Authority
 from connector_data import await_lines
 from herder_guards_test import SECRET, closed_port, errors_of, reader, refused, writer
 from http_stub import Reply, Stub
-from node import free_port, write_text
+from node import free_port, read_text, wait_for, write_text
 from pipeline_process import weir
-from workers import Worker, run_scenarios
+from workers import SECONDS, Worker, run_scenarios
 
 OWN = "Weir's own files"
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
@@ -82,14 +82,39 @@ def credentials_are_out_of_reach():
             for version in ("..first", "..second"):
                 refused(worker, reader(f"{tls}/{version}/tls.key"), "paths", OWN)
 
-            # The broker uses its key until it restarts, but the removed sink's key is free.
-            other = authority.issue("other")
-            worker.settings = settings.replace(f"{tls}/tls.key", other.key).replace(
-                f"{tls}/tls.crt", other.cert)
             assert "reload: done" in worker.reload_with("")
-            for path in (f"{tls}/tls.key", other.key):
-                refused(worker, reader(path), "paths", OWN)
+            refused(worker, reader(f"{tls}/tls.key"), "paths", OWN)
             assert not errors_of(worker, reader(client.key))
+
+
+def a_file_that_becomes_a_store_is_out_of_reach():
+    with tempfile.TemporaryDirectory() as files:
+        authority, port = Authority(files), free_port()
+        first, second = authority.issue("first", "/CN=node"), authority.issue("second", "/CN=node")
+        shutil.copy(authority.cert, f"{files}/next")
+        os.symlink(authority.cert, f"{files}/trusted")
+        worker = Worker(files=files, KAFKA_SSL_KEYSTORE_TYPE="PEM",
+                        KAFKA_SSL_KEYSTORE_LOCATION=first.pem, KAFKA_SSL_TRUSTSTORE_TYPE="PEM",
+                        KAFKA_SSL_TRUSTSTORE_LOCATION=f"{files}/trusted")
+        worker.environment["KAFKA_LISTENERS"] = (
+            f"PLAINTEXT://{worker.address},SSL://127.0.0.1:{port}")
+        with worker:
+            assert not errors_of(worker, reader(second.pem))
+            done = weir("tool", "kafka-configs.sh", "--bootstrap-server", worker.address, "--alter",
+                        "--broker", "1", "--add-config",
+                        f"listener.name.ssl.ssl.keystore.location={second.pem}")
+            assert done.returncode == 0, done
+            refused(worker, reader(second.pem), "paths", OWN)
+
+            write_text(f"{files}/a.log", "before\n")
+            worker.rest.create("in", reader(f"{files}/*.log", rescan="100ms"))
+            worker.rest.create("out", writer(f"{files}/next"))
+            wait_for(lambda: "before" in read_text(f"{files}/next"), SECONDS, "the sink writes")
+            os.symlink("next", f"{files}/link")
+            os.replace(f"{files}/link", f"{files}/trusted")
+            write_text(f"{files}/b.log", "after\n")
+            worker.rest.await_trace("out", OWN)
+            assert "after" not in read_text(f"{files}/next")
 
 
 def values_are_hidden_by_type():
@@ -157,6 +182,6 @@ def a_token_endpoint_repeats_the_login():
 
 
 if __name__ == "__main__":
-    run_scenarios([credentials_are_out_of_reach, values_are_hidden_by_type,
-                   check_rejects_references_without_quoting_them,
+    run_scenarios([credentials_are_out_of_reach, a_file_that_becomes_a_store_is_out_of_reach,
+                   values_are_hidden_by_type, check_rejects_references_without_quoting_them,
                    a_token_endpoint_repeats_the_login], [])
