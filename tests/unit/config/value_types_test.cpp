@@ -93,6 +93,7 @@ TEST(value_types, come_from_the_tables) {
         {"broker.listener.name.a.oauthbearer.sasl.oauthbearer.jwks.endpoint.url", address},
         {"broker.tls.key", key_file},
         {"broker.tls.ca", trust_file},
+        {"broker.jwks_ca", trust_file},
         {"node.http_tls.key_password", password},
         {"kafka.sasl.oauthbearer.config", password},
         {"kafka.sasl.kerberos.keytab", key_file},
