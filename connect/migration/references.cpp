@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
 #include "connect/configs/masking.hpp"
@@ -38,13 +40,24 @@ bool names_group(const section& of, const std::string& name) {
     return false;
 }
 
+// An address with a reference of another provider is masked too, but only because it does not
+// parse.
+bool is_wholly_secret(std::string_view key, std::string text) {
+    if (configs::mask_secrets({key, text}) != configs::secret_mask) return false;
+    for (auto at = text.find("${"); at != text.npos; at = text.find("${", at)) {
+        const auto size = std::min(text.find('}', at), text.size() - 1) + 1 - at;
+        text.replace(at, size, size, '0');
+    }
+    return configs::mask_secrets({key, text}) == configs::secret_mask;
+}
+
 }  // namespace
 
 void rewrite_references(section& of, const flat_config& worker) {
     std::size_t count = 0;
     for (auto& [key, text] : of.given) {
         // Within a password, ${ is more likely a part of it, which must not be printed.
-        const bool is_password = configs::mask_secrets({key, text}) == configs::secret_mask;
+        const bool is_password = is_wholly_secret(key, text);
         const bool is_whole = text.starts_with("${") && text.find('}') + 1 == text.size();
         const bool is_literal = key == "name" || (is_password && !is_whole);
         for (auto at = text.find("${"); at != text.npos; at = text.find("${", at)) {
