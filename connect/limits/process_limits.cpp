@@ -50,9 +50,10 @@ std::int64_t soft_limit(int which) {
     return static_cast<std::int64_t>(std::min<rlim_t>(value.rlim_cur, unlimited));
 }
 
-// Counting is slow, so an upper bound is used while it is less than a quarter of the limit.
+// Counting is slow, so an upper bound is used while it leaves room for every reserve.
 bool is_far_below(std::int64_t upper_bound, std::int64_t most) {
-    return upper_bound > 0 && upper_bound < most / 4;
+    constexpr std::int64_t margin = 3072;
+    return upper_bound > 0 && upper_bound + margin < most;
 }
 
 template <class Visit>
@@ -176,8 +177,10 @@ std::string fullest_limit_text(resource one, resource other) {
     return all.empty() ? "" : shortage_text(std::ranges::max(all, {}, share));
 }
 
-bool mentions(std::string_view reason, int error) {
-    return reason.contains(std::generic_category().message(error));
+// A connector's reason may also quote that error from a server or from a record.
+bool blames_descriptors(std::string_view reason) {
+    return reason.contains(std::generic_category().message(EMFILE)) &&
+           lacks_descriptors(priority::extra);
 }
 
 }  // namespace
@@ -208,12 +211,14 @@ std::string thread_shortage_text() {
 }
 
 bool is_shortage(std::string_view reason) {
-    return has_shortage_text(reason) || reason.contains(out_of_memory) || mentions(reason, EMFILE);
+    return has_shortage_text(reason) || reason.contains(out_of_memory) ||
+           blames_descriptors(reason);
 }
 
 std::string explain_shortage(std::string reason) {
-    if (!is_shortage(reason) || has_shortage_text(reason)) return reason;
-    if (mentions(reason, EMFILE)) return reason + "; " + shortage_text(descriptor_limit());
+    if (has_shortage_text(reason)) return reason;
+    if (blames_descriptors(reason)) return reason + "; " + shortage_text(descriptor_limit());
+    if (!reason.contains(out_of_memory)) return reason;
     const auto text = fullest_limit_text(resource::address_space, resource::address_space);
     return reason + "; " + (text.empty() ? "the system refused an allocation of memory" : text);
 }

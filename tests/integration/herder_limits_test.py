@@ -88,7 +88,7 @@ def threads():
 
 def many_open_files():
     sink = ('[sink.keys]\ntype = "file"\nfrom = ["t"]\npath = "{directory}/keys/{key}.log"\n'
-            'format = "lines"\nmax_open = 10000\n')
+            'format = "raw"\nmax_open = 10000\n')
     with limited(Worker(sink), "prlimit --nofile=256") as worker:
         produce(worker, "".join(f"k{each}:v\n" for each in range(300)), "-K:")
         worker.await_log("closing files before max_open is reached")
@@ -153,6 +153,6 @@ def hung_check():
 
 
 if __name__ == "__main__":
-    run_scenarios([descriptors, many_open_files, hung_file],
-                  [address_space, hung_file_of_the_pipeline, hung_check,
+    run_scenarios([descriptors, hung_file],
+                  [address_space, many_open_files, hung_file_of_the_pipeline, hung_check,
                    *([threads] if os.getuid() == 0 else [])])

@@ -58,9 +58,7 @@ TEST(admission, counts_a_demand_until_its_ticket_is_dropped) {
 }
 
 TEST(process_limits, explains_only_the_shortages_of_this_process) {
-    const auto explained = explain_shortage("cannot open x: Too many open files");
-    EXPECT_TRUE(explained.contains("RLIMIT_NOFILE")) << explained;
-    EXPECT_EQ(explain_shortage(explained), explained);
+    EXPECT_FALSE(is_shortage("the server says: Too many open files"));
     EXPECT_TRUE(is_shortage(exception_text(std::bad_alloc())));
     EXPECT_FALSE(is_shortage(exception_text(std::length_error("vector"))));
     EXPECT_FALSE(is_shortage("ERROR: out of memory"));
@@ -83,6 +81,9 @@ TEST(process_limits, sees_descriptors_run_out) {
     while (files.emplace_back("/dev/null").is_open()) {
     }
     EXPECT_FALSE(fits(priority::essential));
+    const auto explained = explain_shortage("cannot open x: Too many open files");
+    EXPECT_TRUE(explained.contains("RLIMIT_NOFILE allows 128")) << explained;
+    EXPECT_EQ(explain_shortage(explained), explained);
     ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &before), 0);
 }
 
