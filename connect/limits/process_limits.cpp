@@ -21,7 +21,8 @@ namespace fs = std::filesystem;
 
 // Version 1 of cgroups writes "no limit" as a huge number.
 constexpr std::int64_t unlimited = std::int64_t{1} << 60;
-constexpr std::string_view out_of_memory = "std::bad_alloc";
+// As exception_text() and the SDK write it. A quoted record or response may have the name alone.
+constexpr std::string_view out_of_memory = "unexpected exception: std::bad_alloc";
 
 // Empty if the file cannot be read.
 std::string read_text(const std::string& path) {
@@ -76,6 +77,13 @@ std::int64_t count_user_threads() {
     return count;
 }
 
+// The kernel exempts this user from RLIMIT_NPROC, but not the root of a user namespace.
+bool is_root_of_host() {
+    if (::getuid() != 0) return false;
+    const auto users = read_text("/proc/self/uid_map");
+    return users.empty() || users.contains(" 4294967295");
+}
+
 limit descriptor_limit() {
     return {.kind = resource::descriptors,
             .name = "RLIMIT_NOFILE",
@@ -100,8 +108,7 @@ void add_thread_limits(const std::string& status, std::vector<limit>& into) {
                          std::int64_t used) {
         if (most < unlimited) into.push_back({resource::threads, name, remedy, most, used});
     };
-    // The kernel does not apply this limit to root.
-    if (const auto most = soft_limit(RLIMIT_NPROC); most < unlimited && ::getuid() != 0) {
+    if (const auto most = soft_limit(RLIMIT_NPROC); most < unlimited && !is_root_of_host()) {
         add("RLIMIT_NPROC", "LimitNPROC or ulimit -u", most,
             is_far_below(of_system, most) ? of_system : count_user_threads());
     }

@@ -12,8 +12,14 @@ namespace {
 
 using call_clock = std::chrono::steady_clock;
 
+// Many connectors may share one file. If it is slow, only a few keep their threads waiting for it.
+constexpr std::chrono::seconds slow_call{1};
+constexpr int slow_waiters_max = 8;
+
 struct running_call {
+    call_clock::time_point began = call_clock::now();
     call_clock::time_point deadline;
+    int slow_waiter_count = 0;
     bool has_ended = false;
     std::exception_ptr thrown;
     std::condition_variable ended;
@@ -32,6 +38,13 @@ const std::shared_ptr<call_table>& process_calls() {
 
 bool await_end(running_call& call, std::unique_lock<std::mutex>& lock) {
     return call.ended.wait_until(lock, call.deadline, [&] { return call.has_ended; });
+}
+
+// False if the call is slow and enough others wait for it.
+bool join_waiters(running_call& call, std::unique_lock<std::mutex>& lock) {
+    const auto slow_at = std::min(call.began + slow_call, call.deadline);
+    if (call.ended.wait_until(lock, slow_at, [&] { return call.has_ended; })) return true;
+    return call_clock::now() >= call.deadline || ++call.slow_waiter_count <= slow_waiters_max;
 }
 
 std::size_t count_hung(const call_table& table) {
@@ -53,6 +66,7 @@ std::expected<void, std::string> run_timed(const std::string& key,
     std::unique_lock lock(table->mutex);
     while (table->running.contains(key)) {
         const auto earlier = table->running.at(key);
+        if (!join_waiters(*earlier, lock)) return std::unexpected("is taking too long");
         if (!await_end(*earlier, lock)) return late();
     }
     if (count_hung(*table) >= hung_calls_max) {
@@ -60,7 +74,7 @@ std::expected<void, std::string> run_timed(const std::string& key,
                                " reads of files and checks hang; repair them or restart the node");
     }
     const auto own = std::make_shared<running_call>();
-    own->deadline = call_clock::now() + timeout;
+    own->deadline = own->began + timeout;
     auto thread = try_start_thread([table, key, own, call] {
         try {
             call();

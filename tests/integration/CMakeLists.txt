@@ -64,6 +64,7 @@ weir_integration_tests(console console_jobs)
 weir_integration_tests(herder
   herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_secrets
   herder_tools)
+weir_integration_tests(herder herder_limits)
 weir_integration_tests("herder;postgres" herder_classes import migration)
 weir_integration_tests(herder allocation_failure)
 weir_integration_tests("views;sync" compat_pipeline)

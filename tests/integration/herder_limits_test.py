@@ -128,6 +128,24 @@ def hung_file():
             worker.stop()
 
 
+def hung_file_of_many():
+    """More connectors share the file than may load at a time."""
+    with Worker() as worker:
+        values = f"{worker.files}/values"
+        write_text(values, "topic=t\n")
+        produce(worker, "first\n")
+        for number in range(80):
+            worker.rest.create(f"hung{number}", blackhole(topics="${file:" + values + ":topic}"),
+                               initial_state="STOPPED")
+        add_file_sink(worker, "other")
+        worker.stop()
+        with hanging(values):
+            worker.start()
+            await_delivery(worker, "other", "beside")
+            assert "sink.other: this worker cannot load" not in worker.log()
+            worker.stop()
+
+
 def hung_file_of_the_pipeline():
     with Worker() as worker:
         values = f"{worker.files}/values"
@@ -154,5 +172,5 @@ def hung_check():
 
 if __name__ == "__main__":
     run_scenarios([descriptors, hung_file],
-                  [address_space, many_open_files, hung_file_of_the_pipeline, hung_check,
-                   *([threads] if os.getuid() == 0 else [])])
+                  [address_space, many_open_files, hung_file_of_many, hung_file_of_the_pipeline,
+                   hung_check, *([threads] if os.getuid() == 0 else [])])

@@ -61,7 +61,7 @@ TEST(process_limits, explains_only_the_shortages_of_this_process) {
     EXPECT_FALSE(is_shortage("the server says: Too many open files"));
     EXPECT_TRUE(is_shortage(exception_text(std::bad_alloc())));
     EXPECT_FALSE(is_shortage(exception_text(std::length_error("vector"))));
-    EXPECT_FALSE(is_shortage("ERROR: out of memory"));
+    EXPECT_FALSE(is_shortage("status 400: std::bad_alloc"));
 }
 
 TEST(process_limits, sees_descriptors_run_out) {
