@@ -21,7 +21,10 @@ constexpr std::int32_t fetch_bytes_max = 1024 * 1024;
 constexpr time_ms fetch_wait_ms_max = 500;
 constexpr std::int64_t snapshot_size_max = 1024L * 1024 * 1024;
 constexpr std::int16_t first_fetch_with_ids = 13;
-constexpr std::chrono::seconds address_check_interval(1);
+constexpr std::chrono::seconds address_check_interval(2);
+// Longer than a restart of the real voter. A node that has replaced it, and cannot reach its own
+// address, joins after this time.
+constexpr std::chrono::seconds duplicate_memory(60);
 
 // Adds the metadata partition to a Vote, BeginQuorumEpoch or EndQuorumEpoch request.
 template <class Request>
@@ -188,6 +191,7 @@ void quorum_client::doubt_leader(node_id peer, error_code error) {
 io::task<void> quorum_client::check_own_address() {
     const auto self = quorum_.settings().self;
     const auto address = quorum_.settings().voters.at(self);
+    io::time_point last_answer;
     while (!is_stopping_) {
         const auto arrived_before = quorum_.own_votes();
         const auto request = make_vote(quorum_, self, true);
@@ -199,19 +203,20 @@ io::task<void> quorum_client::check_own_address() {
         const bool is_own = quorum_.own_votes() != arrived_before;
         const bool is_duplicate = !is_own && partition != nullptr &&
                                   partition->error_code != error_code::invalid_voter_key;
-        // The real voter may only be restarting, so a failed request does not clear the finding.
+        const auto now = quorum_.home().now();
+        if (is_duplicate) last_answer = now;
         if (is_duplicate && duplicate_id_.empty()) {
             duplicate_id_ = fmt::format(
                 "another controller has node.id {} and answers at {}:{}; give this node another "
                 "id, or correct the list of voters",
                 self, address.host, address.port);
             base::log_error("{}", duplicate_id_);
-        } else if (is_own && !duplicate_id_.empty()) {
+        } else if (!duplicate_id_.empty() && (is_own || now - last_answer > duplicate_memory)) {
             duplicate_id_.clear();
             quorum_.changed().notify_all();
         }
-        if (is_own || (duplicate_id_.empty() && quorum_.leader() != no_node)) co_return;
-        const auto again = quorum_.home().now() + address_check_interval;
+        if (is_own) co_return;
+        const auto again = now + address_check_interval;
         while (!is_stopping_ && co_await quorum_.changed().wait_until(again)) {
         }
         // The address may lead to another machine by now.

@@ -406,8 +406,8 @@ io::task<engine::outcome> engine::join(std::vector<controller::endpoint_image> e
         return std::chrono::milliseconds(has_peers ? std::min(usual, often) : usual);
     });
     has_started_ = true;
-    for (const auto& each : problems())
-        base::log_warn("{}", each);
+    if (const auto stray = describe_stray_topic(member_->loader().image()); !stray.empty())
+        base::log_warn("{}", stray);
     review_status(member_->loader().image(), true);
     co_return outcome();
 }
@@ -519,12 +519,7 @@ io::task<void> engine::set_deposed(bool is_deposed) {
 io::task<std::string> engine::trouble(status_check check) {
     log_failures found{.data_directory = startup_.data_dir,
                        .metadata_log = member_->log().failure()};
-    std::set<std::string> waits;
-    auto look = [&found, &waits](shard_parts& part) {
-        if (part.services) {
-            for (const auto& each : api::coordinator_problems(*part.services))
-                waits.insert(each + "\n");
-        }
+    auto look = [&found](shard_parts& part) {
         std::ranges::move(part.replicas->offline_partitions(),
                           std::back_inserter(found.partitions));
         part.replicas->for_each([&found](const replication::partition_ref& each) {
@@ -544,21 +539,22 @@ io::task<std::string> engine::trouble(status_check check) {
         problem = "the controller has fenced this broker";
     if (!problem.empty()) co_return text + problem + "\n";
     if (entry) text += describe_shared_address(image, *entry);
-    // Not for /ready: an orchestrator may start the missing brokers only when this one is ready.
-    if (check == status_check::health) {
-        for (const auto& each : waits)
-            text += each;
-    }
     if (entry && (check != status_check::health || !has_caught_up_))
         text += describe_lag(image, self_.node);
     co_return check == status_check::cluster ? text + describe_risk(image, startup_) : text;
 }
 
-std::vector<std::string> engine::problems() const {
-    std::vector<std::string> found;
+io::task<std::vector<std::string>> engine::problems() {
+    std::set<std::string> found;
     if (auto stray = describe_stray_topic(member_->loader().image()); !stray.empty())
-        found.push_back(std::move(stray));
-    return found;
+        found.insert(std::move(stray));
+    auto look = [&found](shard_parts& part) {
+        if (!part.services) return;
+        for (auto& each : api::coordinator_problems(*part.services))
+            found.insert(std::move(each));
+    };
+    co_await on_each_shard(look);
+    co_return std::vector(found.begin(), found.end());
 }
 
 io::task<std::vector<checkpoint_row>> engine::gather_rows() {

@@ -61,7 +61,7 @@ class engine {
     // Why the node cannot do all its work, or is not ready; empty if there is no reason.
     io::task<std::string> trouble(status_check check = status_check::health);
     // What an operator has to mend, although the node works and a restart would not help.
-    std::vector<std::string> problems() const;
+    io::task<std::vector<std::string>> problems();
     // False if no heartbeat has been answered for a whole session, or the broker has stepped down.
     bool has_session() const;
     // The options in effect.

@@ -135,7 +135,7 @@ struct node::parts {
     io::task<void> replace_users(const config::broker_config& next);
     std::vector<network::server*> servers() const;
     io::task<std::string> trouble(status_check check);
-    std::vector<std::string> problems() const;
+    io::task<std::vector<std::string>> problems();
     server::metrics_sources sources();
     io::task<network::page> metrics_page();
     io::task<network::page> status(status_check check);
@@ -413,11 +413,11 @@ io::task<std::string> node::parts::trouble(status_check check) {
     co_return pages ? text + pages->gate().trouble() : text;
 }
 
-std::vector<std::string> node::parts::problems() const {
-    auto found = engine->problems();
+io::task<std::vector<std::string>> node::parts::problems() {
+    auto found = co_await engine->problems();
     std::ranges::move(certificates.notices(), std::back_inserter(found));
     if (pages) std::ranges::move(pages->gate().notices(), std::back_inserter(found));
-    return found;
+    co_return found;
 }
 
 server::metrics_sources node::parts::sources() {
@@ -447,7 +447,8 @@ io::task<network::page> node::parts::status(status_check check) {
     const auto found = co_await trouble(check);
     network::page made{.text = found.empty() ? "ok\n" : found, .unavailable = !found.empty()};
     if (check != status_check::health) co_return made;
-    for (const auto& each : problems())
+    const auto lasting = co_await problems();
+    for (const auto& each : lasting)
         made.text += each + "\n";
     co_return made;
 }
@@ -503,9 +504,7 @@ std::string node::trouble(status_check check) const {
 }
 
 std::vector<std::string> node::problems() const {
-    auto& in = *parts_;
-    if (!in.is_running) return {};
-    return run_here(in.home(), [&in] { return in.problems(); });
+    return parts_->is_running ? parts_->run(parts_->problems()) : std::vector<std::string>();
 }
 
 std::expected<void, std::string> node::reload_users(const config::broker_config& next) {

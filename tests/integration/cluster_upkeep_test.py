@@ -250,13 +250,13 @@ def explains_a_missing_coordinator():
         cause = "__consumer_offsets cannot be created"
         asked = wait_for(lambda: next((each for each in cluster.members[:2]
                                        if cause in status(each, "/health")[1]), None), 60, cause)
-        await_status(asked, "/health", 503, "lower offsets.topic.replication.factor")
+        await_status(asked, "/health", 200, "lower offsets.topic.replication.factor")
         assert cause in asked.log() and status(asked, "/ready")[0] == 200
         third = Member(4, "broker")
         third.configure(cluster.voters)
         with third:
             for each in cluster.members[:2]:
-                await_status(each, "/health", 200)
+                wait_for(lambda each=each: status(each, "/health") == (200, "ok\n"), 60, "it ends")
             member.close()
         explains_duplicate_ids(cluster)
 
