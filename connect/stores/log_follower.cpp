@@ -23,6 +23,10 @@ constexpr std::int64_t retention_check_interval_ms = 10'000;
 constexpr std::int16_t offset_out_of_range = 1;
 constexpr std::int16_t inconsistent_topic_id = 103;
 
+std::string retention_problem(const std::string& topic) {
+    return "the topic " + topic + " loses records to retention; set its cleanup.policy to compact";
+}
+
 }  // namespace
 
 log_follower::log_follower(const log_options& log)
@@ -95,7 +99,8 @@ void log_follower::on_contact() {
 
 void log_follower::check_retention() {
     const auto rules = ends_.find_rules();
-    if (rules) expires_ = rules->has_delete_policy;
+    if (rules && !expires_.exchange(rules->has_delete_policy) && expires_)
+        base::log_warn("{}", retention_problem(log_.topic));
     // The right DescribeConfigs is optional.
     const bool is_allowed = rules || !is_denied(rules.error());
     next_retention_check_ms_ = is_allowed ? contact_ms_ + retention_check_interval_ms : INT64_MAX;
@@ -268,9 +273,7 @@ std::string log_follower::problem() const {
     const bool has_failed = query_error_ && (is_late || is_lasting(*query_error_));
     const auto& error = has_failed ? query_error_ : read_error_;
     if (error) return log_error(log_, "read", *error).text;
-    if (!expires_) return {};
-    return "the topic " + log_.topic +
-           " loses records to retention; set its cleanup.policy to compact";
+    return expires_ ? retention_problem(log_.topic) : std::string();
 }
 
 }  // namespace weir::connect::stores
