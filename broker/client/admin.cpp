@@ -117,14 +117,15 @@ outcome<protocol::describe_configs_response> admin::describe_configs(
 }
 
 outcome<protocol::list_offsets_response> admin::first_offsets(
-    const std::vector<std::string>& topics) {
+    const std::map<std::string, std::vector<partition_index>>& topics) {
     constexpr std::int64_t earliest = -2;
     protocol::list_offsets_request request;
     request.replica_id = node_id(-1);
-    for (const auto& name : topics) {
+    for (const auto& [name, partitions] : topics) {
         auto& topic = request.topics.emplace_back();
         topic.name = name;
-        topic.partitions.push_back({.partition_index = partition_index(0), .timestamp = earliest});
+        for (const auto index : partitions)
+            topic.partitions.push_back({.partition_index = index, .timestamp = earliest});
     }
     return state_->call<protocol::list_offsets_response>(std::move(request));
 }

@@ -2,6 +2,7 @@
 // Each request is retried for at most `request_timeout`. Belongs to one thread.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -51,8 +52,9 @@ class admin {
     outcome<protocol::metadata_response> describe_topics(const std::vector<std::string>& topics);
     outcome<protocol::describe_configs_response> describe_configs(
         const std::vector<std::string>& topics, std::initializer_list<std::string> keys);
-    // Of partition 0 of each topic. The bootstrap server must be its leader.
-    outcome<protocol::list_offsets_response> first_offsets(const std::vector<std::string>& topics);
+    // Takes partitions by topic. The bootstrap server must be their leader.
+    outcome<protocol::list_offsets_response> first_offsets(
+        const std::map<std::string, std::vector<partition_index>>& topics);
     // In the order of `topics`. Zero for an unknown topic, and before Kafka 2.8.
     outcome<std::vector<base::uuid>> topic_ids(const std::vector<std::string>& topics);
     outcome<std::string> cluster_id();

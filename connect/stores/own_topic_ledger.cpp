@@ -112,7 +112,7 @@ void own_topic_ledger::describe_settings(const own_topic& topic,
                         topic.name, fault, tools_bootstrap_, setting));
     };
     if (const auto& rules = topic.facts.rules) {
-        if (!is_followed(topic.content) && rules->has_delete_policy && rules->retention_ms >= 0)
+        if (!is_followed(topic.content) && rules->has_delete_policy)
             advise("loses records to retention", "cleanup.policy=compact");
         if (rules->batch_bytes_max > 0 && rules->batch_bytes_max < message_bytes_min)
             advise("rejects Weir's records as too large", "max.message.bytes=1048588");

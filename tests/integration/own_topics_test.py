@@ -78,15 +78,15 @@ class Site:
                                              record_of(f"f{self.count}")) == self.count
         assert self.client.commit("app", "lines", 0, self.count) == 0
 
-    def await_watch(self):
-        def watched():
-            with contextlib.suppress(FileNotFoundError):
-                topics = json.loads(read_text(self.worker.path("data/worker/topics.json")))
-                return {name for name, each in topics["topics"].items()
-                        if each["first_offset"] == 0}
-            return set()
+    def watched(self):
+        """The ids of the topics whose first offsets the worker has stored."""
+        with contextlib.suppress(FileNotFoundError):
+            topics = json.loads(read_text(self.worker.path("data/worker/topics.json")))["topics"]
+            return {name: each["id"] for name, each in topics.items() if each["first_offset"] == 0}
+        return {}
 
-        wait_for(lambda: watched() == {CONFIGS, POSITIONS, CUTS, STATE, SCHEMAS}, SECONDS,
+    def await_watch(self):
+        wait_for(lambda: set(self.watched()) == {CONFIGS, POSITIONS, CUTS, STATE, SCHEMAS}, SECONDS,
                  "the worker knows its topics")
 
     def configure(self, topic, settings):
@@ -107,6 +107,8 @@ class Site:
         return self.client.create_topics({similar: 1})[similar] if similar != topic else 0
 
     def produce(self, topic):
+        if topic == METADATA:  # a producer would wait for the topic
+            return self.client.produce(topic, 0, batch([b"junk"]))[0]
         errors = []
         producer = confluent_kafka.Producer({"bootstrap.servers": self.broker.address})
         producer.produce(topic, "junk", "junk", partition=0,
@@ -115,7 +117,11 @@ class Site:
         return errors[0]
 
     def delete(self, topic):
-        return self.client.delete_topics([topic])[topic]
+        before = self.watched().get(topic)
+        code = self.client.delete_topics([topic])[topic]
+        if topic == SCHEMAS and self.worker.process.poll() is None:
+            wait_for(lambda: self.watched().get(topic) not in (None, before), SECONDS, "it is back")
+        return code
 
     def delete_while_down(self, topic):
         self.worker.stop()
@@ -131,6 +137,14 @@ class Site:
         code = self.truncate(topic)
         self.configure(topic, {})
         return code
+
+    def truncate_added_partition(self, topic):
+        self.add_partition(topic)
+        producer = confluent_kafka.Producer({"bootstrap.servers": self.broker.address})
+        producer.produce(topic, "junk", "junk", partition=1)
+        assert producer.flush(SECONDS) == 0
+        self.configure(topic, {"cleanup.policy": "compact,delete", "retention.ms": "-1"})
+        return self.client.delete_records(topic, 1, -1)[0]
 
     def expire(self, topic):
         return self.configure(topic, {"cleanup.policy": "delete"})
@@ -161,17 +175,17 @@ def row(metadata, coordinators, workers, special=None):
 DELETED, TRUNCATED = "the topic {} was deleted", "the topic {} was truncated"
 EXPIRES = "the topic {} loses records to retention"
 MATRIX = {
-    Site.create_first: row(INVALID_REQUEST, INVALID_CONFIG, EXPIRES,
-                           dict.fromkeys((CONFIGS, STATUS), "{}: it would lose records")),
+    Site.create_first: row(INVALID_REQUEST, INVALID_CONFIG, EXPIRES),
     Site.name_first: row(INVALID_REQUEST, HARMLESS, HARMLESS),
     Site.create_similar: row(HARMLESS, HARMLESS, HARMLESS),
-    Site.produce: row(INVALID_REQUEST, INVALID_TOPIC, HARMLESS,
+    Site.produce: row(UNKNOWN, INVALID_TOPIC, HARMLESS,
                       {SCHEMAS: "the topic {} has invalid records"}),
     Site.delete: row(UNKNOWN, INVALID_REQUEST, DELETED,
                      {CONFIGS: "config topic was deleted", STATUS: HARMLESS, SCHEMAS: HARMLESS}),
     Site.delete_while_down: row(UNKNOWN, INVALID_REQUEST, DELETED, {STATUS: HARMLESS}),
     Site.truncate: row(UNKNOWN, POLICY, POLICY),
     Site.force_truncation: row(UNKNOWN, POLICY, TRUNCATED, {STATUS: HARMLESS}),
+    Site.truncate_added_partition: {POSITIONS: TRUNCATED},
     Site.expire: row(UNKNOWN, INVALID_CONFIG, EXPIRES),
     Site.shorten_retention: row(UNKNOWN, HARMLESS, HARMLESS),
     Site.limit_size: row(UNKNOWN, INVALID_CONFIG, "the topic {} rejects Weir's records",
@@ -216,8 +230,6 @@ def check_reported(action, topics):
     with site_after(action, outcomes) as site:
         site.add_line()
         for topic, text in outcomes.items():
-            if action is Site.create_first and topic == SCHEMAS:
-                site.worker.registry.call("GET", "/subjects")
             site.worker.await_problem(text.format(topic))
             site.worker.await_log(text.format(topic))
         if action is Site.delete and POSITIONS in topics:

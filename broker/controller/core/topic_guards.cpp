@@ -23,7 +23,8 @@ failure guard_stray_topic(std::string_view topic) {
 }  // namespace
 
 failure guard_creation(std::string_view topic) {
-    if (!is_reserved_name(topic)) return {};
+    // Some file systems ignore case.
+    if (!is_reserved_name(base::lower(topic))) return {};
     return {.code = error_code::invalid_request,
             .message = fmt::format("Creation of internal topic {} is prohibited.", topic)};
 }

@@ -20,7 +20,7 @@ bool is_trusted_with_secrets(const acl_set& acls, const acl_request& config_topi
     // The writers of __weir-configs.GROUP share the id connect-weir-configs.GROUP.
     const auto id = "connect-" + std::string(config_topic.name.substr(2));
     const auto* rule = allowing_rule(acl_operation::write, resource_type::transactional_id, id);
-    return rule && rule->name.starts_with("connect-");
+    return rule && rule->name.starts_with("connect");
 }
 
 }  // namespace

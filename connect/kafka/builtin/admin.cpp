@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
 #include <thread>
 
@@ -70,15 +71,14 @@ using leader_address = std::pair<std::string, std::uint16_t>;
 // Short, because a worker that stops waits for the request.
 constexpr milliseconds survey_timeout{1000};
 
-std::optional<leader_address> first_leader(
-    const broker::protocol::metadata_response& cluster,
-    const broker::protocol::metadata_response::metadata_response_topic& topic) {
-    for (const auto& partition : topic.partitions) {
-        if (partition.partition_index.value() != 0) continue;
-        for (const auto& each : cluster.brokers) {
-            if (each.node_id == partition.leader_id)
-                return leader_address(each.host, static_cast<std::uint16_t>(each.port));
-        }
+// A denied right may be granted later.
+constexpr int surveys_between_denials = 300;
+
+std::optional<leader_address> address_of(const broker::protocol::metadata_response& cluster,
+                                         broker::node_id node) {
+    for (const auto& each : cluster.brokers) {
+        if (each.node_id == node)
+            return leader_address(each.host, static_cast<std::uint16_t>(each.port));
     }
     return std::nullopt;
 }
@@ -205,10 +205,12 @@ struct topic_survey::state {
     client::client_settings settings = {};
     std::unique_ptr<client::admin> any_broker = {};
     std::map<leader_address, std::unique_ptr<client::admin>> leaders = {};
-    std::map<leader_address, std::vector<std::string>> led_topics = {};
+    std::map<leader_address, std::map<std::string, std::vector<broker::partition_index>>>
+        led_topics = {};
     std::set<std::string> hidden_topics = {};
     std::set<std::string> hidden_rules = {};
     std::string cluster_id = {};
+    int surveys = 0;
 };
 
 client_result<void> topic_survey::state::find_topics(facts_by_name& facts) {
@@ -230,7 +232,10 @@ client_result<void> topic_survey::state::find_topics(facts_by_name& facts) {
         into = {.state = presence::present,
                 .id = short_id(topic.topic_id),
                 .partitions = static_cast<std::int32_t>(topic.partitions.size())};
-        if (const auto leader = first_leader(*cluster, topic)) led_topics[*leader].push_back(name);
+        for (const auto& each : topic.partitions) {
+            if (const auto leader = address_of(*cluster, each.leader_id))
+                led_topics[*leader][name].push_back(each.partition_index);
+        }
     }
     return {};
 }
@@ -241,8 +246,8 @@ client_result<void> topic_survey::state::find_rules(facts_by_name& facts) {
         if (each.state == presence::present && !hidden_rules.contains(name)) names.push_back(name);
     }
     if (names.empty()) return {};
-    const auto described = any_broker->describe_configs(
-        names, {"cleanup.policy", "retention.ms", "max.message.bytes"});
+    const auto described =
+        any_broker->describe_configs(names, {"cleanup.policy", "max.message.bytes"});
     if (!described) return std::unexpected(error_from(described.error()));
     for (const auto& topic : described->results) {
         if (topic.error_code == error_code::topic_authorization_failed)
@@ -258,22 +263,27 @@ client_result<void> topic_survey::state::find_rules(facts_by_name& facts) {
 
 void topic_survey::state::find_first_offsets(facts_by_name& facts) {
     std::erase_if(leaders, [this](const auto& each) { return !led_topics.contains(each.first); });
-    for (const auto& [address, names] : led_topics) {
+    std::map<std::string, std::vector<std::int64_t>> answers;
+    for (const auto& [address, partitions] : led_topics) {
         auto& leader = leaders[address];
         if (!leader) {
             auto direct = settings;
             direct.bootstrap = {{.host = address.first, .port = address.second}};
             leader = std::make_unique<client::admin>(std::move(direct));
         }
-        const auto listed = leader->first_offsets(names);
-        if (!listed) return;
+        const auto listed = leader->first_offsets(partitions);
+        if (!listed) continue;
         for (const auto& topic : listed->topics) {
-            const auto found = facts.find(topic.name);
-            if (found == facts.end() || topic.partitions.empty()) continue;
-            const auto& first = topic.partitions.front();
-            if (first.error_code == error_code::none)
-                found->second.first_offset = first.offset.value();
+            for (const auto& each : topic.partitions) {
+                if (each.error_code == error_code::none)
+                    answers[topic.name].push_back(each.offset.value());
+            }
         }
+    }
+    for (auto& [name, each] : facts) {
+        const auto& offsets = answers[name];
+        if (each.partitions > 0 && std::ssize(offsets) == each.partitions)
+            each.first_offset = std::reduce(offsets.begin(), offsets.end());
     }
 }
 
@@ -290,6 +300,10 @@ client_result<surveyed_topics> topic_survey::describe(const std::vector<std::str
         self.settings = std::move(*settings);
         self.settings.request_timeout = us_of(survey_timeout);
         self.any_broker = std::make_unique<client::admin>(self.settings);
+    }
+    if (++self.surveys % surveys_between_denials == 0) {
+        self.hidden_topics.clear();
+        self.hidden_rules.clear();
     }
     facts_by_name facts;
     for (const auto& name : names) {
