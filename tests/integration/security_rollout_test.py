@@ -5,6 +5,7 @@ import json
 import re
 import socket
 import tempfile
+import time
 import tomllib
 
 import confluent_kafka
@@ -141,12 +142,13 @@ def check_secured(rollout):
 
 
 def check_source(rollout):
-    def read_ids():
-        records = read_to_end(rollout.address, "orders", 1, **rollout.login("admin"))
-        return [json.loads(each.value())["id"] for each in records]
-
-    count = len(read_ids())
-    ids = wait_for(lambda: (found := read_ids())[count:] and found, 120, "the source continues")
+    # A reader never reaches the end of a topic that keeps growing.
+    now_ms, ids = time.time() * 1000, []
+    for each in read_to_end(rollout.address, "orders", 1, enable_partition_eof=False,
+                            **rollout.login("admin")):
+        ids.append(json.loads(each.value())["id"])
+        if each.timestamp()[1] > now_ms:
+            break
     assert ids == list(range(ids[0], ids[0] + len(ids)))
 
 
@@ -172,7 +174,7 @@ def secure(command_of, authority):
         if command_of is as_pipeline:
             check_source(rollout)
         print(f"{command_of.__name__}: {plain.sent + secured.sent} records; longest wait "
-              f"{max(plain.longest_wait, secured.longest_wait):.1f} s")
+              f"{max(plain.longest_wait, secured.longest_wait):.1f} s", flush=True)
 
 
 with tempfile.TemporaryDirectory(prefix="weir-rollout.") as place:
