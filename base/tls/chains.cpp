@@ -132,6 +132,11 @@ validity inspect_chains(SSL_CTX* native, trust_use use, std::int64_t now_ms) {
     validity out;
     if (own != nullptr) {
         mark_issuers(own, members);
+        // OpenSSL completes a bare certificate from the trust store, and sends that chain.
+        for (auto& each : members) {
+            if (sk_X509_num(sent) > 0 || !each.is_issuer) continue;
+            each.is_sent = !is_renewed(each, members, now_ms);
+        }
         judge_own_chain(native, use, members, now_ms, out);
     }
     if (out.trust_failure.empty()) out.trust_failure = without_valid_authority(members, now_ms);

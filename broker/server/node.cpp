@@ -406,6 +406,9 @@ std::vector<network::server*> node::parts::servers() const {
 
 io::task<std::string> node::parts::trouble(status_check check) {
     auto text = co_await engine->trouble(check);
+    // Nodes share these causes. If all turned unready, their other listeners would lose their
+    // traffic, and the rolling restart that repairs them could not proceed.
+    if (check != status_check::health) co_return text;
     text += certificates.trouble();
     for (const auto* each : servers()) {
         if (const auto* keys = each->token_keys()) text += keys->trouble();

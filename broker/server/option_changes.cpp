@@ -28,7 +28,7 @@ void log_changes(const api::config_update& done, const std::vector<config::probl
     }
 }
 
-// The users whose password in `before` no longer works.
+// The users whose former password may no longer work. An added user overrides a stored one.
 std::set<std::string> revoked_users(const config::listener_config& before,
                                     const config::listener_config& now) {
     std::set<std::string> revoked;
@@ -39,6 +39,9 @@ std::set<std::string> revoked_users(const config::listener_config& before,
         for (const auto& [name, password] : old.users) {
             const auto kept = same->users.find(name);
             if (kept == same->users.end() || kept->second != password) revoked.insert(name);
+        }
+        for (const auto& [name, password] : same->users) {
+            if (!old.users.contains(name)) revoked.insert(name);
         }
     }
     return revoked;

@@ -44,7 +44,7 @@ rest::backend backend_of(connect::herder::herder& herder, connect::herder::membe
 // Adds the certificates of the HTTP port to the status pages.
 void report_certificates(const base::http::gate& gate, rest::backend& into) {
     into.trouble = [&gate, others = into.trouble](rest::probe probe) {
-        return others(probe) + gate.trouble();
+        return others(probe) + (probe == rest::probe::health ? gate.trouble() : "");
     };
     into.broker_problems = [&gate, others = into.broker_problems] {
         auto found = others ? others() : std::vector<std::string>();

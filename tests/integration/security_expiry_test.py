@@ -94,7 +94,14 @@ class Listeners(Case):
             await_health(node, 503, "no new client in: the authority CN=root expired")
             self.store("trusted", other=EXPIRED)
             await_health(node, 503, "no new client in: the authority CN=other expired")
-            self.assertEqual(node.page("/ready")[0], 503)
+            self.assertEqual(node.page("/ready")[0], 200)
+
+    def test_an_intermediate_from_the_trust_store_is_sent_too(self):
+        trusted = self.store("trusted", root=RENEWED, middle=EXPIRED)
+        with self.node(self.store("chain", server=RENEWED), trusted, "none") as node:
+            await_health(node, 503, "the intermediate authority CN=middle expired")
+            self.store("trusted", root=RENEWED, middle=[EXPIRED, RENEWED])
+            await_health(node, 200, "ok")
 
     def test_a_certificate_expires_while_the_node_runs(self):
         chain = self.store("chain", server=(-1, 2 / 86400), middle=RENEWED)
@@ -132,7 +139,7 @@ class Listeners(Case):
 
     def test_a_key_that_no_client_can_use_stops_the_start(self):
         parameters = str(self.directory / "parameters")
-        run("openssl", "dsaparam", "-out", parameters, "1024")
+        run("openssl", "dsaparam", "-out", parameters, "2048")
         for kind, text in (((f"dsa:{parameters}",), "type DSA"),
                            (("ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"), "curve secp256k1")):
             node = SecureNode("SSL", settings={
