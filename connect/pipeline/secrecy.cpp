@@ -67,8 +67,13 @@ void collect_secrets(const document_value& value, const std::string& key, config
     // The value is also shown as it is written, in quotes if it is an item.
     for (const auto [begin, size] : config::literal_secrets({key, value.written, type}))
         found.push_back(value.written.substr(begin, size));
+    const bool is_rejected = config::check_references({key, value.written, type}).has_value();
     for (auto& each : found) {
-        if (value.text == value.written && config::is_one_reference(each)) continue;
+        const auto bare = std::string_view(each).substr(each.starts_with("Bearer ") ? 7 : 0);
+        if (is_rejected && config::is_one_reference(bare)) continue;
+        // A connector that takes the braces for a placeholder quotes them.
+        if (const auto at = each.find("${"); is_rejected && at != each.npos)
+            into.secrets.push_back(each.substr(at + 1, each.find('}', at) - at));
         if (!is_password && public_names.contains(each)) continue;
         if (each.find_first_of("\"\\") != each.npos) {
             const auto quoted =

@@ -136,7 +136,7 @@ def values_are_hidden_by_type():
                                          "ElasticsearchSinkConnector",
                       "topics": "none", "connection.url": f"me:{SECRET}d@{address}",
                       "connection.pasword": f"{SECRET}e",
-                      "consumer.override.sasl.jaas.config":
+                      "audit.producer.sasl.jaas.config":
                           f'{PLAIN} password="a" user_b="{SECRET}f";'}
             shown = worker.rest.create("copy", config)["config"]
             assert shown["connection.url"] == f"me:****@{address}", shown
@@ -165,7 +165,7 @@ def check_rejects_references_without_quoting_them():
 
 
 def a_token_endpoint_repeats_the_login():
-    endpoint = Stub(lambda request: Reply(401, {"headers": dict(request.headers)}))
+    endpoint = Stub(lambda request: Reply(401, {"headers": dict(request["headers"])}))
     endpoint.start()
     try:
         with Worker() as worker:
