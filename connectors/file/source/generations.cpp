@@ -145,8 +145,9 @@ void generations::find_direction(log_generations& log) const {
     log.is_rising = found > 0 || (found == 0 && dated);
 }
 
-// A file without a position is younger than those that have one. If a rotated file is missing, an
-// unknown one may be its compressed copy; then only the names that the positions stored count.
+// A file without a position is younger than those that have one, unless its time is no later: then
+// it may have been held. If a rotated file is missing, an unknown one may be its compressed copy,
+// so only the names that the positions stored count.
 int generations::rise_of_positions(const log_generations& log) const {
     std::vector<counted> stored;
     bool has_missing = false;
@@ -158,11 +159,20 @@ int generations::rise_of_positions(const log_generations& log) const {
         has_missing = has_missing || file == nobody || files_[file].unnamed;
     }
     if (has_missing) return rise(std::move(stored));
+    std::int64_t known_until_ns = 0;
+    for (const auto each : log.files) {
+        if (has_counter(file_names_[each]) && is_known(files_[each]))
+            known_until_ns = std::max(known_until_ns, files_[each].modified_ns);
+    }
     std::vector<counted> found;
     for (const auto each : log.files) {
         const auto& file = files_[each];
-        if (has_counter(file_names_[each]) && file.wanted && !is_beside_original(file))
-            found.push_back({&file_names_[each], is_known(file) ? 0U : 1U});
+        if (!has_counter(file_names_[each]) || !file.wanted || is_beside_original(file)) continue;
+        if (is_known(file)) {
+            found.push_back({&file_names_[each], 0});
+        } else if (file.modified_ns > known_until_ns) {
+            found.push_back({&file_names_[each], 1});
+        }
     }
     return rise(std::move(found));
 }

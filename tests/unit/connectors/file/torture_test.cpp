@@ -538,7 +538,7 @@ TEST(file_source_torture, histories_that_once_failed) {
                                      2276U, 2359U, 2373U, 2509U, 2521U, 2565U, 2859U})
         check_history(seed, false);
     // The direction of counters.
-    for (const std::uint64_t seed : {572U, 754U, 2259U})
+    for (const std::uint64_t seed : {572U, 754U, 2259U, 5203U, 6602U})
         check_history(seed, false);
 }
 
