@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/limits/process_limits.hpp"
 #include "connectors/file/source/content.hpp"
 #include "connectors/file/source/missing.hpp"
 #include "connectors/file/source/written_path.hpp"
@@ -256,13 +257,22 @@ void catalog::put(const std::string& path, const file_facts& facts,
 }
 
 void catalog::learn_format(const std::string& path, catalog_entry& entry) {
-    std::string ignored;
+    std::string why;
     const bool asked = !entry.log.empty() || !entry.guesses.empty() || !entry.foreign.empty();
-    const auto open = asked && entry.facts.size > 0 ? open_file(path, ignored) : descriptor();
+    const auto open = asked && entry.facts.size > 0 ? open_file(path, why) : descriptor();
+    entry.shortage = connect::limits::is_shortage(why) ? why : "";
     const auto format = open.is_open() ? format_of_file(open, path) : format_of({}, path);
     entry.as = format.as;
     entry.foreign = format.foreign;
     if (!entry.foreign.empty()) leave_out(path, entry);
+}
+
+std::string catalog::learn_missing_formats() {
+    for (auto& [path, entry] : entries_) {
+        if (!entry.shortage.empty()) learn_format(path, entry);
+        if (!entry.shortage.empty()) return entry.shortage;
+    }
+    return {};
 }
 
 bool catalog::watch_directory(const std::string& directory) {

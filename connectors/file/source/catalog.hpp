@@ -31,6 +31,7 @@ struct catalog_entry {
     std::vector<family_guess> guesses;  // logs that it may be a generation of
     bool is_other = false;              // it was there before any of its kind was one
     encoding as = encoding::plain;
+    std::string shortage;      // why `as` could not be read from the file
     std::string_view foreign;  // not read: it is this
     bool globbed = false;      // one of the patterns has it
     bool wanted = false;
@@ -82,6 +83,9 @@ class catalog {
     void drain(const std::function<void(catalog_entry&)>& grown);
     // Looks at one path again.
     void refresh(const std::string& path, const std::function<void(catalog_entry&)>& grown);
+
+    // Opens the files again that could not be opened for lack of resources. Returns why one fails.
+    std::string learn_missing_formats();
 
     bool is_scan_wanted() const { return scan_wanted_; }
     // Whether files came, went or were exchanged since the last take.

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstring>
 
+#include "connect/limits/process_limits.hpp"
 #include "connectors/file/source/content_hash.hpp"
 
 namespace weir::connectors::file {
@@ -15,9 +16,10 @@ constexpr std::size_t chunk_bytes = 64 * 1024;
 // Looks at bytes of a file at ascending places.
 class prober {
   public:
-    prober(const std::string& path, encoding as) : as_(as) {
-        std::string ignored;
-        from_ = open_file(path, ignored);
+    prober(const std::string& path, encoding as, std::string& shortage) : as_(as) {
+        std::string why;
+        from_ = open_file(path, why);
+        if (connect::limits::is_shortage(why)) shortage = std::move(why);
         if (as != encoding::plain) inflated_.emplace(as);
     }
     bool is_open() const { return from_.is_open(); }
@@ -229,7 +231,7 @@ likeness disk_content::compare(const position& at, const seen_file& file) {
         return likeness::continues;
     // A position without hashes (set by hand) is of its file only.
     if (at.head_length == 0 && at.tail_length == 0 && !same) return likeness::other;
-    prober probe(file.path, as);
+    prober probe(file.path, as, shortage_);
     // Nobody may read it at the moment; it is still the same file.
     if (!probe.is_open() && same && file.size >= at.size && facts_of(file.path))
         return likeness::continues;
@@ -255,8 +257,8 @@ bool disk_content::begins(const seen_file& part, const seen_file& whole) {
     const pair_key key = {state_of(part), state_of(whole)};
     if (const auto known = known_pairs_.find(key); known != known_pairs_.end())
         return known->second;
-    prober one(part.path, part.as);
-    prober two(whole.path, whole.as);
+    prober one(part.path, part.as, shortage_);
+    prober two(whole.path, whole.as, shortage_);
     if (!one.is(part.file) || !two.is(whole.file)) return false;
     bool out = false;
     if (part.as == encoding::plain && whole.as == encoding::plain) {
@@ -271,14 +273,14 @@ bool disk_content::begins(const seen_file& part, const seen_file& whole) {
 
 std::uint64_t disk_content::length(const seen_file& file) {
     if (file.as == encoding::plain) return file.size;
-    prober probe(file.path, file.as);
+    prober probe(file.path, file.as, shortage_);
     if (!probe.is(file.file)) return 0;
     probe.before(~std::uint64_t{0}, 1);
     return probe.end();
 }
 
 std::optional<position> disk_content::at_end_of(const position& at, const seen_file& file) {
-    prober probe(file.path, file.as);
+    prober probe(file.path, file.as, shortage_);
     if (!probe.is(file.file)) return std::nullopt;
     position out = at;
     out.offset = file.size;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "connectors/file/source/disk.hpp"
 #include "connectors/file/source/format.hpp"
@@ -56,11 +57,14 @@ class disk_content : public content {
     std::uint64_t length(const seen_file& file) override;
     // The position at the end of a file that is `spent`.
     std::optional<position> at_end_of(const position& at, const seen_file& file);
+    // Not empty: since the last call, a file was not compared for lack of descriptors or memory.
+    std::string take_shortage() { return std::exchange(shortage_, {}); }
 
   private:
     using state = std::tuple<std::uint64_t, std::uint64_t, std::uint64_t, std::int64_t>;
     using pair_key = std::pair<state, state>;
     std::map<pair_key, bool> known_pairs_;
+    std::string shortage_;
 };
 
 // What an open file is, and what is in it when it is compressed.

@@ -103,12 +103,11 @@ std::optional<std::vector<std::string>> list_directory(const std::string& path, 
     return out;
 }
 
+bool is_short_of_descriptors(connect::limits::priority rank) {
+    return connect::limits::lacks_descriptors(rank);
+}
+
 descriptor open_file(const std::string& path, std::string& why) {
-    if (connect::limits::lacks_descriptors(connect::limits::priority::running)) {
-        errno = EMFILE;
-        why = reason_of("cannot open", path);
-        return descriptor(-1);
-    }
     // O_NONBLOCK: a named pipe of that name must not stop the task.
     descriptor out(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
     if (!out.is_open()) why = reason_of("cannot open", path);

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "connect/limits/limit.hpp"
 #include "connectors/file/source/position.hpp"
 
 namespace weir::connectors::file {
@@ -61,6 +62,9 @@ std::optional<std::string> link_target(const std::string& path);
 
 // Names, without "." and "..". Nothing: it cannot be read; `why` says what is wrong.
 std::optional<std::vector<std::string>> list_directory(const std::string& path, std::string& why);
+
+// Whether keeping another file open would take a descriptor of the node's reserve.
+bool is_short_of_descriptors(connect::limits::priority rank);
 
 // An open descriptor, or a closed one with `why`.
 descriptor open_file(const std::string& path, std::string& why);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -20,8 +21,8 @@ using namespace std::chrono_literals;
 // Whether the file was created later and then given the time of the position's file. Archivers
 // round that time to microseconds, or cut it to seconds.
 bool has_kept_time(const position& at, const seen_file& file) {
-    // A compressor keeps times too, without any move.
-    if (file.as != encoding::plain) return false;
+    // The compressor of a rotated file keeps times too, without any move.
+    if (file.as != encoding::plain && (file.path != at.path || at.path != at.log)) return false;
     const std::chrono::nanoseconds original(at.modified_ns);
     const std::chrono::nanoseconds copy(file.modified_ns);
     const auto whole_seconds = std::chrono::floor<std::chrono::seconds>(original);
@@ -39,7 +40,7 @@ class relocating {
             by_path_.emplace(files[each].path, each);
     }
 
-    std::vector<relocation> run(bool is_data_moved) {
+    std::vector<relocation> run(const directory_births& directories) {
         std::vector<std::size_t> missing;
         std::set<std::string> unmoved_directories;
         for (std::size_t each = 0; each < known_.size(); ++each) {
@@ -59,8 +60,11 @@ class relocating {
         std::vector<relocation> out;
         for (const auto each : missing) {
             const auto& at = known_[each].at;
+            const auto directory = directories.find(directory_of(at.path));
+            const bool may_have_moved =
+                directory != directories.end() && !unmoved_directories.contains(directory->first);
             const auto file =
-                copy_of(at, is_data_moved && !unmoved_directories.contains(directory_of(at.path)));
+                copy_of(at, may_have_moved ? std::optional(directory->second) : std::nullopt);
             if (file == nobody) continue;
             taken_[file] = true;
             out.push_back({each, file, has_kept_time(at, files_[file])});
@@ -77,13 +81,17 @@ class relocating {
     }
 
     // The log may have been rotated between the last read and the move.
-    std::size_t copy_of(const position& at, bool is_moved) {
+    std::size_t copy_of(const position& at, std::optional<std::int64_t> directory_born_ns) {
         auto candidates = all_.of(at.log).files;
         if (const auto named = by_path_.find(at.path); named != by_path_.end())
             candidates.push_back(named->second);
         std::erase_if(candidates, [&](std::size_t each) {
             const auto& file = files_[each];
             if (taken_[each] || file.as != at.as) return true;
+            // A file that was written in the position's own directory is a new one.
+            const bool is_moved = directory_born_ns &&
+                                  (*directory_born_ns > std::max(at.file.born_ns, at.modified_ns) ||
+                                   file.file.born_ns > file.modified_ns);
             if (file.path == at.path) return !is_moved && !has_kept_time(at, file);
             if (file.current || at.offset == 0) return true;
             return !has_kept_time(at, file) && !(is_moved && file.modified_ns >= at.modified_ns);
@@ -111,8 +119,8 @@ class relocating {
 
 std::vector<relocation> find_relocated(std::span<const known_position> known,
                                        std::span<const seen_file> files, content& bytes,
-                                       bool is_data_moved) {
-    return relocating(known, files, bytes).run(is_data_moved);
+                                       const directory_births& directories) {
+    return relocating(known, files, bytes).run(directories);
 }
 
 }  // namespace weir::connectors::file

@@ -4,7 +4,10 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,9 +24,11 @@ struct relocation {
     bool has_kept_time = false;  // otherwise it may be a new file that begins alike
 };
 
-// `is_data_moved`: the data directory is younger than the positions that it holds.
+// The birth times of the logs' directories. Empty unless the data directory has moved.
+using directory_births = std::map<std::string, std::int64_t>;
+
 std::vector<relocation> find_relocated(std::span<const known_position> known,
                                        std::span<const seen_file> files, content& bytes,
-                                       bool is_data_moved);
+                                       const directory_births& directories);
 
 }  // namespace weir::connectors::file

@@ -1,6 +1,8 @@
 #include "connectors/file/source/scheduler.hpp"
 
 #include <algorithm>
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
 #include "connectors/file/source/content_hash.hpp"
@@ -9,6 +11,7 @@ namespace weir::connectors::file {
 namespace {
 
 using namespace std::chrono_literals;
+using connect::limits::priority;
 
 constexpr auto unlisted_interval = 50ms;
 constexpr auto join_retry_interval = 50ms;
@@ -16,6 +19,16 @@ constexpr auto join_retry_interval = 50ms;
 constexpr auto moved_away_wait = 30s;
 // A compressed file without its trailer is truncated if it has not been written for this long.
 constexpr auto trailer_wait = 60s;
+
+// A rotated file and the successors in which its last event may end are open together.
+constexpr std::size_t open_files_min = 4;
+constexpr std::size_t many_files = 16;
+
+descriptor open_outside_reserve(const std::string& path, std::string& why) {
+    if (!is_short_of_descriptors(priority::running)) return open_file(path, why);
+    why = "cannot open " + path + ": " + std::generic_category().message(EMFILE);
+    return {};
+}
 
 std::string read_problem(const tracked& file) {
     if (!file.inflated || !file.inflated->is_damaged()) return "cannot read " + file.at.path;
@@ -70,13 +83,37 @@ void scheduler::close(tracked& file) {
     file.open.close();
 }
 
+// A source with many files leaves descriptors for other connectors.
+bool scheduler::must_spare_descriptors() {
+    const auto rank = open_.size() < many_files ? priority::first : priority::extra;
+    if (open_.size() < open_files_min || !is_short_of_descriptors(rank)) return false;
+    if (!std::exchange(has_warned_of_descriptors_, true)) {
+        host_.warn(
+            "closing files before open_files_max is reached, because the node is short of file "
+            "descriptors; raise LimitNOFILE or ulimit -n");
+    }
+    return true;
+}
+
+// Room for one more open file.
+void scheduler::make_room() {
+    while (open_.size() >= settings_.open_files_max || must_spare_descriptors()) {
+        // What has no name could not be opened again.
+        const auto victim = std::find_if(open_.rbegin(), open_.rend(),
+                                         [](const tracked* each) { return each->listed; });
+        if (victim == open_.rend()) break;
+        close(**victim);
+    }
+}
+
 bool scheduler::open(tracked& file) {
     if (file.open.is_open()) {
         open_.splice(open_.begin(), open_, file.in_use);
         return file.at.offset > 0 || file.inflated || learn_format(file);
     }
+    make_room();
     std::string why;
-    auto opened = open_file(file.at.path, why);
+    auto opened = open_outside_reserve(file.at.path, why);
     // A link may have changed since the catalog checked it.
     if (opened.is_open() && !settings_.limits.path_refusal(path_of(opened)).empty()) {
         why = file.at.path + " leads outside [node] rest_paths";
@@ -97,13 +134,6 @@ bool scheduler::open(tracked& file) {
         catalog_.refresh(file.at.path, [](catalog_entry&) {});
         catalog_.set_changed();
         return false;
-    }
-    while (open_.size() >= settings_.open_files_max) {
-        // What has no name could not be opened again.
-        const auto victim = std::find_if(open_.rbegin(), open_.rend(),
-                                         [](const tracked* each) { return each->listed; });
-        if (victim == open_.rend()) break;
-        close(**victim);
     }
     file.open = std::move(opened);
     if (file.refused) host_.info(file.at.path + " can be read now");

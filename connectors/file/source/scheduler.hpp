@@ -66,6 +66,8 @@ class scheduler {
     const read_counts& lines() const { return reader_.counts(); }
 
   private:
+    bool must_spare_descriptors();
+    void make_room();
     bool learn_format(tracked& file);
     bool read_one(tracked& file, steady_time now);
     read_result read_lines(tracked& file, const std::optional<file_facts>& facts, steady_time now,
@@ -98,6 +100,7 @@ class scheduler {
     std::vector<tracked*> unlisted_;
     std::list<tracked*> open_;  // the one used last in front
     steady_time next_look_at_unlisted_ = {};
+    bool has_warned_of_descriptors_ = false;
 };
 
 // Reads the delivered part of an open file's head, and puts its hash into the position.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "connect/limits/process_limits.hpp"
 #include "connectors/file/source/age_name.hpp"
 #include "connectors/file/source/content_hash.hpp"
 #include "connectors/file/source/lineage.hpp"
@@ -76,24 +77,31 @@ void tracker::adopt(const std::vector<position>& positions, const std::vector<wa
     }
 }
 
-// Marks are stored in the data directory, so only a copy of it is younger than all of them.
+// A data directory that is younger than all marks is a copy, or a new one beside an external Kafka.
 void tracker::detect_moved_data(const std::vector<watch_mark>& marks) {
-    const auto facts = marks.empty() ? std::nullopt : facts_of(settings_.data_directory);
-    is_data_moved_ = facts && std::ranges::all_of(marks, [&](const watch_mark& each) {
-                         return each.since_ns < facts->file.born_ns;
-                     });
-    if (is_data_moved_)
-        outbox_.store(watch_mark{std::string(data_directory_mark), facts->file.born_ns});
+    if (marks.empty() || settings_.data_directory.empty()) return;
+    // The data directory itself may be a mount point that existed before the copy was made.
+    const auto facts = facts_of(join_path(settings_.data_directory, "worker"));
+    if (facts && std::ranges::max(marks, {}, &watch_mark::since_ns).since_ns < facts->file.born_ns)
+        moved_mark_ = watch_mark{std::string(data_directory_mark), facts->file.born_ns};
 }
 
 void tracker::relocate(const std::vector<seen_file>& files) {
+    directory_births directories;
     std::vector<tracked*> all;
     std::vector<known_position> known;
     for (const auto& [id, each] : files_) {
         all.push_back(each.get());
         known.push_back({.at = each->at});
+        if (!moved_mark_) continue;
+        const auto directory = directory_of(each->at.path);
+        if (const auto facts = facts_of(directory)) directories[directory] = facts->file.born_ns;
     }
-    for (const auto& each : find_relocated(known, files, content_, is_data_moved_)) {
+    const auto found = find_relocated(known, files, content_, directories);
+    shortage_ = content_.take_shortage();
+    if (!shortage_.empty()) return;
+    if (moved_mark_) outbox_.store(*std::exchange(moved_mark_, {}));
+    for (const auto& each : found) {
         auto& at = all[each.known]->at;
         const auto& copy = files[each.file];
         at.file = copy.file;
@@ -105,7 +113,7 @@ void tracker::relocate(const std::vector<seen_file>& files) {
             host_.info(message);
         } else {
             host_.warn(message +
-                       ", because the data directory has moved. Its modification time differs, so "
+                       ", because the data directory is new too. Its modification time differs, so "
                        "it may be a new file that begins with the same lines. To read those lines, "
                        "stop the source and set the file's offset to 0");
         }
@@ -252,18 +260,20 @@ void tracker::complete_catalog() {
     } while (catalog_.is_scan_wanted());
 }
 
-// The files that are there, each with its log.
+// The files that are there, each with its log, unless it sets shortage_.
 std::vector<seen_file> tracker::settle_files(std::vector<catalog_entry*>& entries) {
     auto files = list_files(entries);
     if (first_round_) relocate(files);
-    while (true) {
+    while (shortage_.empty()) {
         const auto found = lineage(files_, catalog_, content_, first_round_).settle(files, entries);
-        if (found.empty()) return files;
+        shortage_ = content_.take_shortage();
+        if (found.empty() || !shortage_.empty()) break;
         for (const auto& each : found)
             reassign(*each.file, each.log);
         entries.clear();
         files = list_files(entries);
     }
+    return files;
 }
 
 // Its time of last write gives its place among the generations; of equal times, the higher counter
@@ -291,19 +301,33 @@ void tracker::reassign(tracked& file, const std::string& log) {
     outbox_.store(file);
 }
 
+// A file that could not be compared would count as a new one, and its lines would be repeated.
+bool tracker::must_postpone(std::string shortage, steady_time now) {
+    shortage_ = std::move(shortage);
+    if (shortage_.empty()) return false;
+    catalog_.set_changed();
+    next_scan_ = std::min(next_scan_, now + poll_interval);
+    held_due_ = std::max(held_due_, next_scan_);
+    return true;
+}
+
 void tracker::decide(steady_time now) {
     look_at_current();
     complete_catalog();
+    if (must_postpone(catalog_.learn_missing_formats(), now)) return;
     std::vector<catalog_entry*> entries;
     const auto files = settle_files(entries);
+    if (must_postpone(shortage_, now)) return;
     std::vector<tracked*> all;
     std::vector<known_position> known;
+    before_.clear();
     for (const auto& [id, each] : files_) {
         all.push_back(each.get());
         known.push_back({each->at, each->trusted, each->cut_off});
         before_[{each->at.file.device, each->at.file.inode}] = {each->at, each->cut_off};
     }
     const auto decided = match(known, files, content_);
+    if (must_postpone(content_.take_shortage(), now)) return;
     held_logs_.clear();
     for (const auto each : decided.held)
         held_logs_.insert(files[each].log);
@@ -564,7 +588,8 @@ std::uint64_t tracker::lag_bytes() const {
 }
 
 std::string tracker::problem() const {
-    auto first = catalog_.problem();
+    auto first =
+        shortage_.empty() ? catalog_.problem() : connect::limits::explain_shortage(shortage_);
     std::size_t others = 0;
     for (const auto& [id, each] : files_) {
         if (!each->here || each->problem.empty()) continue;

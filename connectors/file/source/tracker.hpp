@@ -59,6 +59,7 @@ class tracker {
     void look_at_current();
     void scan_and_queue();
     void complete_catalog();
+    bool must_postpone(std::string shortage, steady_time now);
     void decide(steady_time now);
     std::vector<seen_file> list_files(std::vector<catalog_entry*>& entries);
     std::vector<seen_file> settle_files(std::vector<catalog_entry*>& entries);
@@ -97,10 +98,11 @@ class tracker {
     // Of the files that positions had before the decision that is under way: how far they were
     // read, and whether they were seen truncated.
     std::map<std::pair<std::uint64_t, std::uint64_t>, std::pair<position, bool>> before_;
-    std::optional<watch_mark> link_mark_;  // stored when the first link is found
-    bool very_first_ = true;               // there were no positions at all
+    std::optional<watch_mark> link_mark_;   // stored when the first link is found
+    std::optional<watch_mark> moved_mark_;  // stored with the relocated positions
+    bool very_first_ = true;                // there were no positions at all
     bool first_round_ = true;
-    bool is_data_moved_ = false;  // since the positions were stored
+    std::string shortage_;  // why the last decision was postponed
     std::uint64_t drawn_ = 0;
     std::uint64_t files_drawn_ = 0;
     steady_time next_scan_ = {};

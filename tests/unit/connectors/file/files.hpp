@@ -35,6 +35,8 @@ std::vector<listed_file> list_files(const std::filesystem::path& directory);
 void restart_machine(std::uint64_t seed);
 void let_pass(std::chrono::nanoseconds time);
 bool has_own_time();
+// On the simulated machine only. The last two descriptors are the reserve.
+void limit_descriptors(std::size_t most);
 // How many seeded histories are a matter of seconds.
 std::uint64_t histories_by_default();
 

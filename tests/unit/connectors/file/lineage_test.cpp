@@ -123,6 +123,33 @@ TEST_F(file_lineage, content_shows_the_direction_of_counters_when_times_do_not) 
     EXPECT_EQ(run(), (lines{"a", "b", "c", "d"}));
 }
 
+TEST_F(file_lineage, no_copy_counts_as_a_new_file_while_descriptors_are_lacking) {
+    write_file(log, "a\n");
+    run();
+    for (const bool is_compressed : {false, true}) {
+        append(log, "b\n");
+        const auto copy = rig.path(is_compressed ? "app.log-20260102" : "app.log-20260101");
+        copytruncate(log, copy);
+        if (is_compressed) gzip(copy);
+        append(log, "c\n");
+        limit_descriptors(0);
+        ASSERT_TRUE(rig.start());
+        rig.drain(100ms);
+        limit_descriptors(100);
+        rig.drain(1s);
+        rig.crash();
+    }
+    EXPECT_EQ(run(), (lines{"a", "b", "c", "b", "c"}));
+}
+
+TEST_F(file_lineage, more_logs_than_descriptors_are_all_read) {
+    for (char name = 'a'; name <= 'z'; ++name)
+        write_file(rig.path(name + std::string(".log")), "line\n");
+    limit_descriptors(10);
+    EXPECT_EQ(run().size(), 26U);
+    EXPECT_TRUE(rig.has_said("short of file descriptors"));
+}
+
 // Returns the disk, and what the source delivers from it.
 template <class History>
 auto outcome_of(const History& history) {

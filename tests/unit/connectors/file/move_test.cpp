@@ -31,7 +31,9 @@ void await_later_file_time() {
 class moved_logs : public testing::TestWithParam<times> {
   protected:
     void SetUp() override {
-        fs::create_directory(rig.data_directory());
+        fs::create_directory(logs);
+        rig.set("paths", lines{(logs / "*.log").string()});
+        fs::create_directories(rig.data_directory() / "worker");
         if (connectors::file::facts_of(rig.data_directory().string())->file.born_ns == 0)
             GTEST_SKIP() << "the file system has no birth times";
         await_later_file_time();
@@ -43,19 +45,22 @@ class moved_logs : public testing::TestWithParam<times> {
         await_later_file_time();
     }
     void move_data() {
-        fs::remove(rig.data_directory());
-        fs::create_directory(rig.data_directory());
+        fs::remove(rig.data_directory() / "worker");
+        fs::create_directories(rig.data_directory() / "worker");
     }
     void move_logs() {
-        for (const auto& each : list_files(rig.path(""))) {
-            const auto path = rig.path(each.name);
-            if (path == rig.data_directory()) continue;
-            auto time = fs::last_write_time(path);
+        const auto old = rig.path("old");
+        fs::rename(logs, old);
+        fs::create_directory(logs);
+        for (const auto& each : list_files(old)) {
+            const auto path = logs / each.name;
+            auto time = fs::last_write_time(old / each.name);
             if (GetParam() == times::rounded) time -= 200ns;
             if (GetParam() == times::seconds) time = std::chrono::floor<std::chrono::seconds>(time);
-            replace(path, read_file(path));
+            write_file(path, read_file(old / each.name));
             if (GetParam() != times::lost) fs::last_write_time(path, time);
         }
+        fs::remove_all(old);
     }
     void move() {
         await_later_file_time();
@@ -63,12 +68,13 @@ class moved_logs : public testing::TestWithParam<times> {
         move_logs();
     }
     void replace(const fs::path& path, const std::string& content) {
-        write_file(rig.path("copy"), content);
-        rename_file(rig.path("copy"), path);
+        write_file(logs / "copy", content);
+        rename_file(logs / "copy", path);
     }
 
     source_rig rig{"move"};
-    fs::path log = rig.path("app.log");
+    fs::path logs = rig.path("logs");
+    fs::path log = logs / "app.log";
 };
 
 TEST_P(moved_logs, a_short_file_continues_after_each_move) {
@@ -89,11 +95,11 @@ TEST_P(moved_logs, a_short_file_continues_after_each_move) {
 TEST_P(moved_logs, generations_that_share_a_header_keep_their_positions) {
     write_file(log, "head\n");
     run();
-    rename_file(log, rig.path("app.log.3"));
-    write_file(rig.path("app.log.2"), "head\na\n");
-    write_file(rig.path("app.log.1"), "head\n");
+    rename_file(log, logs / "app.log.3");
+    write_file(logs / "app.log.2", "head\na\n");
+    write_file(logs / "app.log.1", "head\n");
     write_file(log, "head\n");
-    gzip(rig.path("app.log.3"));
+    gzip(logs / "app.log.3");
     // Old enough not to be a copy in progress.
     rig.set("rotate_wait", 1);
     run();
@@ -110,7 +116,7 @@ TEST_P(moved_logs, a_log_may_be_rotated_between_the_stop_and_the_move) {
         write_file(log, std::string(name) + "\n");
         run();
         append(log, "unread\n");
-        rename_file(log, rig.path(name));
+        rename_file(log, logs / name);
         write_file(log, "");
         move();
         run();
@@ -126,6 +132,16 @@ TEST_P(moved_logs, without_the_data_directory_only_a_kept_time_shows_a_move) {
     EXPECT_EQ(rig.texts(), GetParam() == times::lost ? lines(2, "a") : lines{"a"});
 }
 
+TEST_P(moved_logs, a_compressed_file_that_paths_matches_is_not_read_again) {
+    rig.set("paths", lines{(logs / "*.gz").string()});
+    write_file(logs / "old.gz", gzipped("a\n"));
+    run();
+    if (GetParam() == times::lost) move_data();
+    move_logs();
+    run();
+    EXPECT_EQ(rig.texts(), lines{"a"});
+}
+
 TEST_P(moved_logs, a_new_file_with_equal_content_is_read_before_and_after_a_move) {
     write_file(log, "a\n");
     run();
@@ -139,14 +155,13 @@ TEST_P(moved_logs, a_new_file_with_equal_content_is_read_before_and_after_a_move
     EXPECT_EQ(rig.texts(), lines(3, "a"));
 }
 
-TEST_P(moved_logs, a_new_file_is_read_if_its_neighbours_have_not_moved) {
+TEST_P(moved_logs, a_new_file_is_read_if_its_directory_has_not_moved) {
     write_file(log, "a\n");
-    write_file(rig.path("other.log"), "a\n");
     run();
     move_data();
     replace(log, "a\n");
     run();
-    EXPECT_EQ(rig.texts(), lines(3, "a"));
+    EXPECT_EQ(rig.texts(), lines(2, "a"));
 }
 
 TEST_P(moved_logs, a_file_with_other_content_is_read_from_its_beginning) {

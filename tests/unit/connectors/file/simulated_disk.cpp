@@ -2,6 +2,7 @@
 // of connectors/file/source/disk.cpp for who reads them. As on ext4 the lowest free inode is used
 // next, and times are those of a clock that ticks every few milliseconds.
 #include <algorithm>
+#include <cerrno>
 #include <cstring>
 #include <deque>
 #include <map>
@@ -45,6 +46,7 @@ struct machine {
     std::int64_t now_ns = 0;
     std::int64_t tick_ns = 1;
     int next_descriptor = 1000;
+    std::size_t descriptors_max = 1000;
     base::prng random{0};
 
     std::int64_t file_time() const { return now_ns / tick_ns * tick_ns; }
@@ -172,10 +174,14 @@ void restart_machine(std::uint64_t seed) {
     machine.random = base::prng(seed);
     machine.tick_ns = ticks[machine.random.below(4)];
     machine.next_descriptor = 1000;
+    machine.descriptors_max = 1000;
     machine.now_ns = 1'700'000'000'123'456'789;
 }
 void let_pass(std::chrono::nanoseconds time) {
     here().now_ns += std::max<std::int64_t>(time.count(), 1000);
+}
+void limit_descriptors(std::size_t most) {
+    here().descriptors_max = most;
 }
 bool has_own_time() {
     return true;
@@ -236,7 +242,16 @@ std::optional<std::vector<std::string>> list_directory(const std::string& path, 
     return out;
 }
 
+bool is_short_of_descriptors(connect::limits::priority rank) {
+    const std::size_t reserve = rank == connect::limits::priority::running ? 2 : 4;
+    return here().open.size() + reserve >= here().descriptors_max;
+}
+
 descriptor open_file(const std::string& path, std::string& why) {
+    if (here().open.size() >= here().descriptors_max) {
+        why = "cannot open " + path + ": " + std::strerror(EMFILE);
+        return {};
+    }
     const auto file = here().find(path);
     if (!file) {
         why = "cannot open " + path;
