@@ -11,8 +11,9 @@ struct topic_facts {
     presence state = presence::unknown;
     std::uint32_t id = 0;  // 32 bits of it; 0 if the cluster has no ids
     std::int32_t partitions = 0;
-    std::int64_t first_offset = -1;  // of partition 0; below 0 if its leader has not answered
-    std::optional<topic_rules> rules = {};  // only its cleanup, retention and batch size
+    // The sum over all partitions; below 0 if a leader has not answered.
+    std::int64_t first_offset = -1;
+    std::optional<topic_rules> rules = {};  // only its cleanup.policy and batch size
 };
 
 }  // namespace weir::connect::kafka

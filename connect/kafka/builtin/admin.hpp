@@ -65,7 +65,7 @@ class topic_survey {
     explicit topic_survey(client_options options);
     ~topic_survey();
 
-    // Creates no topic. A denied question is not repeated, because a broker logs each denial.
+    // Creates no topic. A denied question is seldom repeated, because a broker logs each denial.
     client_result<surveyed_topics> describe(const std::vector<std::string>& names);
 
   private:
