@@ -296,8 +296,8 @@ class OnWeir(Common, unittest.TestCase):
             self.broker.add_rules([rule("x", READ, permission_type=DENY, **changes)])
             self.assertIn(f"matches no client; {advice}", self.broker.node.log())
         self.assertEqual(self.broker.node.log().count("matches no client"), 3)
-        self.broker.add_rules([rule("pay*", READ, permission_type=DENY),
-                               rule("x", READ, permission_type=DENY, principal="User:CN=a, O=b")])
+        self.broker.add_rules([rule("CN=a, O=b", READ, permission_type=DENY, resource_name="pay*",
+                                    resource_pattern_type=3)])
         self.assertIn("on pay* matches no topic; remove the *", self.broker.node.log())
         self.assertIn("matches no client; write the subject without", self.broker.node.log())
         with SecureNode("SASL_PLAINTEXT") as node:
