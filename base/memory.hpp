@@ -1,10 +1,5 @@
-// memory: how the C library keeps what is freed, and how much the process may use. Gateway to
-// malloc.
+// memory: how the C library keeps what is freed. Gateway to malloc.
 #pragma once
-
-#include <cstdint>
-#include <optional>
-#include <string>
 
 namespace weir::base {
 
@@ -16,9 +11,5 @@ void keep_memory_small();
 // Gives the system what was freed in the middle of the heap, too. Takes milliseconds: after a
 // burst.
 void give_back_freed_memory();
-
-// The lowest memory limit of the process's cgroup and its ancestors, in version 1 or 2. `root` is
-// the directory that holds proc and sys.
-std::optional<std::uint64_t> cgroup_memory_limit(const std::string& root = "");
 
 }  // namespace weir::base

@@ -1,5 +1,4 @@
 #include "connect/worker/worker.hpp"
-#include "base/memory.hpp"
 
 #include <fmt/format.h>
 
@@ -7,6 +6,7 @@
 
 #include "connect/data/value.hpp"
 #include "connect/kafka/builtin/security.hpp"
+#include "connect/limits/process_limits.hpp"
 #include "connect/worker/lag_watch.hpp"
 #include "connect/worker/metrics.hpp"
 #include "connect/worker/orphan_fencer.hpp"
@@ -64,6 +64,15 @@ worker::outcome missing_component(const component_id& id) {
     return std::unexpected(stores::component_key(id.kind, id.name) + " does not run on this node");
 }
 
+std::optional<std::uint64_t> cgroup_memory_limit() {
+    std::optional<std::uint64_t> lowest;
+    for (const auto& each : limits::read_limits()) {
+        if (each.kind != limits::resource::memory) continue;
+        lowest = std::min(lowest.value_or(UINT64_MAX), static_cast<std::uint64_t>(each.most));
+    }
+    return lowest;
+}
+
 bool has_fitting_connector(const deployment& wanted) {
     const auto kind = wanted.component->kind;
     if (kind == pipeline::component_kind::transform) return true;
@@ -93,7 +102,7 @@ std::expected<std::unique_ptr<worker>, std::string> worker::create(worker_option
             kafka::builtin::make_security({.settings = options.client_settings}).value_or(nullptr);
     }
     if (options.memory_budget_bytes == 0)
-        options.memory_budget_bytes = core::default_budget(base::cgroup_memory_limit());
+        options.memory_budget_bytes = core::default_budget(cgroup_memory_limit());
     options.budget = std::make_shared<memory_budget>(options.memory_budget_bytes);
     return std::unique_ptr<worker>(
         new worker(std::make_shared<supervisor>(std::move(options), std::move(*seen))));

@@ -23,12 +23,14 @@ std::size_t default_budget(std::optional<std::uint64_t> process_bytes_max) {
 
 buffer_limits limits_of_share(std::size_t share_bytes) {
     if (share_bytes >= share_bytes_max) return {};
+    // Small buffers take about twice their size, with spare capacity and gaps in the heap.
+    const auto bytes = share_bytes - std::min(share_bytes / 2, mib);
     // A full queue discards fetched records, so a smaller one would fetch each batch many times.
-    return {.fetch_bytes = share_bytes / 2,
-            .batch_bytes = share_bytes / 4,
-            .produce_bytes = share_bytes / 2,
-            .table_bytes = std::max(share_bytes / 4, mib / 2),
-            .event_bytes = std::max(share_bytes / 2, mib)};
+    return {.fetch_bytes = bytes / 2,
+            .batch_bytes = bytes / 4,
+            .produce_bytes = bytes / 2,
+            .table_bytes = std::max(bytes / 4, mib / 2),
+            .event_bytes = std::max(bytes / 2, mib)};
 }
 
 void memory_ledger::remove_task() {

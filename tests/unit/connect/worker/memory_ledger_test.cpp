@@ -5,10 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <deque>
-#include <filesystem>
-#include <fstream>
 
-#include "base/memory.hpp"
 #include "base/prng.hpp"
 
 namespace weir::connect::worker::core {
@@ -117,22 +114,10 @@ TEST(memory_ledger, the_default_is_a_quarter_of_a_small_cgroup) {
     EXPECT_EQ(default_budget(32 * mib), 16 * mib);
 }
 
-TEST(cgroup_memory_limit, is_the_lowest_of_the_group_and_its_ancestors) {
-    const auto root = testing::TempDir() + "cgroup." + std::to_string(::getpid());
-    const auto write = [&](const std::string& name, const char* text) {
-        std::filesystem::create_directories(std::filesystem::path(root + name).parent_path());
-        std::ofstream(root + name) << text;
-    };
-    write("/proc/self/cgroup", "0::/system.slice/weir.service\n");
-    write("/sys/fs/cgroup/system.slice/weir.service/memory.max", "max\n");
-    EXPECT_EQ(base::cgroup_memory_limit(root), std::nullopt);
-    write("/sys/fs/cgroup/memory.max", "3000\n");
-    write("/sys/fs/cgroup/system.slice/memory.max", "2000\n");
-    EXPECT_EQ(base::cgroup_memory_limit(root), 2000U);
-    write("/proc/self/cgroup", "5:pids:/docker/1\n4:memory:/docker/1\n");
-    write("/sys/fs/cgroup/memory/memory.limit_in_bytes", "1000\n");
-    EXPECT_EQ(base::cgroup_memory_limit(root), 1000U);
-    std::filesystem::remove_all(root);
+TEST(memory_ledger, the_buffers_of_a_small_share_leave_room_for_their_overhead) {
+    const auto limits = limits_of_share(mib);
+    EXPECT_LE(2 * (limits.batch_bytes + limits.produce_bytes), mib);
+    EXPECT_LE(2 * (limits.batch_bytes + limits.fetch_bytes), mib);
 }
 
 }  // namespace
