@@ -137,7 +137,12 @@ std::vector<std::string> own_topic_ledger::review(const std::string& cluster_id,
         auto& known = entries_[topic.name];
         known.unused_reviews = 0;
         compare(known, topic, now_ms);
-        const auto lost_ms = std::max(known.deleted_ms, known.truncated_ms);
+        auto& lost_ms =
+            known.deleted_ms >= known.truncated_ms ? known.deleted_ms : known.truncated_ms;
+        // Running sources still know their positions, so the loss takes effect at the next start.
+        // The problem lasts until then, and for a while afterwards.
+        known.is_lost_in_this_run |= topic.content == topic_content::positions && lost_ms == now_ms;
+        if (known.is_lost_in_this_run && now_ms - lost_ms >= loss_shown_ms / 2) lost_ms = now_ms;
         if (lost_ms != 0 && now_ms - lost_ms < loss_shown_ms) {
             problems.push_back(fmt::format("the topic {} was {}: {}", topic.name,
                                            lost_ms == known.deleted_ms ? "deleted" : "truncated",

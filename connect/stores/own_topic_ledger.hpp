@@ -43,6 +43,7 @@ class own_topic_ledger {
         std::int64_t truncated_ms = 0;
         // These are not saved.
         bool is_seen = false;  // by this process
+        bool is_lost_in_this_run = false;
         std::int64_t missing_since_ms = 0;
         int unused_reviews = 0;
     };

@@ -42,6 +42,17 @@ TEST_F(own_topics, a_new_id_is_a_deletion_that_is_shown_for_an_hour_across_resta
     EXPECT_EQ(present(2), "");
 }
 
+TEST_F(own_topics, lost_positions_are_shown_until_the_restart_that_repeats_the_input) {
+    EXPECT_EQ(present(1), "");
+    EXPECT_TRUE(present(2).contains("t was deleted"));
+    now_ms_ += 86'400'000;
+    EXPECT_TRUE(present(2).contains("t was deleted"));
+    restart();
+    EXPECT_TRUE(present(2).contains("t was deleted"));
+    now_ms_ += 3'600'000;
+    EXPECT_EQ(present(2), "");
+}
+
 TEST_F(own_topics, a_topic_counts_as_deleted_only_if_it_existed_and_stays_missing) {
     for (int second = 0; second < 4; ++second)
         EXPECT_EQ(missing(), "");
