@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "connect/limits/process_limits.hpp"
 #include "connectors/file/source/content.hpp"
 #include "connectors/file/source/missing.hpp"
 #include "connectors/file/source/written_path.hpp"
@@ -260,7 +259,7 @@ void catalog::learn_format(const std::string& path, catalog_entry& entry) {
     std::string why;
     const bool asked = !entry.log.empty() || !entry.guesses.empty() || !entry.foreign.empty();
     const auto open = asked && entry.facts.size > 0 ? open_file(path, why) : descriptor();
-    entry.shortage = connect::limits::is_shortage(why) ? why : "";
+    entry.shortage = blames_descriptors(why) ? why : "";
     const auto format = open.is_open() ? format_of_file(open, path) : format_of({}, path);
     entry.as = format.as;
     entry.foreign = format.foreign;

@@ -4,7 +4,6 @@
 #include <array>
 #include <cstring>
 
-#include "connect/limits/process_limits.hpp"
 #include "connectors/file/source/content_hash.hpp"
 
 namespace weir::connectors::file {
@@ -19,7 +18,7 @@ class prober {
     prober(const std::string& path, encoding as, std::string& shortage) : as_(as) {
         std::string why;
         from_ = open_file(path, why);
-        if (connect::limits::is_shortage(why)) shortage = std::move(why);
+        if (blames_descriptors(why)) shortage = std::move(why);
         if (as != encoding::plain) inflated_.emplace(as);
     }
     bool is_open() const { return from_.is_open(); }

@@ -2,11 +2,13 @@
 // task. No exception leaves it; failures are values.
 #pragma once
 
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -68,6 +70,10 @@ bool is_short_of_descriptors(connect::limits::priority rank);
 
 // An open descriptor, or a closed one with `why`.
 descriptor open_file(const std::string& path, std::string& why);
+// Whether an open failed for lack of descriptors. The text of ENFILE begins like that of EMFILE.
+inline bool blames_descriptors(std::string_view why) {
+    return !why.empty() && why.contains(": " + std::generic_category().message(EMFILE));
+}
 
 // Bytes read at an offset: fewer than wanted only at the end of the file; -1: it cannot be read.
 std::int64_t read_at(const descriptor& from, std::uint64_t offset, char* into, std::size_t size);

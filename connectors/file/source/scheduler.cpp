@@ -281,6 +281,7 @@ bool scheduler::must_wait(const tracked& file) const {
     if (all == logs_.end()) return false;
     for (const auto* each : all->second) {
         if (each == &file) return false;
+        if (each->here && each->refused && blames_descriptors(each->problem)) return true;
         if (each->here && !each->refused && (!each->at_end || each->rest.bytes > 0)) return true;
     }
     return false;

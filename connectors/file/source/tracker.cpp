@@ -312,6 +312,7 @@ bool tracker::must_postpone(std::string shortage, steady_time now) {
 }
 
 void tracker::decide(steady_time now) {
+    const bool was_postponed = !shortage_.empty();
     look_at_current();
     complete_catalog();
     if (must_postpone(catalog_.learn_missing_formats(), now)) return;
@@ -347,6 +348,10 @@ void tracker::decide(steady_time now) {
         const auto file = decided.begun[each];
         const auto before = decided.begun_before[each];
         begin(files[file], entries[file], before < all.size() ? all[before] : nullptr, now);
+    }
+    // While the decision was postponed, the catalog could not tell files of their new lines.
+    for (const auto& [id, each] : files_) {
+        if (was_postponed && each->at_end) scheduler_.queue(*each);
     }
     first_round_ = false;
     before_.clear();
