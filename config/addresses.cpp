@@ -57,6 +57,7 @@ bool is_host_list(std::string_view text) {
         const auto is_in_name = [](char each) {
             return base::is_alphanumeric(each) || std::string_view("._-~%").contains(each);
         };
+        if (colon + 1 == host.size()) return false;  // a scheme that lacks a slash
         const auto port = host.substr(std::min(colon + 1, host.size()));
         return std::ranges::all_of(host.substr(0, colon), is_in_name) &&
                std::ranges::all_of(port, base::is_digit) &&

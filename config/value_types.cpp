@@ -62,10 +62,11 @@ bool has_name(std::string_view names, std::string_view name) {
 }
 
 std::optional<value_type> type_of_name(std::string_view name) {
+    const auto* known = find_broker_option(name);
+    if (known != nullptr) name = known->name;  // without the prefix of a listener
     for (const auto& [type, names] : client_settings) {
         if (has_name(names, name)) return type;
     }
-    const auto* known = find_broker_option(name);
     if (known == nullptr) return std::nullopt;
     switch (known->type) {
         case option_type::password:

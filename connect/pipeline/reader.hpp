@@ -52,7 +52,7 @@ struct reading {
     std::set<std::string> secret_places;  // of values that are secrets by their option's type
     config::document_value document;      // what was read, for `weir export`
     // What configures the node although no option names it: the pipeline files, the plugin
-    // directories, a JAAS file, and the keys that the node was started with.
+    // directories, a JAAS file, and the files of config providers.
     config::credential_files files;
 };
 
