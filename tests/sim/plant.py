@@ -38,6 +38,8 @@ PLANTS = {
             "return ballot_.voted == wish.candidate;",
             'return planted("vote_twice") ? is_up_to_date : ballot_.voted == wish.candidate;',
         ),
+        # The core's own assertion would end the run before the simulation's invariant can fail.
+        skip("vote_twice", "ensure(ballot_.voted == no_node"),
     ],
     "raft/quorum_client.cpp": [
         turn_off("trust_epochs", "theirs->crc() != own->crc"),
