@@ -106,6 +106,7 @@ def one_node():
 def existing_topic():
     key, _ = stored("broken", 1)
     with Node() as broker:
+        schemas_topic(broker, "kafka-topics", "--create", "--config", "cleanup.policy=delete")
         produce(broker.address, {"_schemas": [(key, "{"), stored("a", 7)]})
         with RegistryWorker(bootstrap=broker.address) as worker:
             registry = worker.registry
