@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstring>
 #include <exception>
+#include <thread>
 
 #include "connect/kafka/client_choice.hpp"
 #include "connect/kafka/handle.hpp"
@@ -52,6 +53,7 @@ struct group_consumer::state {
     std::vector<rd_kafka_message_t*> batch;  // of take_more()
     bool rebalanced = false;
     bool starts_at_end = false;
+    bool is_closing = false;
     reset_log resets;
     std::size_t batch_bytes_max = SIZE_MAX;
     wake_signal wake;  // outlives `reader`, whose loans raise it
@@ -68,7 +70,20 @@ struct group_consumer::state {
 
     ~state() {
         events = {};  // whose owner may be gone before the client is
+        is_closing = true;
         if (queue != nullptr) rd_kafka_queue_destroy(queue);
+    }
+
+    // librdkafka can deliver an assignment while it shuts the group down, and never returns from a
+    // call that crosses the shutdown. A group that is not about to shut down waits for the answer.
+    static bool closes_unanswered(rd_kafka_t* client) {
+        constexpr milliseconds shutdown_time_max{250};
+        const auto until = clock::now() + shutdown_time_max;
+        while (rd_kafka_consumer_closed(client) == 0) {
+            if (clock::now() >= until) return false;
+            std::this_thread::sleep_for(milliseconds(1));
+        }
+        return true;
     }
 
     // An exception must not pass through librdkafka, and its close waits for the answer to each
@@ -77,12 +92,13 @@ struct group_consumer::state {
                              rd_kafka_topic_partition_list_t* list, void*) noexcept {
         const auto* opened = static_cast<const handle*>(rd_kafka_opaque(client));
         auto* self = static_cast<state*>(opened->owner());
+        const bool comes = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+        if (comes && self->is_closing && closes_unanswered(client)) return;
         try {
             rebalance(self, client, what, list);
         } catch (...) {
             self->thrown = std::current_exception();
             const list_owner none(rd_kafka_topic_partition_list_new(0));
-            const bool comes = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
             follow_rebalance(client, comes, comes || self->reader ? none.get() : list);
         }
     }
@@ -462,6 +478,7 @@ std::int32_t group_consumer::generation() const {
 }
 
 void group_consumer::close() {
+    state_->is_closing = true;
     rd_kafka_consumer_close(state_->client->get());
 }
 

@@ -7,6 +7,7 @@ import glob
 import os
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient
@@ -127,6 +128,28 @@ def paused_sinks_show_their_lag():
         check_resources(worker)
 
 
+def sinks_stop_while_they_join_their_groups():
+    """About one stop in some hundred meets the group's first assignment."""
+    with Worker() as worker:
+        rest, pairs = worker.rest, FilePairs(worker.files, 12)
+        pairs.create(rest)
+        await_copies(pairs)
+
+        def toggle(name):
+            for round_number in range(300):
+                tolerance = ("all", "none")[round_number % 2]
+                rest.ok("PATCH", connector_path(name, "/config"), {"errors.tolerance": tolerance})
+                for action in ("pause", "stop", "resume"):
+                    rest.ok("PUT", connector_path(name, f"/{action}"))
+            rest.await_state(name)
+
+        with ThreadPoolExecutor(len(pairs.numbers)) as pool:
+            list(pool.map(toggle, [f"out{number}" for number in pairs.numbers]))
+        pairs.append()
+        await_copies(pairs)
+        assert "abandoned" not in worker.log()
+
+
 def a_backlog_leaves_no_memory_behind():
     with Worker() as worker:
         pairs = FilePairs(worker.files, CONNECTORS)
@@ -181,4 +204,5 @@ roll = { idle = "100ms" }
 if __name__ == "__main__":
     run_scenarios([by_rest],
                   [from_a_file, paused_sinks_show_their_lag, a_backlog_leaves_no_memory_behind,
-                   patterns_follow_topics_during_rebalances])
+                   patterns_follow_topics_during_rebalances,
+                   sinks_stop_while_they_join_their_groups])
