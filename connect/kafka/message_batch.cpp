@@ -6,7 +6,7 @@
 
 namespace weir::connect::kafka {
 
-void message_batch::swap(message_batch& other) {
+void message_batch::swap(message_batch& other) noexcept {
     messages_.swap(other.messages_);
     taken_.swap(other.taken_);
     kept_.swap(other.kept_);

@@ -23,7 +23,7 @@ class message_batch {
     ~message_batch() { clear(); }
     message_batch(const message_batch&) = delete;
     message_batch& operator=(const message_batch&) = delete;
-    void swap(message_batch& other);
+    void swap(message_batch& other) noexcept;
 
     std::size_t size() const { return messages_.size(); }
     // Of keys and values.

@@ -185,10 +185,10 @@ TEST(external_settings, a_reference_is_expanded_or_rejected) {
     EXPECT_EQ(made.errors, "");
     EXPECT_EQ(made.users("A"), (text_map{{"a", "file:b"}}));
     EXPECT_TRUE(secured(plain, {{"KAFKA_OPTS", options}}, files).errors.contains("${a.word}"));
-    for (const auto& each :
-         {secured(plain + "listener.name.a.plain.sasl.jaas.config=" + entry),
-          secured(plain + "weir.users.a=x${word}"), secured("weir.http.users.a=${v:word}"),
-          secured(plain, {{"KAFKA_CLIENT_PASSWORDS", "${word}"}})}) {
+    const auto inline_entry = plain + "listener.name.a.plain.sasl.jaas.config=" + entry;
+    for (const auto& each : {secured(inline_entry), secured(plain + "weir.users.a=x${word}"),
+                             secured("weir.http.users.a=${v:word}"),
+                             secured(plain, {{"KAFKA_CLIENT_PASSWORDS", "${word}"}})}) {
         EXPECT_TRUE(each.errors.contains("was not resolved")) << each.errors;
         EXPECT_FALSE(each.errors.contains("word}"));
     }

@@ -58,6 +58,7 @@ const transaction* transaction_core::find(const std::string& transactional_id) c
 
 std::vector<listed_transaction> transaction_core::list() const {
     std::vector<listed_transaction> all;
+    all.reserve(transactions_.size());
     for (const auto& [id, known] : transactions_) {
         all.push_back({.transactional_id = id,
                        .producer = known.producer.id,
