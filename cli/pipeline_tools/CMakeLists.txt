@@ -16,5 +16,3 @@ weir_library(weir_pipeline_tools
   LINK weir_pipeline_forms weir_config weir_help weir_http weir_kafka weir_loading
   weir_tool_support
        weir_regex weir_tools weir_worker weir_herder weir_migration)
-# The macro of base/ensure.hpp would replace worker::topic_maker::ensure().
-set_source_files_properties(local_steps.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

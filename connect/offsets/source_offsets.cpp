@@ -85,7 +85,7 @@ result<void> change_source(const access& to, const position_map& wanted) {
     const auto changes = stored ? ask_connector(to, *stored, action, wanted) : stored;
     if (!changes) return std::unexpected(changes.error());
     if (changes->empty()) return {};
-    auto done = worker::topic_maker(options).ensure(producer, stores::positions_topic_spec());
+    auto done = worker::topic_maker(options).create(producer, stores::positions_topic_spec());
     if (done && is_fenced) done = producer.begin_transaction();
     if (done) done = send_positions(to, producer, *changes);
     if (undelivered) done = std::unexpected(*undelivered);

@@ -18,7 +18,7 @@ kafka::client_result<void> dead_letter_writer::open() {
     if (producer_) return {};
     const auto& topic = setup_.component->errors.dead_letter_topic;
     if (auto made = make_producer(0); !made) return made;
-    if (auto ready = topics_.ensure(*producer_, {.name = topic}); !ready) return ready;
+    if (auto ready = topics_.create(*producer_, {.name = topic}); !ready) return ready;
     // As large as the topic's batches may be; librdkafka makes none smaller that is refused.
     constexpr std::int64_t batch_bytes = 1000000;
     const auto most = topics_.rules_of(topic).batch_bytes_max;

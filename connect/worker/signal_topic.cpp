@@ -123,7 +123,7 @@ class signal_topic::reader {
         // Somebody who deletes the topic later may be about to create it with other settings.
         if (!was_found_) {
             topic_maker topics(*setup_.options, signal_query_timeout);
-            if (auto made = topics.ensure(**client, {log_.topic}); !made) return made;
+            if (auto made = topics.create(**client, {log_.topic}); !made) return made;
         }
         const auto found = (*client)->topic(log_.topic, signal_query_timeout);
         if (!found) return std::unexpected(found.error());

@@ -21,7 +21,7 @@ class topic_maker {
 
     // Unless it says otherwise, it is on three brokers, or on as many as there are. A topic that is
     // there stays as it is. A cluster that lets us create nothing but has the topic is fine.
-    kafka::client_result<void> ensure(kafka::producer& with, kafka::topic_spec topic) {
+    kafka::client_result<void> create(kafka::producer& with, kafka::topic_spec topic) {
         if (known_.contains(topic.name)) return {};
         const auto brokers = with.broker_count(timeout_);
         if (!brokers) return std::unexpected(brokers.error());

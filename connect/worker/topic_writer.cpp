@@ -203,7 +203,7 @@ write_result topic_writer::make_topic(const kafka::record& first) {
 }
 
 write_result topic_writer::create(kafka::topic_spec topic) {
-    auto made = topics_.ensure(*producer_, std::move(topic));
+    auto made = topics_.create(*producer_, std::move(topic));
     if (made) return {};
     constexpr std::int16_t invalid_topic = 17;
     name_refusal_ = made.error().code == invalid_topic ? made.error().text : "";
