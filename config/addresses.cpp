@@ -12,8 +12,9 @@ namespace {
 // Parameters of libpq and of its JDBC driver.
 constexpr std::string_view key_file_parameters = "passfile sslcert sslkey sslkeylogfile";
 constexpr std::string_view trust_file_parameters = "sslrootcert sslcrl sslcrldir";
+// The last one is InfluxDB's password.
 constexpr std::string_view secret_parameters =
-    "password sslpassword oauth_client_secret scram_client_key scram_server_key";
+    "password sslpassword oauth_client_secret scram_client_key scram_server_key p";
 constexpr std::string_view name_parameters = "host hostaddr port dbname user service";
 constexpr std::string_view public_parameters =
     "application_name fallback_application_name channel_binding client_encoding connect_timeout "
@@ -185,6 +186,11 @@ class address_parser {
         }
         const auto path = rest.substr(0, rest.find('?'));
         if (path.contains(';')) hide(path.substr(path.find(';') + 1));
+        // The path of a web hook is often its only credential.
+        if (!is_postgres && path.contains('/')) {
+            for (const auto token : tokens_in(path.substr(path.find('/'))))
+                hide(token);
+        }
         if (path.size() == rest.size()) return true;
         for (const auto each : base::split(rest.substr(path.size() + 1), '&'))
             read_parameter(each);

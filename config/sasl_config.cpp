@@ -42,7 +42,10 @@ void check_expanded(option_values& from, const std::string& key, const jaas_entr
     const bool is_checked = !is_file && is_from_toml(*from.find(key));
     for (const auto& [name, value] : entry.options) {
         if (name != "password" && name != "clientSecret" && !name.starts_with("user_")) continue;
-        if (is_checked ? !is_one_reference(value) : !has_reference(value)) continue;
+        // Java rejects every ${...} in a JAAS file that it cannot expand.
+        const bool has_property = is_file && value.find('}', value.find("${")) != value.npos;
+        const bool is_template = is_checked ? is_one_reference(value) : has_reference(value);
+        if (!has_property && !is_template) continue;
         const auto reference = is_file && is_one_reference(value) ? value : "a ${...}";
         from.error(key, fmt::format("{} has {}, which was not resolved; {}", name, reference,
                                     is_file ? "set the system property with -D in KAFKA_OPTS"

@@ -69,23 +69,6 @@ bool looks_like_token(std::string_view word) {
     return longest >= shortest || is_uuid;
 }
 
-// The words of a text that look like tokens, but for those of a URL's host.
-std::vector<std::string_view> tokens_in(std::string_view text) {
-    std::vector<std::string_view> tokens;
-    if (const auto scheme = text.find(scheme_mark); scheme != text.npos) {
-        const auto path = text.find_first_of("/?#", scheme + scheme_mark.size());
-        text = path == text.npos ? std::string_view() : text.substr(path);
-    }
-    constexpr std::string_view ends = " \t\r\n/?&#=,;:\"'()[]{}<>@";
-    while (!text.empty()) {
-        const auto end = text.find_first_of(ends);
-        const auto word = text.substr(0, end);
-        if (looks_like_token(word)) tokens.push_back(word);
-        text = end == text.npos ? std::string_view() : text.substr(end + 1);
-    }
-    return tokens;
-}
-
 // "host", "host:5432", "[::1]:80", and several of them, as libpq has them.
 bool is_authority(std::string_view text) {
     return std::ranges::all_of(base::split(text, ','), [](std::string_view one) {
@@ -296,6 +279,22 @@ bool names_secret(std::string_view name) {
 
 bool names_secret_header(std::string_view name) {
     return source_names_secret(bare(name));
+}
+
+std::vector<std::string_view> tokens_in(std::string_view text) {
+    std::vector<std::string_view> tokens;
+    if (const auto scheme = text.find(scheme_mark); scheme != text.npos) {
+        const auto path = text.find_first_of("/?#", scheme + scheme_mark.size());
+        text = path == text.npos ? std::string_view() : text.substr(path);
+    }
+    constexpr std::string_view ends = " \t\r\n/?&#=,;:\"'()[]{}<>@";
+    while (!text.empty()) {
+        const auto end = text.find_first_of(ends);
+        const auto word = text.substr(0, end);
+        if (looks_like_token(word)) tokens.push_back(word);
+        text = end == text.npos ? std::string_view() : text.substr(end + 1);
+    }
+    return tokens;
 }
 
 std::vector<text_span> secrets_within(std::string_view text) {

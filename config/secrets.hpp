@@ -26,6 +26,8 @@ struct text_span {
 };
 // Where a URL, a DSN or a JAAS entry has passwords and tokens. The spans may overlap.
 std::vector<text_span> secrets_within(std::string_view text);
+// The words of a text that look like tokens, except those of a URL's host.
+std::vector<std::string_view> tokens_in(std::string_view text);
 
 // A part of a text that came out of ${from}, as "env:PASSWORD".
 struct resolved_part {

@@ -71,7 +71,8 @@ void check_resolved(option_values& from, const std::string& name) {
     if (!is_login || is_from_toml(written) || !has_reference(written.value)) return;
     from.error(name,
                "the password has a ${...}, which was not resolved; write the password itself, or "
-               "use config.providers");
+               "use config.providers. A password that really contains ${ needs a TOML file, where "
+               "$${ escapes it");
 }
 
 // Empty for an option that has nothing to do with security.

@@ -133,6 +133,8 @@ std::optional<span_list> header_list_secrets(std::string_view text) {
 
 // Nothing if the whole value is secret.
 std::optional<span_list> typed_secrets(const typed_value& value) {
+    // People paste a key into the option for its file.
+    if (value.text.contains("PRIVATE KEY-----")) return std::nullopt;
     switch (value.type) {
         case value_type::password:
             return std::nullopt;
@@ -192,6 +194,22 @@ std::string percent_decoded(std::string_view text) {
     std::string out;
     (void)base::append_percent_decoded(out, text, base::url_part::path);
     return out;
+}
+
+// A random password may contain ${ and }, but hardly with a name between them.
+bool has_named_reference(std::string_view text) {
+    const auto is_in_name = [](char each) {
+        return base::is_alphanumeric(each) || each == '_' || each == '.' || each == '-';
+    };
+    const auto last_brace = text.rfind('}');
+    if (last_brace == text.npos) return false;
+    for (auto at = text.find("${"); at < last_brace; at = text.find("${", at + 1)) {
+        const auto rest = text.substr(at + 2);
+        const auto end = std::ranges::find_if_not(rest, is_in_name);
+        const bool has_name = end != rest.begin() && !base::is_digit(rest.front());
+        if (has_name && (*end == '}' || *end == ':')) return true;
+    }
+    return false;
 }
 
 }  // namespace
@@ -303,23 +321,14 @@ std::vector<std::string> secret_texts(const typed_value& resolved) {
     return out;
 }
 
-bool has_reference(std::string_view text) {
-    const auto is_in_name = [](char each) {
-        return base::is_alphanumeric(each) || each == '_' || each == '.' || each == '-';
-    };
-    const auto last_brace = text.rfind('}');
-    if (last_brace == text.npos) return false;
-    for (auto at = text.find("${"); at < last_brace; at = text.find("${", at + 1)) {
-        const auto rest = text.substr(at + 2);
-        const auto end = std::ranges::find_if_not(rest, is_in_name);
-        const bool has_name = end != rest.begin() && !base::is_digit(rest.front());
-        if (has_name && (*end == '}' || *end == ':')) return true;
-    }
-    return false;
+bool is_one_reference(std::string_view text) {
+    const auto end = text.find('}');
+    const bool ends_there = end != text.npos && text.find_first_not_of('}', end) == text.npos;
+    return text.starts_with("${") && ends_there;
 }
 
-bool is_one_reference(std::string_view text) {
-    return text.starts_with("${") && text.find('}') + 1 == text.size() && has_reference(text);
+bool has_reference(std::string_view text) {
+    return is_one_reference(text) || has_named_reference(text);
 }
 
 std::optional<std::string> check_references(const typed_value& written) {
@@ -336,9 +345,10 @@ std::optional<std::string> check_references(const typed_value& written) {
         if (at > 0 && text[at - 1] == '$') continue;
         const auto end = std::min(text.find('}', at), text.size() - 1);
         const auto reference = text.substr(at, end + 1 - at);
+        const bool is_template = has_named_reference(reference) || is_one_reference(text);
         const bool is_wrong =
             find_references(reference).empty() &&
-            (!substitute(reference, {}) || (has_reference(reference) && !allows_placeholder(at)));
+            (!substitute(reference, {}) || (is_template && !allows_placeholder(at)));
         if (is_wrong) unknown.push_back(at);
         all.push_back({at, reference.size()});
         at = end;

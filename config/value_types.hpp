@@ -55,8 +55,9 @@ std::vector<std::string> secret_texts(const typed_value& resolved);
 // The error for a ${ within a secret that is neither escaped nor a reference of Weir's. The text
 // of a mistyped reference is easy to guess, so it must not become a password. Quotes no secret.
 std::optional<std::string> check_references(const typed_value& written);
-// Whether the text contains something like ${NAME} or ${provider:name}.
+// Whether the text is one reference, or contains something like ${NAME} or ${provider:name}.
 bool has_reference(std::string_view text);
+// Whether the whole text is ${...}, in the syntax of any template language.
 bool is_one_reference(std::string_view text);
 
 struct credential_files {

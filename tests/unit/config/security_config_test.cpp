@@ -192,6 +192,14 @@ TEST(external_settings, a_reference_is_expanded_or_rejected) {
         EXPECT_TRUE(each.errors.contains("was not resolved")) << each.errors;
         EXPECT_FALSE(each.errors.contains("word}"));
     }
+    for (const std::string each : {"${a/b}", "${ a }", "${A?unset}", "${a[0].b}", "${{ a.B }}"}) {
+        EXPECT_TRUE(secured(plain + "weir.users.a=" + each).errors.contains("was not resolved"));
+        const text_map with = {
+            {"j", "KafkaServer { " + plain_module + " user_a=\"x" + each + "\"; };"}};
+        EXPECT_TRUE(
+            secured(plain, {{"KAFKA_OPTS", options}}, with).errors.contains("not resolved"));
+    }
+    EXPECT_EQ(secured(plain + "weir.users.a=k${7#}x").errors, "");
 }
 
 TEST(external_settings, revocation_checks_are_rejected) {

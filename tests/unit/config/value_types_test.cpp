@@ -42,6 +42,9 @@ TEST(value_types, an_address_shows_only_what_is_known_to_be_public) {
                   {"HTTPS://Token-1@localhost", "HTTPS://****@localhost"},
                   {R"(["a:1", "me:Pw-1@b:1"])", R"(["a:1", "me:****@b:1"])"},
                   {"a/in?hmac=Pw-4711&b=c", "a/in?hmac=****&b=c"},
+                  {"a/write?db=m&u=ann&p=changeme", "a/write?db=m&u=ann&p=****"},
+                  {"a:9100/3f9a1c0de4b7a8c25d6e/metrics", "a:9100/****/metrics"},
+                  {R"(["HTTPS://a/3f9a1c0de4b7a8c25d6e"])", R"(["HTTPS://a/****"])"},
                   {"a/in#Pw-4711", "a/in#****"},
                   {"${env:URL:-me:Pw-1@a}", "${env:URL:-****}"},
                   {"postgresql://me@a:1,b:2/db?sslmode=verify-full&options=-c%20a=b"},
@@ -61,6 +64,7 @@ TEST(value_types, a_value_that_does_not_parse_is_hidden_whole) {
                              R"(M required /* was Pw-1 */ password="a";)"})
         expect_masks(jaas, "sasl.jaas.config", {{each, "****"}});
     expect_masks(header_list, "headers", {{"X-Key:a|b", "****"}});
+    expect_masks(key_file, "tls.key", {{"-----BEGIN PRIVATE KEY-----\nabc", "****"}, {"/a.key"}});
     expect_masks(password, "auth.password", {{"https://localhost/a", "****"}, {"host=a", "****"}});
 }
 
