@@ -177,7 +177,12 @@ typedef enum weir_option_flag {
     WEIR_OPTION_READS_FILES = 4,
     /* The option is a path of output files. It may contain {topic}, {key} and other placeholders,
        which expand to numbers or dates. */
-    WEIR_OPTION_WRITES_FILES = 8
+    WEIR_OPTION_WRITES_FILES = 8,
+    /* What the value can hold. Set at most one of these four. */
+    WEIR_OPTION_ADDRESS = 16,    /* URLs, HOST:PORT or a DSN; the host hides its login */
+    WEIR_OPTION_HEADERS = 32,    /* HTTP headers; the host hides their values */
+    WEIR_OPTION_KEY_FILE = 64,   /* a key or password file, kept from connectors created by REST */
+    WEIR_OPTION_TRUST_FILE = 128 /* a file of authorities, which those may share but not change */
 } weir_option_flag;
 
 /* name: as in the pipeline file, "batch.max" for max in the table batch.

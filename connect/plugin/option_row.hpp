@@ -10,7 +10,6 @@
 
 #include "config/document.hpp"
 #include "config/value_types.hpp"
-#include "connect/abi/option_content.h"
 #include "connect/plugin/component_settings.hpp"
 
 namespace weir::connect::plugin {

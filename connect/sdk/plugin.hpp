@@ -15,7 +15,6 @@
 #include <string_view>
 #include <vector>
 
-#include "connect/abi/option_content.h"
 #include "connect/sdk/sink.hpp"
 #include "connect/sdk/source.hpp"
 
