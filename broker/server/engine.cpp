@@ -15,6 +15,7 @@
 #include "broker/server/health.hpp"
 #include "broker/server/leftovers.hpp"
 #include "broker/server/service_options.hpp"
+#include "broker/server/store_links.hpp"
 #include "broker/server/topic_policies.hpp"
 #include "config/security_config.hpp"
 
@@ -269,7 +270,9 @@ io::task<engine::outcome> engine::await_metadata() {
     auto waiting = wait_until([&loader] { return loader.is_caught_up(); }, "the metadata");
     if (auto current = co_await std::move(waiting); !current) co_return current;
     if (lacks_authorizer(startup_, loader.image())) co_return std::unexpected(missing_authorizer);
-    auto effective = config::apply_dynamic(startup_, dynamic_values_of(loader.image(), self_.node));
+    const auto stored = dynamic_values_of(loader.image(), self_.node);
+    if (auto linked = link_stores(startup_.data_dir, stored.broker); !linked) co_return linked;
+    auto effective = config::apply_dynamic(startup_, stored);
     for (const auto& each : effective.ignored) {
         base::log_warn("ignoring the value of {} that was set at run time: {}", each.key,
                        each.reason);
@@ -420,8 +423,11 @@ io::task<void> engine::publish(controller::metadata_snapshot image,
         co_await renew_access();
     }
     if (delta.brokers_reconfigured) {
-        co_await reconfigure(
-            config::apply_dynamic(startup_, dynamic_values_of(*image, self_.node)).config);
+        // A change that was sent to a controller has not passed through this broker.
+        const auto stored = dynamic_values_of(*image, self_.node);
+        if (const auto linked = link_stores(startup_.data_dir, stored.broker); !linked)
+            base::log_error("connectors are not kept away from a store: {}", linked.error());
+        co_await reconfigure(config::apply_dynamic(startup_, stored).config);
     }
     if (!delta.changed_topics.empty()) {
         // A new replica may need the directory name of a removed one, even of another shard.

@@ -79,7 +79,7 @@ std::expected<option_changes::checked_change, std::string> option_changes::check
 io::task<controller::failure> option_changes::commit(const api::config_update& wanted,
                                                      checked_change& checked) {
     for (const auto& each : wanted.changes) {
-        auto linked = link_store(startup_.data_dir, {each.name, each.value.value_or("")});
+        auto linked = link_stores(startup_.data_dir, {{each.name, each.value.value_or("")}});
         if (linked) continue;
         controller::failure failed;
         failed.code = error_code::invalid_request;

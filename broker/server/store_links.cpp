@@ -8,16 +8,14 @@
 #include "config/value_types.hpp"
 
 namespace weir::broker::server {
+namespace {
 
-std::expected<void, std::string> link_store(const std::string& data_dir,
-                                            option_change_text change) {
-    namespace fs = std::filesystem;
-    config::credential_files files;
-    files.add({change.name, change.value, config::type_of_setting(change.name)});
-    files.keys.insert(files.keys.end(), files.trusted.begin(), files.trusted.end());
-    std::erase(files.keys, "");
-    const auto directory = fs::path(data_dir) / "stores";
-    for (const auto& each : files.keys) {
+namespace fs = std::filesystem;
+
+std::expected<void, std::string> link_files(const fs::path& directory,
+                                            const std::vector<std::string>& files) {
+    for (const auto& each : files) {
+        if (each.empty()) continue;
         std::error_code error;
         const auto target = fs::absolute(each, error).string();
         const auto link = directory / fmt::format("{:08x}", base::crc32c(base::as_bytes(target)));
@@ -28,6 +26,18 @@ std::expected<void, std::string> link_store(const std::string& data_dir,
                 fmt::format("cannot create {}: {}", link.string(), error.message()));
     }
     return {};
+}
+
+}  // namespace
+
+std::expected<void, std::string> link_stores(const std::string& data_dir,
+                                             const config::overrides& options) {
+    config::credential_files files;
+    for (const auto& [name, value] : options)
+        files.add({name, value, config::type_of_setting(name)});
+    const auto directory = fs::path(data_dir) / "stores";
+    if (auto linked = link_files(directory, files.keys); !linked) return linked;
+    return link_files(directory / "trusted", files.trusted);
 }
 
 }  // namespace weir::broker::server

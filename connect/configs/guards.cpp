@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <set>
 
 #include "base/text/ascii.hpp"
 #include "base/text/percent.hpp"
 #include "connect/configs/own_paths.hpp"
+#include "connect/configs/remote_mounts.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/plugin/option_row.hpp"
 
@@ -50,13 +52,20 @@ std::string absolute_path(const std::string& path, const std::string& home) {
 // Sorted, because a changed list restarts the connectors. `limits` has only rest_paths.
 std::vector<std::string> protected_paths(const std::vector<std::string>& given,
                                          const sdk::confinement& limits, const std::string& home) {
+    std::string table;
+    std::getline(std::ifstream("/proc/self/mounts"), table, '\0');
+    const remote_mounts remote(table, limits.paths);
     std::set<std::string> paths;
     for (const auto& each : given) {
         const auto path = absolute_path(each, home);
         if (path.empty()) continue;
-        paths.insert(path);
+        const auto target = sdk::resolved_path(path);
+        const bool is_reachable = limits.path_refusal(path).empty();
         // The present target of a link may still hold a valid key when the link has moved on.
-        if (limits.path_refusal(path).empty()) paths.insert(sdk::resolved_path(path));
+        if (is_reachable) paths.insert(target);
+        // Connectors look at these paths before each write, so a dead server would stop them all.
+        const bool may_hang = remote.holds(path) || remote.holds(target);
+        if (is_reachable || !may_hang || path.ends_with("/*")) paths.insert(path);
     }
     return {paths.begin(), paths.end()};
 }

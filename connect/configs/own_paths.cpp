@@ -119,7 +119,8 @@ config::credential_files files_of_node(const pipeline::reading& file,
                 {each.name, each.value->text, config::type_of_node_key(name + "." + each.name)});
     }
     // The broker links the stores that are set at run time there.
-    if (node.broker) out.keys.push_back(node.data_dir + "/stores/*");
+    if (node.broker)
+        out.merge({{node.data_dir + "/stores/*"}, {node.data_dir + "/stores/trusted/*"}});
     add_referenced(file, "node broker kafka registry", directory, out.keys);
     return out;
 }

@@ -141,7 +141,7 @@ struct confinement {
             return longest_above({resolved_path(own)}, real) >= allowed;
         };
         if (std::ranges::none_of(expanded(own_paths), covers) &&
-            (!includes_trusted || std::ranges::none_of(trust_paths, covers)))
+            (!includes_trusted || std::ranges::none_of(expanded(trust_paths), covers)))
             return {};
         return path +
                " is one of Weir's own files, which a connector created by REST may not use; "

@@ -102,9 +102,19 @@ def a_file_that_becomes_a_store_is_out_of_reach():
             assert not errors_of(worker, reader(second.pem))
             done = weir("tool", "kafka-configs.sh", "--bootstrap-server", worker.address, "--alter",
                         "--broker", "1", "--add-config",
-                        f"listener.name.ssl.ssl.keystore.location={second.pem}")
+                        f"listener.name.ssl.ssl.keystore.location={second.pem},"
+                        f"listener.name.ssl.ssl.truststore.location={files}/trusted")
             assert done.returncode == 0, done
             refused(worker, reader(second.pem), "paths", OWN)
+
+            # An earlier release stored the setting without a link.
+            worker.stop()
+            shutil.rmtree(worker.path("data/stores"))
+            worker.start()
+            refused(worker, reader(second.pem), "paths", OWN)
+            assert not errors_of(worker, {"connector.class": "http", "topics": "t",
+                                          "url": "https://127.0.0.1:1/",
+                                          "tls.ca": f"{files}/trusted"})
 
             write_text(f"{files}/a.log", "before\n")
             worker.rest.create("in", reader(f"{files}/*.log", rescan="100ms"))

@@ -7,6 +7,7 @@
 #include "connect/configs/component_graph.hpp"
 #include "connect/configs/guards.hpp"
 #include "connect/configs/masking.hpp"
+#include "connect/configs/remote_mounts.hpp"
 #include "connect/sdk/plugin.hpp"
 
 namespace weir::connect::configs {
@@ -161,6 +162,17 @@ TEST_F(limited_directory, options_of_a_plugin_count_as_files_by_name_or_value) {
     EXPECT_FALSE(is_allowed("target", root + "/a"));
     EXPECT_TRUE(is_allowed("target", "file://" + root + "/in/a"));
     EXPECT_FALSE(is_allowed("target", "file://" + root + "/in/%2e%2e/a"));
+}
+
+TEST(remote_mounts, are_those_that_no_connector_uses) {
+    const remote_mounts remote(
+        "/dev/a / ext4 rw 0 0\nauto /home autofs rw 0 0\ns:/h /home nfs4 rw 0 0\n"
+        "/dev/b /home/local xfs rw 0 0\ns3 /vault fuse.s3fs rw 0 0\ns:/d /data nfs rw 0 0\n",
+        {"/data/in", "/var/log"});
+    for (const auto* each : {"/home", "/home/me/.pgpass", "/vault/key"})
+        EXPECT_TRUE(remote.holds(each)) << each;
+    for (const auto* each : {"/etc/key", "/homework", "/home/local/key", "/data/key", ""})
+        EXPECT_FALSE(remote.holds(each)) << each;
 }
 
 TEST(component_graph, links_a_component_only_to_those_that_concern_it) {
