@@ -43,8 +43,7 @@ std::string_view consequence_of(topic_content content) {
     return {};
 }
 
-// The herder and the registry follow these topics. They report retention, and a deletion that
-// happens while they run.
+// The herder and the registry follow these topics, and report retention themselves.
 bool is_followed(topic_content content) {
     return content == topic_content::configs || content == topic_content::schemas;
 }
@@ -89,7 +88,8 @@ void own_topic_ledger::compare(entry& known, const own_topic& topic, std::int64_
         facts.state == presence::missing && now_ms - known.missing_since_ms >= deleted_after_ms;
     const bool is_replaced = facts.id != 0 && known.id != 0 && facts.id != known.id;
     if (known.exists && (is_gone || is_replaced)) {
-        if (!known.is_seen || !is_followed(topic.content)) known.deleted_ms = now_ms;
+        const bool is_written_back = known.is_seen && topic.content == topic_content::schemas;
+        if (!is_written_back) known.deleted_ms = now_ms;
         known.exists = false;
         known.id = 0;
         known.first_offset = -1;
