@@ -87,6 +87,7 @@ void component_table::load(const std::vector<definition_ptr>& stored) {
 local_ptr component_table::unload(const std::string& name) {
     const std::lock_guard lock(mutex_);
     loading_.erase(name);
+    late_.erase(name);
     const auto found = entries_.find(name);
     if (found == entries_.end() || !found->second->is_stored()) return nullptr;
     auto out = std::move(found->second);
@@ -98,6 +99,11 @@ local_ptr component_table::unload(const std::string& name) {
 std::vector<std::string> component_table::take_changed() {
     const std::lock_guard lock(mutex_);
     return std::exchange(changed_, {});
+}
+
+bool component_table::take_late_arrival() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(has_late_arrival_, false);
 }
 
 local_ptr component_table::find(const std::string& name) const {
@@ -113,7 +119,7 @@ std::vector<local_ptr> component_table::of_file() const {
 
 bool component_table::is_ready(const std::string& name) const {
     const std::lock_guard lock(mutex_);
-    return !loading_.contains(name) && (has_installed_ || !has_quick_loads());
+    return !loading_.contains(name) && (has_installed_ || loading_.empty());
 }
 
 bool component_table::is_idle() const {
@@ -168,6 +174,16 @@ std::vector<config::problem> component_table::conflicts(
     return std::move(found.errors);
 }
 
+void component_table::note_late_loads() {
+    for (const auto& [name, stored] : loading_) {
+        late_.insert(name);
+        base::log_warn(
+            "connector {} is still being loaded; the others start without it, and those that "
+            "depend on it restart when it is loaded",
+            name);
+    }
+}
+
 // The file may have been edited while the worker was down.
 void component_table::warn_of_conflicts() const {
     pipeline::reading found;
@@ -192,6 +208,7 @@ void component_table::install(const loaded_list& batch) {
         has_other_secrets = has_other_secrets || !loaded->secrets.empty();
         if (loaded->failure.empty()) {
             graph_->put(loaded->component);
+            if (late_.erase(name) > 0) has_late_arrival_ = true;
         } else {
             graph_->erase(name);
             base::log_error("{}: {}", loaded->key(), loaded->failure);
@@ -285,6 +302,7 @@ void component_table::run() {
         install(batch);
         if (has_work || !batch.empty()) core_.wake();
         if (has_work && !has_quick_loads() && !std::exchange(has_installed_, true)) {
+            note_late_loads();
             lock.unlock();
             warn_of_conflicts();
             lock.lock();

@@ -7,6 +7,7 @@
 
 #include <list>
 #include <map>
+#include <set>
 #include <thread>
 
 #include "connect/configs/component_graph.hpp"
@@ -28,6 +29,8 @@ class component_table {
     local_ptr unload(const std::string& name);
     // The stored connectors whose revision or failure has changed since the last call.
     std::vector<std::string> take_changed();
+    // Whether a connector has arrived since the last call that the others were started without.
+    bool take_late_arrival();
 
     local_ptr find(const std::string& name) const;
     std::vector<local_ptr> of_file() const;  // in the file's order
@@ -56,6 +59,7 @@ class component_table {
     bool has_quick_loads() const;
     void queue_again(bool only_failed);
     void install(const loaded_list& batch);
+    void note_late_loads();
     void warn_of_conflicts() const;
 
     shared_core& core_;
@@ -71,6 +75,8 @@ class component_table {
     std::map<std::string, definition_ptr> loading_;  // queued, or running and not yet hung
     std::list<background_load> running_;             // only the thread changes it
     std::vector<std::string> changed_;
+    std::set<std::string> late_;  // were still being loaded when the others started
+    bool has_late_arrival_ = false;
     std::int64_t last_revision_ = 0;
     bool has_installed_ = false;
     bool has_queued_ = false;  // since the thread last looked

@@ -55,6 +55,12 @@ void deployer::perform(std::vector<core::run_order> orders, const removals& clea
         core_.lock()->set_refused(name, local && !local->failure.empty());
         if (placements_.contains(name)) waiting_.insert(name);
     }
+    if (table_.take_late_arrival()) {
+        for (auto& [name, placed] : placements_) {
+            placed.may_lack_links = true;
+            waiting_.insert(name);
+        }
+    }
     const auto until_ms = base::steady_ms() + deploy_ms_max;
     for (auto next = waiting_.begin(); next != waiting_.end();) {
         const auto name = *next++;
@@ -109,7 +115,8 @@ bool deployer::configure(placement& placed, const local_ptr& local) {
     if (!local->failure.empty()) return true;
     auto& wanted = placed.wanted;
     const bool is_active = placed.is_deployed && wanted.goal != task_state::stopped;
-    if (!is_changed && is_active && placed.order.restarts.empty()) return false;
+    const bool may_lack_links = std::exchange(placed.may_lack_links, false);
+    if (!is_changed && is_active && placed.order.restarts.empty() && !may_lack_links) return false;
     const auto before = std::exchange(wanted.component, table_.linked(*local));
     const auto& now = *wanted.component;
     if (!is_changed && before->same_as(now) && before->captured_by == now.captured_by) return false;

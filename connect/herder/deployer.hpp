@@ -40,6 +40,7 @@ class deployer {
         worker::deployment wanted;
         std::string failure;
         bool is_deployed = false;
+        bool may_lack_links = false;  // to a connector that was loaded after this one started
         // Kept for the topics of a task that has left the worker.
         std::vector<std::shared_ptr<worker::task_metrics>> metrics;
     };

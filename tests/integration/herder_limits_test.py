@@ -128,6 +128,27 @@ def hung_file():
             worker.stop()
 
 
+def late_sink_is_skipped_by_a_source():
+    with Worker() as worker:
+        values, logs = f"{worker.files}/values", f"{worker.files}/logs"
+        write_text(values, "topic=t\n")
+        os.mkdir(logs)
+        worker.rest.create("late", {"connector.class": "FileStreamSink", "file": f"{logs}/out.log",
+                                    "topics": "${file:" + values + ":topic}", **STRINGS})
+        worker.rest.create("in", {"connector.class": "file", "paths": f"{logs}/*.log",
+                                  "topic": "t", "rescan": "100ms"})
+        worker.stop()
+        with hanging(values):
+            worker.start()
+            worker.rest.await_state("in")
+        worker.rest.await_state("late")
+        for line in ("first", "second", "third"):
+            write_text(f"{logs}/{line}.log", line + "\n")
+            wait_for(lambda line=line: os.path.exists(f"{logs}/out.log") and
+                     line in read_text(f"{logs}/out.log"), SECONDS, f"the sink has written {line}")
+        assert read_text(f"{logs}/out.log").count("first") == 1
+
+
 def hung_file_of_many():
     """More connectors share the file than may load at a time."""
     with Worker() as worker:
@@ -171,6 +192,6 @@ def hung_check():
 
 
 if __name__ == "__main__":
-    run_scenarios([descriptors, hung_file],
+    run_scenarios([descriptors, hung_file, late_sink_is_skipped_by_a_source],
                   [address_space, many_open_files, hung_file_of_many, hung_file_of_the_pipeline,
                    hung_check, *([threads] if os.getuid() == 0 else [])])
