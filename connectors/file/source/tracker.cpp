@@ -1,6 +1,8 @@
 #include "connectors/file/source/tracker.hpp"
 
 #include <algorithm>
+#include <cerrno>
+#include <system_error>
 #include <tuple>
 
 #include "connect/limits/process_limits.hpp"
@@ -313,6 +315,12 @@ bool tracker::must_postpone(std::string shortage, steady_time now) {
 
 void tracker::decide(steady_time now) {
     const bool was_postponed = !shortage_.empty();
+    // A file whose end cannot be looked at now would later be read from its beginning.
+    const bool seeks_ends = very_first_ && first_round_ && settings_.from_end;
+    if (seeks_ends && is_short_of_descriptors(connect::limits::priority::running)) {
+        must_postpone("cannot open the files: " + std::generic_category().message(EMFILE), now);
+        return;
+    }
     look_at_current();
     complete_catalog();
     if (must_postpone(catalog_.learn_missing_formats(), now)) return;

@@ -142,6 +142,19 @@ TEST_F(file_lineage, no_copy_counts_as_a_new_file_while_descriptors_are_lacking)
     EXPECT_EQ(run(), (lines{"a", "b", "c", "b", "c"}));
 }
 
+TEST_F(file_lineage, a_start_at_the_end_waits_for_descriptors) {
+    write_file(log, "old\n");
+    rig.set("read_from", "end");
+    limit_descriptors(2);
+    ASSERT_TRUE(rig.start());
+    rig.drain(100ms);
+    limit_descriptors(100);
+    rig.drain(1s);
+    append(log, "new\n");
+    rig.drain(1s);
+    EXPECT_EQ(rig.texts(), lines{"new"});
+}
+
 TEST_F(file_lineage, more_logs_than_descriptors_are_all_read) {
     for (char name = 'a'; name <= 'z'; ++name)
         write_file(rig.path(name + std::string(".log")), "line\n");
