@@ -1,1 +1,2 @@
-weir_library(weir_http_gate COLD access.cpp gate.cpp transport.cpp LINK weir_base weir_tls)
+weir_library(weir_http_gate COLD access.cpp certificate_watch.cpp gate.cpp transport.cpp
+  LINK weir_base weir_tls)

@@ -1,28 +1,12 @@
 #include "base/http/gate.hpp"
 
+#include "base/http/certificate_watch.hpp"
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "base/tls/context.hpp"
 #include "base/tls/validity.hpp"
 
 namespace weir::base::http {
-namespace {
-
-tls::expiry_notices notices_at(const tls::context& context, std::int64_t now_ms) {
-    constexpr std::int64_t hour_ms = 3'600'000;
-    constexpr std::int64_t own_notice_ms = hour_ms * 24 * 14;
-    const auto found = context.validity_at(now_ms);
-    auto out = tls::notices_of(found, "the HTTP port", now_ms, own_notice_ms);
-    const auto left_ms = found.certificates.front().info.expires_ms - now_ms;
-    if (left_ms > own_notice_ms) return out;
-    // Operators may match this wording in their logs.
-    out.lines.front() = fmt::format(
-        "the certificate of the HTTP port {}; replacing its file needs no restart",
-        left_ms <= 0 ? "has expired" : fmt::format("expires in {} h", left_ms / hour_ms));
-    return out;
-}
-
-}  // namespace
 
 gate::gate(const policy& rules) : rules_(std::make_shared<const policy>(rules)) {}
 
@@ -40,8 +24,8 @@ void gate::note_listening(const std::string& host, std::string_view address) {
     auto next = std::make_shared<policy>(*rules());
     if (host != "*") next->hosts.push_back(host);
     rules_ = std::move(next);
-    if (tls_) return check_certificate();
-    if (rules()->users.empty() || is_loopback_address(address)) return;
+    if (tls_) watch_ = std::make_unique<certificate_watch>(tls_);
+    if (tls_ || rules()->users.empty() || is_loopback_address(address)) return;
     log_warn(
         "the HTTP port has no TLS, so passwords cross the network unencrypted; set node.http_tls "
         "(weir.http.tls.cert)");
@@ -63,31 +47,12 @@ std::unique_ptr<tls::session> gate::begin_tls(std::string_view peer_address) {
         log_failure(peer_address, {.message = "began a TLS handshake, but this port has no TLS"});
         return nullptr;
     }
-    check_certificate();
     return std::make_unique<tls::session>(*tls_);
 }
 
 void gate::log_failure(std::string_view peer_address, const tls::failure& reason) {
     if (refusals_.admits(steady_ms(), peer_address, reason.message))
         refusals_.write(fmt::format("HTTP: {} {}", peer_address, shown_name(reason.message)));
-}
-
-void gate::check_certificate() {
-    const auto now_ms = steady_ms();
-    if (!tls_ || now_ms < next_check_ms_) return;
-    next_check_ms_ = now_ms + 1000;
-    if (const auto changed = tls_->reload_if_changed(); !changed) {
-        log_warn("the HTTP port keeps its previous certificate: {}", changed.error());
-    } else if (*changed) {
-        log_info("the HTTP port has loaded a new certificate");
-        next_warning_ms_ = 0;
-    }
-    const auto wall_now_ms = wall_ms();
-    if (wall_now_ms < next_warning_ms_) return;
-    const auto found = notices_at(*tls_, wall_now_ms);
-    next_warning_ms_ = found.next_ms;
-    for (const auto& line : found.lines)
-        log_warn("{}", line);
 }
 
 void gate::replace_users(std::vector<user> users) {
@@ -104,7 +69,7 @@ std::string gate::trouble() const {
 }
 
 std::vector<std::string> gate::notices() const {
-    return tls_ ? notices_at(*tls_, wall_ms()).lines : std::vector<std::string>();
+    return tls_ ? certificate_notices(*tls_, wall_ms()).lines : std::vector<std::string>();
 }
 
 std::vector<metric_family> gate::metrics() const {

@@ -14,6 +14,8 @@
 
 namespace weir::base::http {
 
+class certificate_watch;
+
 class gate {
   public:
     explicit gate(const policy& rules);
@@ -22,16 +24,14 @@ class gate {
     // Reads the certificate and the key.
     std::expected<void, std::string> open();
     // `host` is as configured, and becomes an own name; `address` is what it resolved to.
+    // From now on, a changed certificate is loaded within seconds.
     void note_listening(const std::string& host, std::string_view address);
 
     // `request` is the method and path, for the log.
     verdict admit(access needed, const caller& from, std::string_view request);
-    // Null if the port has no TLS. Reads changed certificates first, at most once a second.
+    // Null if the port has no TLS.
     std::unique_ptr<tls::session> begin_tls(std::string_view peer_address);
     void log_failure(std::string_view peer_address, const tls::failure& reason);
-    bool has_tls() const { return tls_ != nullptr; }
-    // Reads changed certificates and warns of their end. The server calls it every second.
-    void check_certificate();
 
     // Applies from the next request on.
     void replace_users(std::vector<user> users);
@@ -48,8 +48,7 @@ class gate {
     std::atomic<std::shared_ptr<const policy>> rules_;
     std::shared_ptr<tls::context> tls_;
     refusal_log refusals_;
-    std::int64_t next_check_ms_ = 0;
-    std::int64_t next_warning_ms_ = 0;
+    std::unique_ptr<certificate_watch> watch_;
 };
 
 }  // namespace weir::base::http

@@ -50,19 +50,11 @@ io::network_result<io::endpoint> http_pages::start(const io::endpoint& where) {
     if (!listener) return std::unexpected(listener.error());
     listener_ = std::move(*listener);
     gate_.note_listening(where.host, listener_->local().host);
-    if (gate_.has_tls()) watch_certificate();
     work_.spawn(accept_loop());
     return listener_->local();
 }
 
-void http_pages::watch_certificate() {
-    gate_.check_certificate();
-    certificate_timer_ =
-        shard_.call_at(shard_.now() + std::chrono::seconds(1), [this] { watch_certificate(); });
-}
-
 io::task<void> http_pages::stop() {
-    certificate_timer_.reset();
     if (listener_) listener_->close();
     for (auto* each : open_)
         each->close();

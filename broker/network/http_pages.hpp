@@ -38,7 +38,6 @@ class http_pages {
     base::http::gate& gate() { return gate_; }
 
   private:
-    void watch_certificate();
     io::task<void> accept_loop();
     io::task<void> serve(std::unique_ptr<io::connection> client);
     io::task<std::string> answer(const std::string& request, const base::http::transport& from);
@@ -47,7 +46,6 @@ class http_pages {
     std::map<std::string, page_maker> pages_;
     base::http::gate gate_;
     std::unique_ptr<io::tcp_listener> listener_;
-    std::unique_ptr<io::timer> certificate_timer_;
     std::vector<io::connection*> open_;
     io::task_group work_;
 };

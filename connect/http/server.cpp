@@ -77,7 +77,6 @@ struct server::state {
           gate(options.gate ? options.gate : std::make_shared<base::http::gate>(options.security)),
           acceptor(loop),
           timer(loop),
-          certificate_timer(loop),
           handlers({.threads_per_lane = options.threads_per_lane_max,
                     .queued = options.queued_requests_max}) {}
 
@@ -89,7 +88,6 @@ struct server::state {
     void admit(tcp::socket socket);
     void begin_stop(milliseconds patience) noexcept;
     void left(connection* which);
-    void watch_certificate();
 
     server_options options;
     router routes;
@@ -98,7 +96,6 @@ struct server::state {
     asio::io_context loop{1};
     tcp::acceptor acceptor;
     asio::steady_timer timer;
-    asio::steady_timer certificate_timer;
     std::set<connection*> connections;
     bool stopping = false;
     std::jthread thread;
@@ -389,7 +386,6 @@ std::expected<void, std::string> server::state::listen() {
     address = fmt::format(fmt::runtime(bound.address().is_v6() ? "[{}]:{}" : "{}:{}"), number,
                           bound.port());
     gate->note_listening(where->host, number);
-    if (gate->has_tls()) watch_certificate();
     if (!bound.address().is_loopback() && options.security.users.empty()) {
         base::log_warn(
             "{} is not a loopback address: anyone who can reach it can view and pause connectors "
@@ -429,14 +425,6 @@ void server::state::accept_later() noexcept {
     });
 }
 
-void server::state::watch_certificate() {
-    gate->check_certificate();
-    certificate_timer.expires_after(std::chrono::seconds(1));
-    certificate_timer.async_wait([this](error_code) {
-        if (!stopping) watch_certificate();
-    });
-}
-
 void server::state::admit(tcp::socket socket) {
     if (connections.size() >= options.connections_max + refused_max) return;
     const bool is_full = connections.size() >= options.connections_max;
@@ -455,7 +443,6 @@ void server::state::begin_stop(milliseconds patience) noexcept {
     stopping = true;
     error_code ignored;
     acceptor.close(ignored);
-    certificate_timer.cancel();
     for (auto* each : connections) {
         if (each->is_idle()) each->close();
     }

@@ -1,5 +1,7 @@
 """A node process for tests: started on free ports with a directory of its own, waited for by
 conditions with deadlines, stopped or killed, and cleaned up whatever happens."""
+import contextlib
+import fcntl
 import os
 import random
 import shutil
@@ -54,6 +56,20 @@ def read_text(path, errors="strict"):
 def write_text(path, text):
     with open(path, "w", encoding="utf-8") as file:
         file.write(text)
+
+
+@contextlib.contextmanager
+def hanging(path):
+    """While this process holds a lease on a file, open() blocks in all others. Yields a function
+    that says whether one of them waits."""
+    signal.signal(signal.SIGIO, signal.SIG_IGN)
+    with open(path, encoding="utf-8") as file:
+        def take_lease():
+            with contextlib.suppress(BlockingIOError):
+                return fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK) == 0
+
+        wait_for(take_lease, 60, f"no other process has {path} open")
+        yield lambda: fcntl.fcntl(file, fcntl.F_GETLEASE) != fcntl.F_WRLCK
 
 
 class Node:

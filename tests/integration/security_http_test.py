@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 from certificates import Authority
-from node import WEIR, Node, free_port, wait_for, write_text
+from node import WEIR, Node, free_port, hanging, wait_for, write_text
 from pipeline_process import Pipeline, weir
 from workers import basic_login
 
@@ -90,7 +90,8 @@ def check_secured(process, port, authority):
 
 
 def login(authority):
-    with secured_pipeline(authority.issue("run", names="DNS:localhost")) as pipeline:
+    identity = authority.issue("run", names="DNS:localhost")
+    with secured_pipeline(identity) as pipeline:
         port = Port(pipeline.http_port, authority)
         check_secured(pipeline, port, authority)
         assert [port.status("PUT", PAUSE, each) for each in (None, GUEST, ADMIN)] == [401, 403, 202]
@@ -107,6 +108,9 @@ def login(authority):
         check_verbs(pipeline, authority)
 
         before = port.serial_number()
+        with hanging(identity.key) as is_awaited:
+            wait_for(is_awaited, 60, "the node opens its key")
+            assert port.status("GET", "/ready") == 200
         authority.issue("run", days=3)
         wait_for(lambda: port.serial_number() != before, 60, "the next certificate")
         assert "the certificate of the HTTP port expires in" in pipeline.log()
