@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/bounded_file.hpp"
 #include "base/log.hpp"
+#include "connect/pipeline/reader.hpp"
+#include "connect/stores/private_file.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -17,6 +20,7 @@ constexpr milliseconds quick_load_max{1000};
 // After this time the connector fails. The result is still used if the load ends later.
 constexpr milliseconds load_time_max{5000};
 constexpr std::size_t running_loads_max = 64;
+constexpr std::uintmax_t sink_files_bytes_max = 64U << 20;
 
 bool runs_alike(const local_component& before, const local_component& now) {
     if (before.definition->revision != now.definition->revision) return false;
@@ -31,8 +35,13 @@ bool is_load_of(const background_load& load, const core::definition& stored) {
 
 }  // namespace
 
-component_table::component_table(shared_core& core, secret_list& secrets)
-    : core_(core), secrets_(secrets), thread_(&component_table::run, this) {}
+component_table::component_table(shared_core& core, secret_list& secrets,
+                                 const std::filesystem::path& directory)
+    : core_(core),
+      secrets_(secrets),
+      sink_files_path_(directory / "sink_files.json"),
+      sink_files_(base::read_bounded(sink_files_path_, sink_files_bytes_max).value_or("")),
+      thread_(&component_table::run, this) {}
 
 component_table::~component_table() {
     {
@@ -88,6 +97,7 @@ local_ptr component_table::unload(const std::string& name) {
     const std::lock_guard lock(mutex_);
     loading_.erase(name);
     late_.erase(name);
+    sink_files_.set(name, {});
     const auto found = entries_.find(name);
     if (found == entries_.end() || !found->second->is_stored()) return nullptr;
     auto out = std::move(found->second);
@@ -153,7 +163,17 @@ std::shared_ptr<const configs::connector_loader> component_table::loader() const
 
 std::shared_ptr<const pipeline::component> component_table::linked(
     const local_component& local) const {
-    return std::make_shared<const pipeline::component>(graph_->linked(*local.component));
+    const std::lock_guard lock(mutex_);
+    auto out = std::make_shared<pipeline::component>(graph_->linked(*local.component));
+    if (out->input_files.empty()) return out;
+    for (const auto& name : late_) {
+        const auto found = sink_files_.all().find(name);
+        if (found == sink_files_.all().end()) continue;
+        pipeline::component sink;
+        sink.output_files = found->second;
+        pipeline::skip_files_of(sink, *out);
+    }
+    return out;
 }
 
 std::vector<config::problem> component_table::conflicts(
@@ -184,6 +204,15 @@ void component_table::note_late_loads() {
     }
 }
 
+void component_table::save_sink_files(std::unique_lock<std::mutex>& lock) {
+    const auto text = sink_files_.take_changed_text();
+    if (!text) return;
+    lock.unlock();
+    const auto failure = stores::replace_private_file(sink_files_path_, *text);
+    if (!failure.empty()) base::log_warn("{}", failure);
+    lock.lock();
+}
+
 // The file may have been edited while the worker was down.
 void component_table::warn_of_conflicts() const {
     pipeline::reading found;
@@ -208,8 +237,10 @@ void component_table::install(const loaded_list& batch) {
         has_other_secrets = has_other_secrets || !loaded->secrets.empty();
         if (loaded->failure.empty()) {
             graph_->put(loaded->component);
+            sink_files_.set(name, loaded->component->output_files);
             if (late_.erase(name) > 0) has_late_arrival_ = true;
         } else {
+            late_.insert(name);
             graph_->erase(name);
             base::log_error("{}: {}", loaded->key(), loaded->failure);
         }
@@ -307,6 +338,7 @@ void component_table::run() {
             warn_of_conflicts();
             lock.lock();
         }
+        save_sink_files(lock);
         auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);
         if (has_quick_loads()) until = deadline_after(load_turn);
         queued_.wait_until(lock, until, [this] { return is_closed_ || has_queued_; });

@@ -5,6 +5,7 @@
 // next ones, so it delays neither a heartbeat nor another connector.
 #pragma once
 
+#include <filesystem>
 #include <list>
 #include <map>
 #include <set>
@@ -13,12 +14,15 @@
 #include "connect/configs/component_graph.hpp"
 #include "connect/herder/background_load.hpp"
 #include "connect/herder/secret_list.hpp"
+#include "connect/herder/sink_files.hpp"
 
 namespace weir::connect::herder {
 
 class component_table {
   public:
-    component_table(shared_core& core, secret_list& secrets);
+    // `directory` is the worker's own.
+    component_table(shared_core& core, secret_list& secrets,
+                    const std::filesystem::path& directory);
     ~component_table();
 
     // Replaces the file's components, and loads the stored connectors again under its limits.
@@ -60,10 +64,12 @@ class component_table {
     void queue_again(bool only_failed);
     void install(const loaded_list& batch);
     void note_late_loads();
+    void save_sink_files(std::unique_lock<std::mutex>& lock);
     void warn_of_conflicts() const;
 
     shared_core& core_;
     secret_list& secrets_;
+    const std::filesystem::path sink_files_path_;
     const std::shared_ptr<configs::component_graph> graph_ =
         std::make_shared<configs::component_graph>();
 
@@ -75,7 +81,8 @@ class component_table {
     std::map<std::string, definition_ptr> loading_;  // queued, or running and not yet hung
     std::list<background_load> running_;             // only the thread changes it
     std::vector<std::string> changed_;
-    std::set<std::string> late_;  // were still being loaded when the others started
+    std::set<std::string> late_;  // the others may have started without them
+    sink_files sink_files_;
     bool has_late_arrival_ = false;
     std::int64_t last_revision_ = 0;
     bool has_installed_ = false;

@@ -28,7 +28,7 @@ constexpr milliseconds broker_handover_time_max{300};
 member::member(driver_options given, const identity& self)
     : options(std::move(given)),
       core(self.member),
-      components(core, secrets),
+      components(core, secrets, options.worker.data_dir),
       configs(core, self, options) {
     auto& worker = options.worker;
     worker.on_change = [this] { core.wake(); };

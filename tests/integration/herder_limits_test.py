@@ -2,13 +2,12 @@
 connector. Method: workers under low limits, with a connector of 50 tasks beside a file sink; a
 lease that blocks open() stands for a dead mount."""
 import contextlib
-import fcntl
 import os
 import shutil
 import signal
 import subprocess
 
-from node import WEIR, read_text, wait_for, write_text
+from node import WEIR, hanging, read_text, wait_for, write_text
 from workers import SECONDS, Worker, connector_path, run_scenarios
 
 STRINGS = {"value.converter": "org.apache.kafka.connect.storage.StringConverter"}
@@ -97,15 +96,6 @@ def many_open_files():
         await_delivery(worker, "other", "beside")
 
 
-@contextlib.contextmanager
-def hanging(path):
-    """While this process holds a lease on a file, open() blocks in all others."""
-    signal.signal(signal.SIGIO, signal.SIG_IGN)
-    with open(path, encoding="utf-8") as file:
-        fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
-        yield
-
-
 def hung_file():
     with Worker() as worker:
         values = f"{worker.files}/values"
@@ -128,6 +118,13 @@ def hung_file():
             worker.stop()
 
 
+@contextlib.contextmanager
+def missing(path):
+    os.rename(path, path + ".away")
+    yield
+    os.rename(path + ".away", path)
+
+
 def late_sink_is_skipped_by_a_source():
     with Worker() as worker:
         values, logs = f"{worker.files}/values", f"{worker.files}/logs"
@@ -136,17 +133,35 @@ def late_sink_is_skipped_by_a_source():
         worker.rest.create("late", {"connector.class": "FileStreamSink", "file": f"{logs}/out.log",
                                     "topics": "${file:" + values + ":topic}", **STRINGS})
         worker.rest.create("in", {"connector.class": "file", "paths": f"{logs}/*.log",
-                                  "topic": "t", "rescan": "100ms"})
-        worker.stop()
-        with hanging(values):
-            worker.start()
-            worker.rest.await_state("in")
-        worker.rest.await_state("late")
-        for line in ("first", "second", "third"):
+                                  "topic": "t", "rescan": "100ms", **STRINGS})
+
+        def deliver(line):
             write_text(f"{logs}/{line}.log", line + "\n")
-            wait_for(lambda line=line: os.path.exists(f"{logs}/out.log") and
+            wait_for(lambda: os.path.exists(f"{logs}/out.log") and
                      line in read_text(f"{logs}/out.log"), SECONDS, f"the sink has written {line}")
+
+        def start_late(trouble):
+            with trouble(values):
+                worker.start()
+                worker.rest.await_state("in")
+            worker.rest.await_state("late")
+
+        deliver("first")
+        for trouble in (hanging, missing):
+            worker.stop()
+            start_late(trouble)
+            deliver(trouble.__name__)
+        deliver("last")
         assert read_text(f"{logs}/out.log").count("first") == 1
+
+        # A node that has never loaded the sink learns of its files when it does.
+        for trouble in (hanging, missing):
+            worker.stop()
+            os.remove(worker.path("data/worker/sink_files.json"))
+            start_late(trouble)
+            for line in ("once", "second", "third"):
+                deliver(f"{line}-{trouble.__name__}")
+            assert read_text(f"{logs}/out.log").count(f"once-{trouble.__name__}") == 1
 
 
 def hung_file_of_many():
