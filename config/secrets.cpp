@@ -221,6 +221,18 @@ text_span value_span(std::string_view text, std::size_t begin, bool is_url) {
     return {begin, std::min(end, text.size()) - begin};
 }
 
+// "name": "value", as in the fixed part of a request's body.
+void add_json_spans(std::string_view text, std::vector<text_span>& into) {
+    for (auto at = text.find("\":"); at != text.npos; at = text.find("\":", at + 1)) {
+        const auto first = text.find_first_not_of(base::whitespace, at + 2);
+        if (first == text.npos || text[first] != '"') continue;
+        if (!secret_name_in(text.substr(0, at), false)) continue;
+        const auto span = value_span(text, first, false);
+        if (span.size > 0) into.push_back(span);
+        at = span.begin + span.size;
+    }
+}
+
 // password='...', token=..., of a DSN, a query or a JAAS configuration.
 void add_named_values(std::string_view text, std::vector<std::string>& into) {
     const bool is_url = text.contains(scheme_mark);
@@ -311,6 +323,7 @@ std::vector<text_span> secrets_within(std::string_view text) {
         if (!is_placeholder) spans.push_back(span);
         at = span.begin + span.size - 1;
     }
+    add_json_spans(text, spans);
     // The path of a web hook is often its only credential.
     for (const auto token : tokens_in(is_url && text.starts_with("http") ? text : ""))
         spans.push_back({static_cast<std::size_t>(token.data() - text.data()), token.size()});

@@ -24,7 +24,7 @@ struct text_span {
     std::size_t begin = 0;
     std::size_t size = 0;
 };
-// Where a URL, a DSN or a JAAS entry has passwords and tokens. The spans may overlap.
+// Where a URL, a DSN, a JAAS entry or JSON has passwords and tokens. The spans may overlap.
 std::vector<text_span> secrets_within(std::string_view text);
 // The words of a text that look like tokens, except those of a URL's host.
 std::vector<std::string_view> tokens_in(std::string_view text);

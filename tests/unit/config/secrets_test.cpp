@@ -55,6 +55,13 @@ TEST(secrets, of_a_url_or_dsn_the_password_is_hidden_and_the_rest_is_shown) {
     }
 }
 
+TEST(secrets, of_json_the_value_of_a_secret_name_is_hidden) {
+    const std::string_view text = R"({"team":"a", "api_key": "ses\"ame", "token":"", "rows":[)";
+    const auto spans = secrets_within(text);
+    ASSERT_EQ(spans.size(), 1U);
+    EXPECT_EQ(text.substr(spans[0].begin, spans[0].size), R"(ses\"ame)");
+}
+
 TEST(secrets, names_say_what_is_one) {
     for (const auto* each : {"auth.password", "headers.Authorization", "headers.X-Api-Key",
                              "sasl.jaas.config", "ssl.key.password", "client_secret", "token"}) {
