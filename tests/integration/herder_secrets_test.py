@@ -112,9 +112,11 @@ def a_file_that_becomes_a_store_is_out_of_reach():
             shutil.rmtree(worker.path("data/stores"))
             worker.start()
             refused(worker, reader(second.pem), "paths", OWN)
-            assert not errors_of(worker, {"connector.class": "http", "topics": "t",
-                                          "url": "https://127.0.0.1:1/",
-                                          "tls.ca": f"{files}/trusted"})
+            with closed_port() as address:
+                errors = errors_of(worker, {"connector.class": "http", "topics": "t",
+                                            "url": f"https://{address}/",
+                                            "tls.ca": f"{files}/trusted"})
+            assert list(errors) == ["url"] and "Connection refused" in errors["url"], errors
 
             write_text(f"{files}/a.log", "before\n")
             worker.rest.create("in", reader(f"{files}/*.log", rescan="100ms"))

@@ -1,5 +1,6 @@
 // Goal: security settings mean what they mean in Kafka and its images, and a mistake never leaves a
 // broker open in silence. Method: files and variables as text; the typed result and its messages.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -192,10 +193,11 @@ TEST(external_settings, a_reference_is_expanded_or_rejected) {
         EXPECT_TRUE(each.errors.contains("was not resolved")) << each.errors;
         EXPECT_FALSE(each.errors.contains("word}"));
     }
-    for (const std::string each : {"${a/b}", "${ a }", "${A?unset}", "${a[0].b}", "${{ a.B }}"}) {
-        EXPECT_TRUE(secured(plain + "weir.users.a=" + each).errors.contains("was not resolved"));
+    for (const auto* each : {"${a/b}", "${ a }", "${A?unset}", "${a[0].b}", "${{ a.B }}"}) {
+        EXPECT_TRUE(secured(fmt::format("{}weir.users.a={}", plain, each))
+                        .errors.contains("was not resolved"));
         const text_map with = {
-            {"j", "KafkaServer { " + plain_module + " user_a=\"x" + each + "\"; };"}};
+            {"j", fmt::format(R"(KafkaServer {{ {} user_a="x{}"; }};)", plain_module, each)}};
         EXPECT_TRUE(
             secured(plain, {{"KAFKA_OPTS", options}}, with).errors.contains("not resolved"));
     }

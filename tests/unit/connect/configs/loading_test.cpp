@@ -166,12 +166,12 @@ TEST_F(limited_directory, options_of_a_plugin_count_as_files_by_name_or_value) {
 
 TEST(remote_mounts, are_those_that_no_connector_uses) {
     const remote_mounts remote(
-        "/dev/a / ext4 rw 0 0\nauto /home autofs rw 0 0\ns:/h /home nfs4 rw 0 0\n"
-        "/dev/b /home/local xfs rw 0 0\ns3 /vault fuse.s3fs rw 0 0\ns:/d /data nfs rw 0 0\n",
+        "/dev/a / ext4 rw 0 0\nauto /team autofs rw 0 0\ns:/h /team nfs4 rw 0 0\n"
+        "/dev/b /team/local xfs rw 0 0\ns3 /vault fuse.s3fs rw 0 0\ns:/d /data nfs rw 0 0\n",
         {"/data/in", "/var/log"});
-    for (const auto* each : {"/home", "/home/me/.pgpass", "/vault/key"})
+    for (const auto* each : {"/team", "/team/me/.pgpass", "/vault/key"})
         EXPECT_TRUE(remote.holds(each)) << each;
-    for (const auto* each : {"/etc/key", "/homework", "/home/local/key", "/data/key", ""})
+    for (const auto* each : {"/etc/key", "/teamwork", "/team/local/key", "/data/key", ""})
         EXPECT_FALSE(remote.holds(each)) << each;
 }
 
