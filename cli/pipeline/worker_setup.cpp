@@ -96,7 +96,7 @@ connect::herder::driver_options driver_options_of(const connect::pipeline::pipel
     out.session_timeout = pipeline.session_timeout;
     out.address = pipeline.http;
     if (pipeline.registry.is_embedded())
-        out.registry_topic = pipeline.registry.settings.text("topic");
+        out.worker.registry_topic = pipeline.registry.settings.text("topic");
     out.converters = converters_checksum(pipeline);
     auto& worker = out.worker;
     worker.tools_bootstrap = bootstrap_of(pipeline);

@@ -45,7 +45,6 @@ struct driver_options {
     std::int32_t node_id = 0;        // with `brokers`
     std::string address;             // `worker_id` in REST; may be empty
     std::string converters;          // see core::member_options
-    std::string registry_topic;      // of the embedded schema registry; may be empty
 };
 
 }  // namespace weir::connect::herder

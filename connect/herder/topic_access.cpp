@@ -15,7 +15,7 @@ std::vector<stores::own_topic> used_topics(member& owner) {
     if (!owner.configs.allows_start()) return {};
     std::map<std::string, topic_content, std::less<>> used;
     if (owner.configs.is_needed()) used.emplace(owner.configs.topic(), topic_content::configs);
-    if (const auto& topic = owner.options.registry_topic; !topic.empty())
+    if (const auto& topic = owner.options.worker.registry_topic; !topic.empty())
         used.emplace(topic, topic_content::schemas);
     for (const auto& each : owner.runner->status()) {
         if (each.id.kind == pipeline::component_kind::sink || each.is_removing) continue;

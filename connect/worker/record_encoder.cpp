@@ -110,7 +110,8 @@ std::string_view record_encoder::routed_topic(weir_text topic) {
     sample.value = data::make_text(WEIR_STRING, "");  // not a tombstone
     if (tools_.transform && !tools_.transform->route(sample, memory_).value_or(false)) return {};
     const auto name = data::view(sample.topic);
-    return component_.is_from_rest && pipeline::is_reserved_topic(name) ? "" : name;
+    const bool is_reserved = pipeline::is_reserved_topic(name) || name == tools_.registry_topic;
+    return component_.is_from_rest && is_reserved ? "" : name;
 }
 
 void record_encoder::push(const kafka::record& what) {
@@ -167,6 +168,9 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
         (tools_.routes_by_content && !pipeline::is_topic_name(out.topic))) [[unlikely]]
         return failed_at(stage::kafka_produce, connector_type_,
                          pipeline::check_output_topic(out.topic));
+    if (is_guarded && out.topic == tools_.registry_topic) [[unlikely]]
+        return failed_at(stage::kafka_produce, connector_type_,
+                         "cannot write to " + tools_.registry_topic + ", the topic of [registry]");
     if (writes_avro_) {
         tools_.key->set_context({out.topic});
         tools_.value->set_context({out.topic});

@@ -45,6 +45,7 @@ std::expected<record_tools, std::string> make_tools(const task_setup& setup) {
     if (!value) return std::unexpected("value converter: " + value.error());
     out.key = std::move(*key);
     out.value = std::move(*value);
+    out.registry_topic = setup.options->registry_topic;
     if (of.smt.empty()) return out;
     if (!setup.options->transforms)
         return std::unexpected("this worker does not support smt steps");

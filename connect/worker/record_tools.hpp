@@ -16,6 +16,7 @@ struct record_tools {
     std::unique_ptr<converters::converter> value;
     std::unique_ptr<data::record_transform> transform;  // null: none
     bool routes_by_content = false;                     // a step takes the topic from the record
+    std::string registry_topic;
 };
 std::expected<record_tools, std::string> make_tools(const task_setup& setup);
 

@@ -62,6 +62,7 @@ struct worker_options {
     data::stream_factory streams;
     // Finds the schema registry of a converter; may be null when no converter needs one.
     std::shared_ptr<registry::directory> registries;
+    std::string registry_topic;  // of the embedded schema registry; may be empty
     // Tells apart workers that share a cluster; the same after a restart. May be empty.
     // Not used with `is_clustered`, where the owners of a task must fence each other.
     std::string worker_id;

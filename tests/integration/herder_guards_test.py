@@ -11,6 +11,7 @@ from connector_data import await_lines
 from node import wait_for, write_text
 from pipeline_process import weir
 from postgres_server import PASSWORD, Postgres, needs_postgres
+from schema_registry import RegistryWorker
 from workers import (SECONDS, Worker, Workers, basic_login, connector_path, errors_by_key,
                      run_scenarios)
 
@@ -119,6 +120,15 @@ def limits_hold_while_it_runs():
         assert os.listdir(outside) == ["a"]
         worker.reload_with("", "rest_paths = []")
         assert "rest_paths" in json.dumps(worker.rest.await_state("out", "FAILED"))
+
+
+def no_route_leads_to_the_registry():
+    with RegistryWorker(options='topic = "schemas"\n') as worker:
+        write_text(f"{worker.files}/a.log", "line\n")
+        worker.rest.create("routed", reader(f"{worker.files}/a.log", **{
+            "transforms": "r", "transforms.r.regex": ".+", "transforms.r.replacement": "schemas",
+            "transforms.r.type": "org.apache.kafka.connect.transforms.RegexRouter"}))
+        worker.rest.await_trace("routed", "the topic of [registry]")
 
 
 def conflicts_with_other_components():
@@ -262,6 +272,7 @@ def sql_warns_of_a_source_without_types():
 
 if __name__ == "__main__":
     run_scenarios([names_outside_the_limits, limits_hold_while_it_runs,
-                   conflicts_with_other_components, export_continues_without_secrets,
-                   logins_of_the_node_stay_secret, postgres_gets_no_credentials_of_the_node],
+                   no_route_leads_to_the_registry, conflicts_with_other_components,
+                   export_continues_without_secrets, logins_of_the_node_stay_secret,
+                   postgres_gets_no_credentials_of_the_node],
                   [each_worker_applies_its_own_limits, sql_warns_of_a_source_without_types])
