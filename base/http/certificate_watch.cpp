@@ -33,6 +33,7 @@ struct certificate_watch::state {
     std::condition_variable changed;
     bool is_closed = false;
     bool is_reading = false;
+    std::int64_t read_began_ms = 0;
 };
 
 void certificate_watch::state::warn_of_expiry() {
@@ -48,6 +49,7 @@ void certificate_watch::state::run() {
     std::unique_lock lock(mutex);
     while (!changed.wait_for(lock, std::chrono::seconds(1), [this] { return is_closed; })) {
         is_reading = true;
+        read_began_ms = steady_ms();
         lock.unlock();
         const auto is_new = context->reload_if_changed();
         lock.lock();
@@ -67,11 +69,21 @@ void certificate_watch::state::run() {
 certificate_watch::certificate_watch(std::shared_ptr<tls::context> context)
     : state_(std::make_shared<state>()) {
     state_->context = std::move(context);
+}
+
+void certificate_watch::start() {
     state_->warn_of_expiry();
     thread_ = std::thread(&state::run, state_);
 }
 
+bool certificate_watch::is_hung() const {
+    constexpr std::int64_t read_ms_max = 3000;
+    const std::lock_guard lock(state_->mutex);
+    return state_->is_reading && steady_ms() - state_->read_began_ms > read_ms_max;
+}
+
 certificate_watch::~certificate_watch() {
+    if (!thread_.joinable()) return;
     std::unique_lock lock(state_->mutex);
     state_->is_closed = true;
     state_->changed.notify_all();

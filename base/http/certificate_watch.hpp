@@ -22,6 +22,10 @@ class certificate_watch {
     // Abandons a read that does not end within a second.
     ~certificate_watch();
 
+    void start();
+    // Whether a read has lasted for seconds. Any thread may ask.
+    bool is_hung() const;
+
   private:
     struct state;
 

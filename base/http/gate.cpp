@@ -17,6 +17,7 @@ std::expected<void, std::string> gate::open() {
     auto made = tls::context::for_server(rules()->tls);
     if (!made) return std::unexpected(std::move(made.error()));
     tls_ = std::move(*made);
+    watch_ = std::make_unique<certificate_watch>(tls_);
     return {};
 }
 
@@ -24,7 +25,7 @@ void gate::note_listening(const std::string& host, std::string_view address) {
     auto next = std::make_shared<policy>(*rules());
     if (host != "*") next->hosts.push_back(host);
     rules_ = std::move(next);
-    if (tls_) watch_ = std::make_unique<certificate_watch>(tls_);
+    if (watch_) watch_->start();
     if (tls_ || rules()->users.empty() || is_loopback_address(address)) return;
     log_warn(
         "the HTTP port has no TLS, so passwords cross the network unencrypted; set node.http_tls "
@@ -69,7 +70,14 @@ std::string gate::trouble() const {
 }
 
 std::vector<std::string> gate::notices() const {
-    return tls_ ? certificate_notices(*tls_, wall_ms()).lines : std::vector<std::string>();
+    if (!tls_) return {};
+    auto lines = certificate_notices(*tls_, wall_ms()).lines;
+    if (watch_->is_hung()) {
+        lines.emplace_back(
+            "the file of the HTTP port's certificate or key does not respond, so a renewed "
+            "certificate is not loaded; repair its file system");
+    }
+    return lines;
 }
 
 std::vector<metric_family> gate::metrics() const {

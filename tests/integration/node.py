@@ -60,8 +60,7 @@ def write_text(path, text):
 
 @contextlib.contextmanager
 def hanging(path):
-    """While this process holds a lease on a file, open() blocks in all others. Yields a function
-    that says whether one of them waits."""
+    """While this process holds a lease on a file, open() blocks in all others."""
     signal.signal(signal.SIGIO, signal.SIG_IGN)
     with open(path, encoding="utf-8") as file:
         def take_lease():
@@ -69,7 +68,7 @@ def hanging(path):
                 return fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK) == 0
 
         wait_for(take_lease, 60, f"no other process has {path} open")
-        yield lambda: fcntl.fcntl(file, fcntl.F_GETLEASE) != fcntl.F_WRLCK
+        yield
 
 
 class Node:

@@ -108,12 +108,13 @@ def login(authority):
         check_verbs(pipeline, authority)
 
         before = port.serial_number()
-        with hanging(identity.key) as is_awaited:
-            wait_for(is_awaited, 60, "the node opens its key")
-            assert port.status("GET", "/ready") == 200
+        with hanging(identity.key):
+            wait_for(lambda: "does not respond" in str(port.ask("GET", "/health", ADMIN)[1]), 60,
+                     "/health names the hung key")
         authority.issue("run", days=3)
         wait_for(lambda: port.serial_number() != before, 60, "the next certificate")
-        assert "the certificate of the HTTP port expires in" in pipeline.log()
+        wait_for(lambda: "the certificate of the HTTP port expires in" in pipeline.log(), 60,
+                 "the log warns of the new certificate's end")
         pipeline.write(SOURCE)
         assert "node.http_viewers.guest needs a restart" in pipeline.reload()
         with Port(port.number).connect() as stalled:
