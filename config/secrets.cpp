@@ -335,6 +335,10 @@ std::vector<std::string> secrets_of(std::string_view text, std::string_view opti
     std::vector<std::string> out;
     add_logins(text, out);
     add_named_values(text, out);
+    std::vector<text_span> of_json;
+    add_json_spans(text, of_json);
+    for (const auto [begin, size] : of_json)
+        out.emplace_back(text.substr(begin, size));
     const bool is_header = option.starts_with("headers.");
     const bool is_template = text.starts_with('{');  // of what a record has
     if (names_secret(option) || (is_header && !is_template && names_secret_header(option))) {

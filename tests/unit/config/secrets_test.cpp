@@ -60,6 +60,7 @@ TEST(secrets, of_json_the_value_of_a_secret_name_is_hidden) {
     const auto spans = secrets_within(text);
     ASSERT_EQ(spans.size(), 1U);
     EXPECT_EQ(text.substr(spans[0].begin, spans[0].size), R"(ses\"ame)");
+    EXPECT_THAT(shown("prefix", R"({"api_key":"sesame","rows":[)"), Not(HasSubstr("sesame")));
 }
 
 TEST(secrets, names_say_what_is_one) {
