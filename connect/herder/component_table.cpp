@@ -166,11 +166,12 @@ std::shared_ptr<const pipeline::component> component_table::linked(
     const std::lock_guard lock(mutex_);
     auto out = std::make_shared<pipeline::component>(graph_->linked(*local.component));
     if (out->input_files.empty()) return out;
-    for (const auto& name : late_) {
-        const auto found = sink_files_.all().find(name);
-        if (found == sink_files_.all().end()) continue;
+    for (const auto& [name, patterns] : sink_files_.all()) {
+        const auto entry = entries_.find(name);
+        const bool has_failed = entry != entries_.end() && !entry->second->failure.empty();
+        if (!has_failed && !late_.contains(name)) continue;
         pipeline::component sink;
-        sink.output_files = found->second;
+        sink.output_files = patterns;
         pipeline::skip_files_of(sink, *out);
     }
     return out;
@@ -231,16 +232,17 @@ void component_table::install(const loaded_list& batch) {
         loading_.erase(queued);
         auto& entry = entries_[name];
         if (entry && runs_alike(*entry, *loaded)) continue;
+        const bool had_failed = entry && !entry->failure.empty();
         loaded->revision = ++last_revision_;
         entry = loaded;
         changed_.push_back(name);
         has_other_secrets = has_other_secrets || !loaded->secrets.empty();
         if (loaded->failure.empty()) {
             graph_->put(loaded->component);
-            sink_files_.set(name, loaded->component->output_files);
-            if (late_.erase(name) > 0) has_late_arrival_ = true;
+            const bool has_other_files = sink_files_.set(name, loaded->component->output_files);
+            if (late_.erase(name) > 0 || (had_failed && has_other_files)) has_late_arrival_ = true;
         } else {
-            late_.insert(name);
+            if (!has_installed_) late_.insert(name);
             graph_->erase(name);
             base::log_error("{}: {}", loaded->key(), loaded->failure);
         }

@@ -81,7 +81,7 @@ class component_table {
     std::map<std::string, definition_ptr> loading_;  // queued, or running and not yet hung
     std::list<background_load> running_;             // only the thread changes it
     std::vector<std::string> changed_;
-    std::set<std::string> late_;  // the others may have started without them
+    std::set<std::string> late_;  // were not loaded when the others started
     sink_files sink_files_;
     bool has_late_arrival_ = false;
     std::int64_t last_revision_ = 0;

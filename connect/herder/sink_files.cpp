@@ -20,12 +20,11 @@ sink_files::sink_files(std::string_view saved) {
     }
 }
 
-void sink_files::set(const std::string& name, const std::vector<std::string>& patterns) {
-    if (patterns.empty()) {
-        has_changed_ |= patterns_.erase(name) > 0;
-    } else {
-        has_changed_ |= std::exchange(patterns_[name], patterns) != patterns;
-    }
+bool sink_files::set(const std::string& name, const std::vector<std::string>& patterns) {
+    const bool differs = std::exchange(patterns_[name], patterns) != patterns;
+    if (patterns.empty()) patterns_.erase(name);
+    has_changed_ = has_changed_ || differs;
+    return differs;
 }
 
 std::optional<std::string> sink_files::take_changed_text() {

@@ -17,8 +17,8 @@ class sink_files {
     // Starts empty if `saved` is not what take_changed_text() returns.
     explicit sink_files(std::string_view saved);
 
-    // Forgets the connector if it has no `patterns`.
-    void set(const std::string& name, const std::vector<std::string>& patterns);
+    // Forgets the connector if it has no `patterns`. Returns whether they have changed.
+    bool set(const std::string& name, const std::vector<std::string>& patterns);
     const pattern_map& all() const { return patterns_; }
     // The text to save, if anything has changed since the last call.
     std::optional<std::string> take_changed_text();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "connect/pipeline/shared_options.hpp"
 
@@ -53,7 +54,9 @@ class describer {
                                          of.errors.retry_backoff_max.count()));
         add("log_errors", of.errors.log ? "true" : "false");
         add("log_records", of.errors.log_with_message ? "true" : "false");
-        add("own_files", fmt::format("{}", fmt::join(of.settings.own_files(), ",")));
+        const auto& own_files = of.settings.own_files();
+        const std::set<std::string_view> sorted(own_files.begin(), own_files.end());
+        add("own_files", fmt::format("{}", fmt::join(sorted, ",")));
         add("assignment", of.assignment);
         add("types_header", of.types_header ? fmt::to_string(*of.types_header) : "");
         if (of.kind == component_kind::transform) add_stream(of.stream);

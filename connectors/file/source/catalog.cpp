@@ -153,6 +153,11 @@ bool catalog::is_own(const std::string& path, bool link) {
     return tell_own(path, own_.writer_of(real));
 }
 
+bool catalog::is_now_own(const std::string& path, const identity& file) {
+    const auto facts = facts_of(path);
+    return facts && facts->file.same_as(file) && is_own(path, facts->link);
+}
+
 // Returns whether the file is outside rest_paths, and then reports that.
 bool catalog::refuse(const std::string& path, catalog_entry& entry) {
     auto why = settings_.limits.path_refusal(path);

@@ -95,8 +95,8 @@ class catalog {
     void leave_out(const std::string& path, std::string_view foreign);
     // Whether nobody can know what became of a file: its directory may not be looked into.
     bool is_out_of_sight(const std::string& path) const;
-    // Whether Weir writes the file itself. Logs that it is skipped.
-    bool is_own(const std::string& path, bool link);
+    // Whether a file that was read is still at `path`, and has become the output of a sink.
+    bool is_now_own(const std::string& path, const identity& file);
     // Why a directory that a pattern names cannot be listed; empty if all can. Directories that
     // only a wildcard matches do not count, because the user did not ask for them.
     const std::string& problem() const { return problem_; }
@@ -128,6 +128,7 @@ class catalog {
     void classify_again(const std::string& path, catalog_entry& entry);
     void learn_format(const std::string& path, catalog_entry& entry);
     void drop(const std::string& path, catalog_entry& entry);
+    bool is_own(const std::string& path, bool link);
     bool refuse(const std::string& path, catalog_entry& entry);
     bool tell_own(const std::string& path, std::string_view writer);
     bool is_own_directory(const std::string& path);

@@ -58,8 +58,8 @@ void tracker::adopt(const std::vector<position>& positions, const std::vector<wa
             outbox_.erase(each);
             continue;
         }
-        // A sink has begun to write it. The position stays stored, in case that edit is undone.
-        if (!each.gone && catalog_.is_own(each.path, !each.target.empty())) continue;
+        // The position stays stored, in case the sink is removed again.
+        if (catalog_.is_now_own(each.path, each.file)) continue;
         auto made = std::make_unique<tracked>();
         made->at = each;
         made->stored = true;
