@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/json/value.hpp"
-#include "connect/stores/position_store.hpp"
 
 namespace weir::connect::stores {
 namespace {
@@ -132,7 +131,7 @@ std::vector<std::string> own_topic_ledger::review(const std::string& cluster_id,
     if (!cluster_id.empty() && std::exchange(cluster_id_, cluster_id) != cluster_id)
         entries_.clear();
     for (auto& [name, known] : entries_)
-        known.unused_reviews = std::min(known.unused_reviews, unused_reviews_max) + 1;
+        ++known.unused_reviews;
     std::vector<std::string> problems;
     for (const auto& topic : topics) {
         auto& known = entries_[topic.name];
@@ -151,10 +150,9 @@ std::vector<std::string> own_topic_ledger::review(const std::string& cluster_id,
         }
         describe_settings(topic, problems);
     }
-    // The topic of a component that has left may be deleted. Positions outlive their source.
-    std::erase_if(entries_, [](const auto& each) {
-        return each.second.unused_reviews > unused_reviews_max && each.first != positions_topic;
-    });
+    // The topic of a component that has left may be deleted.
+    std::erase_if(entries_,
+                  [](const auto& each) { return each.second.unused_reviews > unused_reviews_max; });
     return problems;
 }
 

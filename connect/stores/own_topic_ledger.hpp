@@ -28,6 +28,7 @@ class own_topic_ledger {
     bool load(std::string_view text);
     // Empty while no topic has been seen.
     std::string save() const;
+    bool knows(std::string_view topic) const { return entries_.contains(std::string(topic)); }
 
     // Takes all topics that the worker uses now, and returns their problems. `now_ms` is the time
     // of day, because a loss is also reported after a restart.

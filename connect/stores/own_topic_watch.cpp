@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/builtin/admin.hpp"
+#include "connect/stores/position_store.hpp"
 #include "connect/stores/private_file.hpp"
 
 namespace weir::connect::stores {
@@ -57,6 +58,10 @@ void own_topic_watch::run() {
     }
     while (pause()) {
         auto topics = options_.list();
+        // A source that is created again would need its positions.
+        const bool is_listed = std::ranges::count(topics, positions_topic, &own_topic::name) > 0;
+        if (!is_listed && ledger.knows(positions_topic))
+            topics.push_back({.name = std::string(positions_topic)});
         if (topics.empty()) {
             publish({});
             continue;

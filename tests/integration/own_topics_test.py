@@ -353,5 +353,20 @@ def secrets_need_their_own_acl():
             assert b"blackhole" in kcat(user, "-Ce").stdout
 
 
-run_scenarios((stray_topic_on_one_node, secrets_need_their_own_acl, matrix),
+def positions_outlive_their_source():
+    with Worker(PIPELINE) as worker:
+        ledger = worker.path("data/worker/topics.json")
+        write_text(f"{worker.files}/in.jsonl", '{"word": "a"}\n')
+        wait_for(lambda: glob.glob(ledger) and POSITIONS in read_text(ledger), SECONDS,
+                 "the worker has seen the topic")
+        worker.stop()
+        worker.write("")
+        worker.start()
+        admin = AdminClient({"bootstrap.servers": worker.address, "log_level": 0})
+        assert code_of(admin.delete_topics([POSITIONS])[POSITIONS]) == 0
+        worker.await_problem(f"the topic {POSITIONS} was deleted")
+
+
+run_scenarios((stray_topic_on_one_node, secrets_need_their_own_acl, matrix,
+               positions_outlive_their_source),
               (stray_topic_on_three_nodes,))

@@ -78,18 +78,6 @@ TEST_F(own_topics, the_deletion_of_a_followed_topic_is_reported_only_after_a_res
     EXPECT_TRUE(present(3).contains("t was deleted"));
 }
 
-TEST_F(own_topics, positions_are_remembered_while_no_source_runs) {
-    const auto review_positions = [this](std::uint32_t id) {
-        const own_topic topic{
-            "connect-offsets", topic_content::positions, {.state = presence::present, .id = id}};
-        return ledger_.review("c", {topic}, now_ms_ += 1000);
-    };
-    EXPECT_TRUE(review_positions(1).empty());
-    for (int count = 0; count < 100; ++count)
-        present(7);
-    EXPECT_EQ(review_positions(2).size(), 1U);
-}
-
 TEST_F(own_topics, another_cluster_and_a_removed_component_are_no_loss) {
     EXPECT_EQ(present(1), "");
     EXPECT_EQ(review({.state = presence::present, .id = 2}, "other"), "");
