@@ -223,12 +223,17 @@ text_span value_span(std::string_view text, std::size_t begin, bool is_url) {
 
 // "name": "value", as in the fixed part of a request's body.
 void add_json_spans(std::string_view text, std::vector<text_span>& into) {
-    for (auto at = text.find("\":"); at != text.npos; at = text.find("\":", at + 1)) {
-        const auto first = text.find_first_not_of(base::whitespace, at + 2);
-        if (first == text.npos || text[first] != '"') continue;
-        if (!secret_name_in(text.substr(0, at), false)) continue;
-        const auto span = value_span(text, first, false);
-        if (span.size > 0) into.push_back(span);
+    for (auto at = text.find(':', 1); at != text.npos; at = text.find(':', at + 1)) {
+        const auto name_end = text.find_last_not_of(base::whitespace, at - 1);
+        const auto first = text.find_first_not_of(" \t\r\n[", at + 1);
+        if (name_end == text.npos || first == text.npos || text[name_end] != '"') continue;
+        if (!secret_name_in(text.substr(0, name_end), false)) continue;
+        const auto digits_end = std::min(text.find_first_not_of("0123456789", first), text.size());
+        const auto span = text[first] == '"' ? value_span(text, first, false)
+                                             : text_span{first, digits_end - first};
+        // A short number is a count, as in "max_tokens": 100.
+        if (span.size < (text[first] == '"' ? 1U : 6U)) continue;
+        into.push_back(span);
         at = span.begin + span.size;
     }
 }

@@ -60,7 +60,9 @@ TEST(secrets, of_json_the_value_of_a_secret_name_is_hidden) {
     const auto spans = secrets_within(text);
     ASSERT_EQ(spans.size(), 1U);
     EXPECT_EQ(text.substr(spans[0].begin, spans[0].size), R"(ses\"ame)");
-    EXPECT_THAT(shown("prefix", R"({"api_key":"sesame","rows":[)"), Not(HasSubstr("sesame")));
+    for (const auto* each :
+         {R"({"api_key" : "471100","rows":[)", R"({"password":471100)", R"({"tokens":["471100"])"})
+        EXPECT_THAT(shown("prefix", each), Not(HasSubstr("471100"))) << each;
 }
 
 TEST(secrets, names_say_what_is_one) {
