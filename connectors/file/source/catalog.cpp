@@ -376,7 +376,7 @@ void catalog::scan(const std::function<void(catalog_entry&)>& grown,
     real_directories_.clear();
     refused_.clear();
     problem_.clear();
-    own_.resolve();
+    own_.forget_directories();
     walk_state state;
     for (const auto& each : globs_) {
         const auto root = each.root();

@@ -48,31 +48,43 @@ bool is_as(std::string_view pattern, std::string_view path) {
 
 own_files::own_files(const std::vector<std::string>& patterns) {
     for (const auto& each : patterns) {
-        if (!each.empty()) all_.push_back({.given = each, .fixed = {}, .rest = {}});
+        if (each.empty()) continue;
+        const auto wild = std::min(each.find_first_of("*?["), each.size());
+        const auto slash = each.rfind('/', wild == 0 ? 0 : wild - 1);
+        const bool has_directory = slash != each.npos && slash < wild;
+        all_.push_back(
+            {.given = each,
+             .directory = has_directory ? each.substr(0, std::max<std::size_t>(slash, 1)) : ".",
+             .rest = has_directory ? each.substr(slash + 1) : each});
     }
-    resolve();
 }
 
-void own_files::resolve() {
-    for (auto& each : all_) {
-        const auto wild = std::min(each.given.find_first_of("*?["), each.given.size());
-        const auto slash = each.given.rfind('/', wild == 0 ? 0 : wild - 1);
-        const bool has_directory = slash != each.given.npos && slash < wild;
-        each.fixed = real_path(has_directory ? each.given.substr(0, std::max<std::size_t>(slash, 1))
-                                             : std::string("."));
-        if (!each.fixed.ends_with('/')) each.fixed += '/';
-        each.rest = has_directory ? each.given.substr(slash + 1) : each.given;
-    }
+void own_files::forget_directories() {
+    for (auto& each : all_)
+        each.real.clear();
+}
+
+const std::string& own_files::own::real_directory() const {
+    if (real.empty()) real = real_path(directory);
+    if (!real.ends_with('/')) real += '/';
+    return real;
+}
+
+bool own_files::own::fits_name(std::string_view name) const {
+    return rest.contains("**") || is_as(name_of(rest), finished_name(name)) ||
+           (!has_wildcard(rest) && is_rotated_name(name, rest));
 }
 
 std::string_view own_files::writer_of(std::string_view real_path) const {
     // The index of a sink is beside its files.
     const auto index = real_path.find(index_directory);
     for (const auto& each : all_) {
-        if (index != real_path.npos && each.fixed.starts_with(real_path.substr(0, index + 1)))
+        if (index == real_path.npos && !each.fits_name(name_of(real_path))) continue;
+        const auto& fixed = each.real_directory();
+        if (index != real_path.npos && fixed.starts_with(real_path.substr(0, index + 1)))
             return each.given;
-        if (!real_path.starts_with(each.fixed)) continue;
-        const auto below = real_path.substr(each.fixed.size());
+        if (!real_path.starts_with(fixed)) continue;
+        const auto below = real_path.substr(fixed.size());
         const auto directory = directory_of(below);
         if (is_as(each.rest, join_path(directory, finished_name(name_of(below)))))
             return each.given;
@@ -95,7 +107,7 @@ bool own_files::has_all_of(std::string_view real_directory) const {
     return std::ranges::any_of(all_, [&](const own& each) {
         if (each.rest != "**") return false;
         const auto whole = std::string(real_directory) + "/";
-        return whole.starts_with(each.fixed);
+        return whole.starts_with(each.real_directory());
     });
 }
 

@@ -15,8 +15,9 @@ class own_files {
     // anything.
     explicit own_files(const std::vector<std::string>& patterns);
 
-    // Looks where the directories of the patterns really are.
-    void resolve();
+    // Forgets where the directories of the patterns really are. One is looked up only for a file
+    // whose name fits, so that a sink on a dead mount does not stop the source.
+    void forget_directories();
     // The pattern that this file is of, as it was given; empty: it is none of Weir's. What is in
     // the making, the index of a sink and rotated files of a log are Weir's, too.
     std::string_view writer_of(std::string_view real_path) const;
@@ -28,8 +29,12 @@ class own_files {
   private:
     struct own {
         std::string given;
-        std::string fixed;  // the real directory before the first wildcard
+        std::string directory;  // before the first wildcard
         std::string rest;
+        mutable std::string real = {};  // of `directory`, with a slash; empty until it is needed
+
+        const std::string& real_directory() const;
+        bool fits_name(std::string_view name) const;
     };
     std::vector<own> all_;
 };
