@@ -5,7 +5,6 @@
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
-#include "base/tls/context.hpp"
 
 namespace weir::base::http {
 
@@ -51,14 +50,14 @@ void certificate_watch::state::run() {
         is_reading = true;
         read_began_ms = steady_ms();
         lock.unlock();
-        const auto is_new = context->reload_if_changed();
+        const auto reloaded = context->reload_if_changed();
         lock.lock();
         is_reading = false;
         changed.notify_all();
         if (is_closed) return;
-        if (!is_new) {
-            log_warn("the HTTP port keeps its previous certificate: {}", is_new.error());
-        } else if (*is_new) {
+        if (!reloaded) {
+            log_warn("the HTTP port keeps its previous certificate: {}", reloaded.error());
+        } else if (*reloaded) {
             log_info("the HTTP port has loaded a new certificate");
             next_warning_ms = 0;
         }

@@ -6,11 +6,8 @@
 #include <string>
 #include <thread>
 
+#include "base/tls/context.hpp"
 #include "base/tls/validity.hpp"
-
-namespace weir::base::tls {
-class context;
-}
 
 namespace weir::base::http {
 

@@ -166,13 +166,19 @@ std::shared_ptr<const pipeline::component> component_table::linked(
     const std::lock_guard lock(mutex_);
     auto out = std::make_shared<pipeline::component>(graph_->linked(*local.component));
     if (out->input_files.empty()) return out;
+    const bool is_shared = sink_files_.all().size() <= pipeline::shared_outputs_max;
     for (const auto& [name, patterns] : sink_files_.all()) {
         const auto entry = entries_.find(name);
         const bool has_failed = entry != entries_.end() && !entry->second->failure.empty();
-        if (!has_failed && !late_.contains(name)) continue;
-        pipeline::component sink;
-        sink.output_files = patterns;
-        pipeline::skip_files_of(sink, *out);
+        if (entry == entries_.end() && !late_.contains(name)) continue;
+        if (is_shared) {
+            for (const auto& each : patterns)
+                out->settings.add_own_file(each);
+        } else if (has_failed || late_.contains(name)) {
+            pipeline::component sink;
+            sink.output_files = patterns;
+            pipeline::skip_files_of(sink, *out);
+        }
     }
     return out;
 }
@@ -223,6 +229,30 @@ void component_table::warn_of_conflicts() const {
         base::log_warn("conflict with a connector created by REST: {}", each.text());
 }
 
+void component_table::review_conflicts(std::unique_lock<std::mutex>& lock) {
+    if (!has_installed_ || (!std::exchange(has_unchecked_, false) && conflicts_.empty())) return;
+    const auto entries = entries_;
+    lock.unlock();
+    std::vector<std::string> found;
+    for (const auto& [name, entry] : entries) {
+        if (!entry->is_stored() || !entry->failure.empty()) continue;
+        pipeline::reading checked;
+        graph_->check(*entry->component, checked);
+        for (const auto& each : checked.errors)
+            found.push_back(fmt::format("{} has a conflict: {}", entry->key(), each.reason));
+    }
+    lock.lock();
+    for (const auto& each : found) {
+        if (std::ranges::count(conflicts_, each) == 0) base::log_warn("{}", each);
+    }
+    conflicts_ = std::move(found);
+}
+
+std::vector<std::string> component_table::problems() const {
+    const std::lock_guard lock(mutex_);
+    return conflicts_;
+}
+
 void component_table::install(const loaded_list& batch) {
     bool has_other_secrets = false;
     for (const auto& loaded : batch) {
@@ -240,6 +270,7 @@ void component_table::install(const loaded_list& batch) {
         if (loaded->failure.empty()) {
             graph_->put(loaded->component);
             const bool has_other_files = sink_files_.set(name, loaded->component->output_files);
+            if (had_failed || !has_installed_ || late_.contains(name)) has_unchecked_ = true;
             if (late_.erase(name) > 0 || (had_failed && has_other_files)) has_late_arrival_ = true;
         } else {
             if (!has_installed_) late_.insert(name);
@@ -341,6 +372,7 @@ void component_table::run() {
             lock.lock();
         }
         save_sink_files(lock);
+        review_conflicts(lock);
         auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);
         if (has_quick_loads()) until = deadline_after(load_turn);
         queued_.wait_until(lock, until, [this] { return is_closed_ || has_queued_; });

@@ -51,6 +51,8 @@ class component_table {
     // The errors that `components` would have as the file beside the stored connectors.
     std::vector<config::problem> conflicts(
         const std::vector<pipeline::component>& components) const;
+    // Conflicts that no request could reject, because one of the connectors was not loaded.
+    std::vector<std::string> problems() const;
 
   private:
     using loaded_list = std::vector<std::shared_ptr<local_component>>;
@@ -66,6 +68,7 @@ class component_table {
     void note_late_loads();
     void save_sink_files(std::unique_lock<std::mutex>& lock);
     void warn_of_conflicts() const;
+    void review_conflicts(std::unique_lock<std::mutex>& lock);
 
     shared_core& core_;
     secret_list& secrets_;
@@ -83,6 +86,8 @@ class component_table {
     std::vector<std::string> changed_;
     std::set<std::string> late_;  // were not loaded when the others started
     sink_files sink_files_;
+    std::vector<std::string> conflicts_;
+    bool has_unchecked_ = false;  // a connector that the others were not checked against
     bool has_late_arrival_ = false;
     std::int64_t last_revision_ = 0;
     bool has_installed_ = false;

@@ -9,10 +9,6 @@
 namespace weir::connect::pipeline {
 namespace {
 
-// Up to so many outputs, every source knows all of them, and also skips links that lead to them.
-// Beyond, it knows those that its paths match, because it looks at each of them in every scan.
-constexpr std::size_t shared_outputs_max = 32;
-
 // "[0-9]*" is a number of any length: one for each part of a date.
 std::string numbers_of(std::string_view placeholder) {
     constexpr std::string_view number = "[0-9]*";

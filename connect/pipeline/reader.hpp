@@ -124,6 +124,9 @@ bool files_meet(std::string_view input, std::string_view output);
 void skip_files_of(const component& writer, component& reader);
 // Tells the components that read files which ones Weir writes.
 void set_own_files(const reading_options& options, pipeline& of);
+// Up to so many outputs, every source knows all of them, and also skips links that lead to them.
+// Beyond, it knows those that its paths match, because it compares each file with all of them.
+inline constexpr std::size_t shared_outputs_max = 32;
 
 // Notes the secrets of one option's value, and rejects a reference in them that would stay as text.
 // `key` is the option as errors name it. A value that is also one of `public_names` stays visible.

@@ -164,6 +164,37 @@ def late_sink_is_skipped_by_a_source():
             assert read_text(f"{logs}/out.log").count(f"once-{trouble.__name__}") == 1
 
 
+def conflict_with_an_unloaded_connector():
+    with Worker() as worker:
+        values, group = f"{worker.files}/values", {"group": "shared"}
+        write_text(values, "topic=t\n")
+        worker.rest.create("first", blackhole(topics="${file:" + values + ":topic}") | group)
+        worker.stop()
+        with missing(values):
+            worker.start()
+            worker.rest.await_trace("first", "cannot load")
+            worker.rest.create("second", blackhole() | group)
+        worker.await_problem("sink.first has a conflict")
+        worker.stop()
+        worker.start()
+        worker.await_problem("sink.second has a conflict")
+        worker.rest.ok("DELETE", connector_path("second"))
+        wait_for(lambda: "conflict" not in worker.page("/health"), SECONDS, "it is resolved")
+
+
+def link_to_the_file_of_a_sink():
+    with Worker() as worker:
+        logs, out = f"{worker.files}/logs", f"{worker.files}/out"
+        os.mkdir(logs)
+        os.symlink(out, f"{logs}/link.log")
+        write_text(f"{logs}/a.log", "first\n")
+        worker.rest.create("out", {"connector.class": "FileStreamSink", "file": out, "topics": "t",
+                                   **STRINGS})
+        worker.rest.create("in", {"connector.class": "file", "paths": f"{logs}/*.log",
+                                  "topic": "t", "rescan": "100ms"})
+        worker.await_log("link.log is skipped: it is the output of a sink")
+
+
 def hung_file_of_many():
     """More connectors share the file than may load at a time."""
     with Worker() as worker:
@@ -207,6 +238,7 @@ def hung_check():
 
 
 if __name__ == "__main__":
-    run_scenarios([descriptors, hung_file, late_sink_is_skipped_by_a_source],
+    run_scenarios([descriptors, hung_file, late_sink_is_skipped_by_a_source,
+                   conflict_with_an_unloaded_connector, link_to_the_file_of_a_sink],
                   [address_space, many_open_files, hung_file_of_many, hung_file_of_the_pipeline,
                    hung_check, *([threads] if os.getuid() == 0 else [])])
