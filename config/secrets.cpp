@@ -235,6 +235,15 @@ void add_json_spans(std::string_view text, std::vector<text_span>& into) {
         if (span.size < (text[first] == '"' ? 1U : 6U)) continue;
         into.push_back(span);
         at = span.begin + span.size;
+        if (!text.substr(name_end, first - name_end).contains('[')) continue;
+        // The further strings of a list.
+        for (auto next = text.find_first_not_of(" \t\r\n,", at + 1);
+             next != text.npos && text[next] == '"';
+             next = text.find_first_not_of(" \t\r\n,", at + 1)) {
+            const auto item = value_span(text, next, false);
+            if (item.size > 0) into.push_back(item);
+            at = item.begin + item.size;
+        }
     }
 }
 

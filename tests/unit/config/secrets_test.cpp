@@ -60,8 +60,8 @@ TEST(secrets, of_json_the_value_of_a_secret_name_is_hidden) {
     const auto spans = secrets_within(text);
     ASSERT_EQ(spans.size(), 1U);
     EXPECT_EQ(text.substr(spans[0].begin, spans[0].size), R"(ses\"ame)");
-    for (const auto* each :
-         {R"({"api_key" : "471100","rows":[)", R"({"password":471100)", R"({"tokens":["471100"])"})
+    for (const auto* each : {R"({"api_key" : "471100","rows":[)", R"({"password":471100)",
+                             R"({"tokens":["a", "471100"])"})
         EXPECT_THAT(shown("prefix", each), Not(HasSubstr("471100"))) << each;
 }
 
