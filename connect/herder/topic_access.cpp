@@ -10,9 +10,9 @@ namespace weir::connect::herder {
 namespace {
 
 // Only these, because the worker may have no rights on the others.
-std::vector<stores::own_topic> used_topics(member& owner) {
+std::optional<std::vector<stores::own_topic>> used_topics(member& owner) {
     using stores::topic_content;
-    if (!owner.configs.allows_start()) return {};
+    if (!owner.configs.allows_start()) return std::nullopt;
     std::map<std::string, topic_content, std::less<>> used;
     if (owner.configs.is_needed()) used.emplace(owner.configs.topic(), topic_content::configs);
     if (const auto& topic = owner.options.worker.registry_topic; !topic.empty())

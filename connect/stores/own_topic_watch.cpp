@@ -57,10 +57,11 @@ void own_topic_watch::run() {
         base::log_warn("ignoring {}, which is damaged or of a later release", file.string());
     }
     while (pause()) {
-        auto topics = options_.list();
+        const auto used = options_.list();
+        auto topics = used.value_or(std::vector<own_topic>());
         // A source that is created again would need its positions.
         const bool is_listed = std::ranges::count(topics, positions_topic, &own_topic::name) > 0;
-        if (!is_listed && ledger.knows(positions_topic))
+        if (used && !is_listed && ledger.knows(positions_topic))
             topics.push_back({.name = std::string(positions_topic)});
         if (topics.empty()) {
             publish({});

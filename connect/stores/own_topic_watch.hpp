@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <thread>
 
 #include "connect/stores/own_topic_ledger.hpp"
@@ -18,8 +19,9 @@ class own_topic_watch {
         kafka::client_options client;
         std::string tools_bootstrap;  // for the commands that problems suggest
         std::filesystem::path directory;
-        // The topics in use, without their facts. The watch's thread calls it.
-        std::function<std::vector<own_topic>()> list;
+        // The topics in use, without their facts; nothing while they are not known. The watch's
+        // thread calls it.
+        std::function<std::optional<std::vector<own_topic>>()> list;
     };
 
     explicit own_topic_watch(options given);
