@@ -291,6 +291,29 @@ void component_graph::check(const pipeline::component& candidate, pipeline::read
     add_caused(warnings, all.warnings, key, into.warnings);
 }
 
+std::vector<std::string> component_graph::shared_resources() const {
+    const std::lock_guard lock(mutex_);
+    std::vector<std::string> out;
+    std::map<std::pair<std::string_view, std::string>, const pipeline::component*> users;
+    const auto claim = [&](const pipeline::component& user, std::string_view kind,
+                           const std::string& resource) {
+        if (resource.empty()) return;
+        const auto& first = *users.try_emplace({kind, resource}, &user).first->second;
+        if (&first == &user || !(first.is_from_rest || user.is_from_rest)) return;
+        out.push_back(fmt::format(
+            "{}.{} and {}.{} use the same {}, so one of them misses records; change or delete one",
+            table_of(first.kind), first.name, table_of(user.kind), user.name, kind));
+    };
+    for (const auto& [name, each] : by_name_) {
+        claim(*each, "consumer group", each->group);
+        claim(*each, "replication slot", slot_identity(*each));
+        for (const auto& file : each->output_files) {
+            if (appends_to(*each, file)) claim(*each, "file", file);
+        }
+    }
+    return out;
+}
+
 // A file's reload restarts a source that another component affects. A change by REST does not.
 void component_graph::check_pair(const pipeline::component& candidate,
                                  const pipeline::component& other, pipeline::reading& into) const {

@@ -32,6 +32,9 @@ class component_graph {
 
     // The others that matter to `component`, by name; for pipeline::surroundings_of().
     pipeline::pipeline related(const pipeline::component& component) const;
+    // A line for each consumer group, slot or file that a connector created by REST shares with
+    // another component. Takes linear time.
+    std::vector<std::string> shared_resources() const;
 
   private:
     using component_map = std::map<std::string, std::shared_ptr<const pipeline::component>>;

@@ -229,19 +229,9 @@ void component_table::warn_of_conflicts() const {
         base::log_warn("conflict with a connector created by REST: {}", each.text());
 }
 
-void component_table::review_conflicts(std::unique_lock<std::mutex>& lock) {
+void component_table::review_conflicts() {
     if (!has_installed_ || (!std::exchange(has_unchecked_, false) && conflicts_.empty())) return;
-    const auto entries = entries_;
-    lock.unlock();
-    std::vector<std::string> found;
-    for (const auto& [name, entry] : entries) {
-        if (!entry->is_stored() || !entry->failure.empty()) continue;
-        pipeline::reading checked;
-        graph_->check(*entry->component, checked);
-        for (const auto& each : checked.errors)
-            found.push_back(fmt::format("{} has a conflict: {}", entry->key(), each.reason));
-    }
-    lock.lock();
+    auto found = graph_->shared_resources();
     for (const auto& each : found) {
         if (std::ranges::count(conflicts_, each) == 0) base::log_warn("{}", each);
     }
@@ -372,7 +362,7 @@ void component_table::run() {
             lock.lock();
         }
         save_sink_files(lock);
-        review_conflicts(lock);
+        review_conflicts();
         auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);
         if (has_quick_loads()) until = deadline_after(load_turn);
         queued_.wait_until(lock, until, [this] { return is_closed_ || has_queued_; });

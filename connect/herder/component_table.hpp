@@ -68,7 +68,7 @@ class component_table {
     void note_late_loads();
     void save_sink_files(std::unique_lock<std::mutex>& lock);
     void warn_of_conflicts() const;
-    void review_conflicts(std::unique_lock<std::mutex>& lock);
+    void review_conflicts();
 
     shared_core& core_;
     secret_list& secrets_;

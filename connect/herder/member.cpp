@@ -122,8 +122,8 @@ std::vector<std::string> member::problems() {
     for (const auto& each : {configs.problem(), statuses ? statuses->problem() : ""}) {
         if (!each.empty()) out.push_back(secrets.remove_from(each));
     }
-    for (const auto& each : components.problems())
-        out.push_back(secrets.remove_from(each));
+    for (auto& each : components.problems())
+        out.push_back(std::move(each));
     for (auto& each : own_topics_->problems())
         out.push_back(std::move(each));
     const std::lock_guard lock(mutex_);

@@ -167,6 +167,7 @@ def late_sink_is_skipped_by_a_source():
 def conflict_with_an_unloaded_connector():
     with Worker() as worker:
         values, group = f"{worker.files}/values", {"group": "shared"}
+        conflict = "sink.first and sink.second use the same consumer group"
         write_text(values, "topic=t\n")
         worker.rest.create("first", blackhole(topics="${file:" + values + ":topic}") | group)
         worker.stop()
@@ -174,12 +175,12 @@ def conflict_with_an_unloaded_connector():
             worker.start()
             worker.rest.await_trace("first", "cannot load")
             worker.rest.create("second", blackhole() | group)
-        worker.await_problem("sink.first has a conflict")
+        worker.await_problem(conflict)
         worker.stop()
         worker.start()
-        worker.await_problem("sink.second has a conflict")
+        worker.await_problem(conflict)
         worker.rest.ok("DELETE", connector_path("second"))
-        wait_for(lambda: "conflict" not in worker.page("/health"), SECONDS, "it is resolved")
+        wait_for(lambda: conflict not in worker.page("/health"), SECONDS, "it is resolved")
 
 
 def link_to_the_file_of_a_sink():

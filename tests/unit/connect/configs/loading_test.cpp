@@ -175,6 +175,23 @@ TEST(remote_mounts, are_those_that_no_connector_uses) {
         EXPECT_FALSE(remote.holds(each)) << each;
 }
 
+TEST(component_graph, lists_the_files_that_two_sinks_append_to) {
+    component_graph graph;
+    for (const auto* name : {"a", "b"}) {
+        auto sink = std::make_shared<pipeline::component>();
+        sink->kind = pipeline::component_kind::sink;
+        sink->name = sink->group = name;
+        sink->is_from_rest = true;
+        sink->output_files = {"/d/out", "/d/[0-9]*.log"};
+        graph.put(sink);
+    }
+    const auto found = graph.shared_resources();
+    ASSERT_EQ(found.size(), 1U);
+    EXPECT_TRUE(found[0].starts_with("sink.a and sink.b use the same file")) << found[0];
+    graph.erase("a");
+    EXPECT_TRUE(graph.shared_resources().empty());
+}
+
 TEST(component_graph, links_a_component_only_to_those_that_concern_it) {
     component_graph graph;
     pipeline::component source{.type = "file"};
