@@ -52,6 +52,7 @@ weir_integration_tests(views
   views_tables views_cuts views_changes views_streams views_sink views_recovery views_lifecycle)
 weir_integration_tests("views;cluster;full_only" views_cluster)
 weir_integration_tests("views;kafka;full_only" views_kafka)
+weir_integration_tests("views;sync;full_only" changes)
 weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
