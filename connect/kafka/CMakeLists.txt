@@ -1,6 +1,7 @@
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka)
 weir_library(weir_kafka handle.cpp producer.cpp consumer.cpp message_batch.cpp
+  native_messages.cpp
   offsets.cpp
   COLD admin.cpp java_settings.cpp builtin/conversions.cpp builtin/relay.cpp builtin/security.cpp
   builtin/tokens.cpp

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "connect/kafka/handle.hpp"
+#include "connect/kafka/native_messages.hpp"
 
 namespace weir::connect::kafka {
 namespace {
@@ -15,7 +16,6 @@ using metadata_owner = std::unique_ptr<const rd_kafka_metadata_t, metadata_delet
 
 using spec_owner = std::unique_ptr<rd_kafka_NewTopic_t, destroyer<rd_kafka_NewTopic_destroy>>;
 using queue_owner = std::unique_ptr<rd_kafka_queue_t, destroyer<rd_kafka_queue_destroy>>;
-using event_owner = std::unique_ptr<rd_kafka_event_t, destroyer<rd_kafka_event_destroy>>;
 using options_owner =
     std::unique_ptr<rd_kafka_AdminOptions_t, destroyer<rd_kafka_AdminOptions_destroy>>;
 using resource_owner =

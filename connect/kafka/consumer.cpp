@@ -3,6 +3,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include "connect/kafka/handle.hpp"
+#include "connect/kafka/native_messages.hpp"
 
 namespace weir::connect::kafka {
 namespace {
@@ -179,14 +180,13 @@ struct consumer::state {
         return {};
     }
 
-    void visit_one(rd_kafka_message_t* from, const visitor& visit, std::size_t& count) const {
+    void visit_one(const message_owner& from, const visitor& visit, std::size_t& count) const {
         if (from->err == RD_KAFKA_RESP_ERR_NO_ERROR) {
             ++count;
             visit(view_of(*from));
         } else if (on_problem) {
             on_problem(problem_of(*from));
         }
-        rd_kafka_message_destroy(from);
     }
 };
 
@@ -248,14 +248,15 @@ std::size_t consumer::poll(milliseconds timeout, std::size_t count_max, const vi
     std::size_t count = 0;
     // The call for many messages would wait until it has that many, so that the first one is
     // waited for alone.
-    auto* first = rd_kafka_consume_queue(state_->queue, static_cast<int>(timeout.count()));
+    const message_owner first(
+        rd_kafka_consume_queue(state_->queue, static_cast<int>(timeout.count())));
     if (first == nullptr) return 0;
     state_->visit_one(first, visit, count);
     auto& batch = state_->batch;
     batch.resize(count_max - 1);
-    const auto more = rd_kafka_consume_batch_queue(state_->queue, 0, batch.data(), batch.size());
-    for (ssize_t index = 0; index < more; ++index)
-        state_->visit_one(batch[static_cast<std::size_t>(index)], visit, count);
+    native_messages more(state_->queue, 0, batch);
+    while (const auto each = more.next())
+        state_->visit_one(each, visit, count);
     return count;
 }
 

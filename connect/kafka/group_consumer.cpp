@@ -10,6 +10,7 @@
 
 #include "connect/kafka/client_choice.hpp"
 #include "connect/kafka/handle.hpp"
+#include "connect/kafka/native_messages.hpp"
 #include "connect/kafka/reset_log.hpp"
 #include "connect/kafka/wake_signal.hpp"
 
@@ -18,7 +19,6 @@ namespace {
 
 using clock = std::chrono::steady_clock;
 using queue_owner = std::unique_ptr<rd_kafka_queue_t, destroyer<rd_kafka_queue_destroy>>;
-using event_owner = std::unique_ptr<rd_kafka_event_t, destroyer<rd_kafka_event_destroy>>;
 
 // For an answer of the coordinator; then it is asked again.
 constexpr milliseconds place_wait{1000};
@@ -198,9 +198,8 @@ struct group_consumer::state {
     bool serve() {
         wake.clear();
         rebalanced = false;
-        while (auto* message = rd_kafka_consume_queue(queue, 0)) {
-            if (is_record(message)) rd_kafka_message_destroy(message);
-        }
+        while (const message_owner message{rd_kafka_consume_queue(queue, 0)})
+            (void)is_record(*message);
         rethrow();
         return rebalanced;
     }
@@ -218,10 +217,10 @@ struct group_consumer::state {
     // poll() when librdkafka reads.
     std::size_t consume(poll_times times, std::size_t count_max, message_batch& into) {
         // The call for many messages waits until it has that many: the first is waited for alone.
-        auto* first = rd_kafka_consume_queue(queue, static_cast<int>(times.wait.count()));
+        message_owner first(rd_kafka_consume_queue(queue, static_cast<int>(times.wait.count())));
         report_resets();
-        if (first == nullptr || !is_record(first)) return 0;
-        into.take(first);
+        if (first == nullptr || !is_record(*first)) return 0;
+        into.take(first.release());
         std::size_t count = 1;
         const auto enough = std::min(times.enough == 0 ? count_max : times.enough, count_max);
         const auto until = clock::now() + times.linger;
@@ -262,27 +261,24 @@ struct group_consumer::state {
         }
     }
 
-    // What is no record is told and let go.
-    bool is_record(rd_kafka_message_t* from) const {
-        if (from->err == RD_KAFKA_RESP_ERR_NO_ERROR) return true;
-        auto problem = problem_of(*from);
-        if (from->err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
+    // Reports a message that is no record.
+    bool is_record(const rd_kafka_message_t& from) const {
+        if (from.err == RD_KAFKA_RESP_ERR_NO_ERROR) return true;
+        auto problem = problem_of(from);
+        if (from.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
             problem.error.code = offset_out_of_range;
         report(problem);
-        rd_kafka_message_destroy(from);
         return false;
     }
 
     // Waits at most `wait` for `count` messages; keeps the records among them, and says how many.
     std::size_t take_more(milliseconds wait, std::size_t count, message_batch& into) {
         batch.resize(count);
-        const auto more = rd_kafka_consume_batch_queue(queue, static_cast<int>(wait.count()),
-                                                       batch.data(), count);
+        native_messages more(queue, static_cast<int>(wait.count()), batch);
         std::size_t kept = 0;
-        for (ssize_t index = 0; index < more; ++index) {
-            auto* each = batch[static_cast<std::size_t>(index)];
-            if (!is_record(each)) continue;
-            into.take(each);
+        while (auto each = more.next()) {
+            if (!is_record(*each)) continue;
+            into.take(each.release());
             ++kept;
         }
         return kept;

@@ -3,6 +3,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include "connect/kafka/handle.hpp"
+#include "connect/kafka/native_messages.hpp"
 
 namespace weir::connect::kafka {
 
@@ -14,7 +15,9 @@ void message_batch::swap(message_batch& other) noexcept {
 }
 
 void message_batch::take(rd_kafka_message_s* what) {
-    taken_.push_back(what);
+    message_owner owner(what);
+    taken_.push_back(nullptr);
+    taken_.back() = owner.release();
     add(view_of(*what));
 }
 

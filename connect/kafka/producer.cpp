@@ -10,6 +10,7 @@
 
 #include "connect/kafka/handle.hpp"
 #include "connect/kafka/message_batch.hpp"
+#include "connect/kafka/native_messages.hpp"
 
 namespace weir::connect::kafka {
 
@@ -65,11 +66,10 @@ struct producer_state {
 
     void report_failures(int timeout_ms) const {
         for (;;) {
-            auto* event = rd_kafka_queue_poll(failures, timeout_ms);
+            const event_owner event(rd_kafka_queue_poll(failures, timeout_ms));
             if (event == nullptr) return;
-            while (const auto* message = rd_kafka_event_message_next(event))
+            while (const auto* message = rd_kafka_event_message_next(event.get()))
                 report_one(message);
-            rd_kafka_event_destroy(event);
             timeout_ms = 0;
         }
     }
