@@ -6,11 +6,13 @@ import re
 import time
 
 from changes_steps import undo
+from node import wait_for
 from pipeline_process import weir
 from workers import SECONDS
 
 PATIENCE = float(os.environ.get("WEIR_CHANGES_SECONDS", SECONDS))
 LASTING = 3  # seconds after which an operator acts on a problem
+REMEDIES_MAX = 3
 
 
 class Fault(Exception):
@@ -52,19 +54,38 @@ def problems_of(site, component):
                     if any(f"{each.kind}.{each.name}" in problem for each in concerned))
 
 
+def remedy_for(problems):
+    return next((action for pattern, action in REMEDIES if pattern in problems), None)
+
+
+def await_verdict(site, component):
+    """Returns the remedy of a lasting problem, or None once the output is right."""
+    began = clear_at = time.monotonic()
+    wrong = problems = None
+
+    def is_decided():
+        nonlocal clear_at, wrong, problems
+        wrong, problems = difference(site, component), problems_of(site, component)
+        now = time.monotonic()
+        if not remedy_for(problems):
+            clear_at = now
+        return not wrong or now - clear_at > LASTING or now - began > PATIENCE
+
+    wait_for(is_decided, PATIENCE + SECONDS, "the referee decides")
+    if wrong and not remedy_for(problems):
+        kind = "stays wrong after a problem" if problems else "is wrong in silence"
+        raise Fault(f"{component.role} {kind}", f"{wrong} {problems}")
+    return remedy_for(problems) if wrong else None
+
+
 def settle(site, component):
-    deadline, named_since, remedies_left = time.monotonic() + PATIENCE, None, 3
-    while wrong := difference(site, component):
-        now, problems = time.monotonic(), problems_of(site, component)
-        named_since = (named_since or now) if problems else None
-        remedy = next((action for pattern, action in REMEDIES if pattern in problems), None)
-        if remedy and remedies_left and now - named_since > LASTING:
-            remedy(site, component)
-            deadline, named_since, remedies_left = now + PATIENCE, None, remedies_left - 1
-        elif now > deadline:
-            kind = "stays wrong after a problem" if problems else "is wrong in silence"
-            raise Fault(f"{component.role} {kind}", f"{wrong} {problems}")
-        time.sleep(0.1)
+    for _ in range(REMEDIES_MAX):
+        remedy = await_verdict(site, component)
+        if remedy is None:
+            return
+        remedy(site, component)
+    if await_verdict(site, component):
+        raise Fault(f"{component.role} stays wrong after a problem", problems_of(site, component))
 
 
 def judge(site):
