@@ -1,5 +1,5 @@
-// certificate_watch: reads the certificate of an HTTP port again every second, and warns of its
-// end. It has a thread of its own, so that a file that hangs does not stop the port.
+// certificate_watch: reloads an HTTP port's certificate every second, and logs a warning before it
+// expires. A separate thread reads the files, so a blocked read does not delay HTTP requests.
 #pragma once
 
 #include <memory>

@@ -39,7 +39,7 @@ class gate {
 
     // A line that says why clients reject the certificate; empty if they have no reason.
     std::string trouble() const;
-    // The certificates that are near their end or past it, and files that hang.
+    // Warnings about expiring or expired certificates, and about a blocked read of their files.
     std::vector<std::string> notices() const;
     // Empty without TLS.
     std::vector<metric_family> metrics() const;

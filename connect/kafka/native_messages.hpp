@@ -1,5 +1,5 @@
-// native_messages: owners of librdkafka's messages and events. One that an exception leaves behind
-// makes the destruction of its client wait for ever. Only files in this folder include it.
+// native_messages: owners of librdkafka's messages and events. rd_kafka_destroy() blocks until all
+// of them are freed, so an exception must not leak one. Only files in this folder include it.
 #pragma once
 
 #include <memory>
