@@ -214,7 +214,7 @@ typedef struct weir_settings {
     uint32_t size;
     uint32_t count;
     const weir_setting* items; /* by name, ascending */
-    weir_text component;       /* the name in the file: "applog" of [source.applog] */
+    weir_text component;       /* "applog" of [source.applog], or the option `was` */
     weir_text data_dir;        /* private directory; the component creates it if needed */
     uint32_t tolerates;        /* 1: a bad record is skipped or written to the dead letter topic;
                                   0: it stops the task */
@@ -299,6 +299,40 @@ typedef struct weir_host {
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole
  * component. A reason that starts with "warning: " is not an error. */
 typedef void (*weir_problem_function)(void* context, weir_text option, weir_text reason);
+
+/* ---- changes --------------------------------------------------------------------------------- */
+
+typedef enum weir_effect {
+    WEIR_EFFECT_LEFTOVER = 0, /* something remains that nothing uses or that should be gone */
+    WEIR_EFFECT_LOSS = 1,     /* something is deleted, or will never be delivered */
+    WEIR_EFFECT_LOAD = 2,     /* existing data is read or written again */
+    WEIR_EFFECT_REFUSAL = 3   /* a task with the new settings would not start */
+} weir_effect;
+
+/* A change that has not happened yet, as `weir plan` and `weir reset` show it. */
+typedef struct weir_change {
+    uint32_t size;
+    uint32_t is_reset;           /* 1: reset() would be called with `now` */
+    const weir_settings* before; /* null: the component is added */
+    const weir_settings* now;    /* null: the component is removed */
+    /* The positions that are stored under a source's name, also by a source that was removed. */
+    const weir_position* positions;
+    uint64_t position_count;
+    void* context;
+    /* `effect` is a weir_effect. `remedy` may be empty. */
+    void (*report)(void* context, uint32_t effect, weir_text text, weir_text remedy);
+} weir_change;
+
+/* Reports what a change would do, by the rules that create() and the hooks apply. It may ask
+ * servers, but changes nothing. It is called without a task and on any node. An error means that
+ * the effects are unknown. */
+typedef weir_status (*weir_plan_function)(const weir_host* host, const weir_change* change,
+                                          weir_error* error);
+/* Deletes what a stopped component keeps outside the cluster, so that its next task starts as a new
+ * one. The host deletes positions and offsets afterwards. It is called on any node, and may be
+ * repeated. WEIR_RETRY reports a temporary error. */
+typedef weir_status (*weir_reset_function)(const weir_host* host, const weir_change* change,
+                                           weir_error* error);
 
 /* ---- sources --------------------------------------------------------------------------------- */
 
@@ -385,6 +419,8 @@ typedef struct weir_source {
      * default, positions are shown and stored as they are. */
     weir_status (*offsets)(const weir_host* host, const weir_settings* settings,
                            const weir_offsets_request* request, weir_error* error);
+    weir_plan_function plan;   /* optional */
+    weir_reset_function reset; /* optional */
 } weir_source;
 
 /* ---- sinks ----------------------------------------------------------------------------------- */
@@ -517,6 +553,8 @@ typedef struct weir_sink {
      * Optional. */
     weir_status (*set_offsets)(const weir_host* host, const weir_settings* settings,
                                const weir_partition* partitions, uint64_t count, weir_error* error);
+    weir_plan_function plan;   /* optional */
+    weir_reset_function reset; /* optional */
 } weir_sink;
 
 /* ---- the plugin ------------------------------------------------------------------------------ */

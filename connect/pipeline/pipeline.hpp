@@ -73,6 +73,7 @@ struct topic_group {
 struct component {
     component_kind kind = component_kind::source;
     std::string name;
+    std::string was;  // the former name, under which its state is stored; empty if not renamed
     std::string type;
     std::string place;  // "pipeline.toml:12:1"
     std::string file;   // that it is written in, as a path from the root
@@ -118,6 +119,8 @@ struct component {
     std::string late_topic;    // empty: late records are only counted
     std::int64_t state_bytes_max = std::int64_t{16} << 30;
 
+    // The name that owns its positions, offsets and state.
+    const std::string& state_name() const { return was.empty() ? name : was; }
     bool writes_types() const {
         return types_header.value_or(value_converter.name == "auto" || value_converter.is_avro());
     }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <span>
 
+#include "connect/sdk/change.hpp"
 #include "connect/sdk/host.hpp"
 #include "connect/sdk/settings.hpp"
 #include "connect/sdk/verifier.hpp"
@@ -193,7 +194,9 @@ struct sink_functions {
                                         resume,
                                         commit,
                                         verify(),
-                                        set_offsets()};
+                                        set_offsets(),
+                                        plan_function<Sink>(),
+                                        reset_function<Sink>()};
 };
 
 }  // namespace detail

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "connect/sdk/change.hpp"
 #include "connect/sdk/host.hpp"
 #include "connect/sdk/settings.hpp"
 
@@ -221,7 +222,9 @@ struct source_functions {
                                           updated,
                                           deleted,
                                           snapshot(),
-                                          offsets()};
+                                          offsets(),
+                                          plan_function<Source>(),
+                                          reset_function<Source>()};
 };
 
 }  // namespace detail
