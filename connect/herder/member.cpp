@@ -23,6 +23,15 @@ constexpr milliseconds handover_time_max{3000};
 // The others also take over when the broker stops, and the cluster may be stopping as a whole.
 constexpr milliseconds broker_handover_time_max{300};
 
+// A source that was removed holds nothing back.
+worker::source_activity activity_in(const std::optional<connector_view>& status) {
+    using enum worker::source_activity;
+    if (!status || status->tasks.empty()) return working;
+    const auto& task = status->tasks.front();
+    if (task.state != "RUNNING") return halted;
+    return task.trace.empty() ? working : troubled;
+}
+
 }  // namespace
 
 member::member(driver_options given, const identity& self)
@@ -34,6 +43,14 @@ member::member(driver_options given, const identity& self)
     worker.on_change = [this] { core.wake(); };
     worker.without_secrets = [this](std::string text) {
         return secrets.remove_from(std::move(text));
+    };
+    worker.activity_of = [this](const std::string& source) {
+        return activity_in(core.lock()->status_of(source));
+    };
+    worker.shared_outputs_of = [this](const std::string& transform) {
+        const auto local = components.find(transform);
+        if (!local || !local->failure.empty()) return std::vector<std::string>();
+        return components.linked(*local)->shared_outputs;
     };
     if (core.is_alone()) return;
     worker.is_clustered = true;

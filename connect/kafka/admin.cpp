@@ -81,6 +81,7 @@ void take_rule(topic_rules& into, std::string_view name, std::string_view value)
     };
     if (name == "max.message.bytes") number(into.batch_bytes_max);
     if (name == "retention.ms") number(into.retention_ms);
+    if (name == "delete.retention.ms") number(into.delete_retention_ms);
     if (name == "cleanup.policy") into.is_compacted = value.find("compact") != value.npos;
     if (name == "cleanup.policy") into.has_delete_policy = value.contains("delete");
     if (name == "message.timestamp.before.max.ms") number(into.behind_ms_max);

@@ -32,7 +32,8 @@ struct topic_rules {
     // By the broker's clock: message.timestamp.before.max.ms and message.timestamp.after.max.ms.
     std::int64_t behind_ms_max = INT64_MAX;
     std::int64_t ahead_ms_max = INT64_MAX;
-    bool has_delete_policy = false;  // retention applies
+    bool has_delete_policy = false;         // retention applies
+    std::int64_t delete_retention_ms = -1;  // how long compaction keeps a tombstone
 };
 // Takes over what a setting says, if it is one of these.
 void take_rule(topic_rules& into, std::string_view name, std::string_view value);

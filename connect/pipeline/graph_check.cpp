@@ -204,7 +204,11 @@ std::string written_by(const component& source) {
 
 void find_capturing_sources(const pipeline& of, component& reader) {
     reader.captured_by.clear();
-    if (reader.is_stateful) reader.captured_by = capturing_sources(of, reader);
+    if (reader.is_stateful) {
+        reader.captured_by = capturing_sources(of, reader);
+        reader.input_sources = input_sources(of, reader);
+        reader.shared_outputs = shared_outputs(of, reader);
+    }
     for (const auto& each : of.components) {
         if (each.kind != component_kind::source || each.type != reader.type) continue;
         const auto meets = [&](const auto& in) { return patterns_meet(written_by(each), in); };

@@ -69,6 +69,16 @@ struct topic_group {
     kafka::topic_spec spec;  // its name is the group's; partitions is 0 if it is not set
 };
 
+// A source that may write an input of a stateful transform.
+struct input_source {
+    std::string topic;
+    std::string source;
+    bool is_certain = false;  // false: its template, such as "{table}", matches any topic
+    bool is_capture = false;
+    bool unwraps = false;        // it writes rows in place of change events
+    bool drops_deletes = false;  // it unwraps, and writes no tombstone for a delete
+};
+
 // One [source.NAME], [sink.NAME] or [transform.NAME].
 struct component {
     component_kind kind = component_kind::source;
@@ -118,6 +128,8 @@ struct component {
     bool is_stateful = false;  // its SQL groups, joins, ranks or removes duplicates
     std::string late_topic;    // empty: late records are only counted
     std::int64_t state_bytes_max = std::int64_t{16} << 30;
+    std::vector<input_source> input_sources;
+    std::vector<std::string> shared_outputs;  // that other components write too
 
     // The name that owns its positions, offsets and state.
     const std::string& state_name() const { return was.empty() ? name : was; }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::connect::pipeline {
@@ -64,6 +65,37 @@ std::string why_without_cuts(const pipeline& of, const component& view) {
     return {};
 }
 
+bool is_unwrapping(const data::transform_step& step) {
+    return step.predicate.empty() && (step.type.ends_with("ExtractNewRecordState") ||
+                                      step.type.ends_with("UnwrapFromEnvelope"));
+}
+
+// A rewritten delete is a row that the SQL can filter by __deleted.
+bool drops_deletes(const data::transform_step& unwrap, const component& view) {
+    const auto option = [&](std::string_view name) {
+        const auto found = std::ranges::find(
+            unwrap.options, name, [](const auto& each) { return std::string_view(each.first); });
+        return found == unwrap.options.end() ? std::string() : base::lower(found->second);
+    };
+    auto mode = option("delete.tombstone.handling.mode");
+    if (mode.empty()) {
+        const auto drops_tombstones = option("drop.tombstones");
+        if (drops_tombstones == "false") return false;
+        mode = option("delete.handling.mode");
+        if (mode.empty() && !drops_tombstones.empty()) mode = "drop";
+    }
+    return mode == "drop" || (mode == "rewrite" && !view.stream.sql.contains("__deleted"));
+}
+
+bool lists_table(const component& source, const std::string& table) {
+    return std::ranges::any_of(source.settings.all(), [&](const auto& setting) {
+        const auto is_table = [&](const std::string& each) {
+            return !each.starts_with('!') && each.ends_with('.' + table);
+        };
+        return setting.name == "tables" && std::ranges::any_of(setting.items, is_table);
+    });
+}
+
 }  // namespace
 
 std::string pattern_of_source(const component& of) {
@@ -93,6 +125,38 @@ std::vector<std::string> capturing_sources(const pipeline& of, const component& 
         }
     }
     return names;
+}
+
+std::vector<input_source> input_sources(const pipeline& of, const component& view) {
+    std::vector<input_source> out;
+    for (const auto& topic : view.from) {
+        for (const auto* each : writers_of(of, topic)) {
+            if (each->kind != component_kind::source) continue;
+            const auto unwrap = std::ranges::find_if(each->smt, is_unwrapping);
+            const bool unwraps = is_capture(*each) && unwrap != each->smt.end();
+            out.push_back({.topic = topic,
+                           .source = each->name,
+                           .is_certain = !pattern_of_source(*each).starts_with('*') ||
+                                         lists_table(*each, topic),
+                           .is_capture = is_capture(*each),
+                           .unwraps = unwraps,
+                           .drops_deletes = unwraps && drops_deletes(*unwrap, view)});
+        }
+    }
+    return out;
+}
+
+std::vector<std::string> shared_outputs(const pipeline& of, const component& view) {
+    std::vector<std::string> out;
+    for (const auto& route : view.routes) {
+        const auto writes_it = [&](const component& each) {
+            if (each.name == view.name || each.name == view.was) return false;
+            if (each.kind == component_kind::source) return each.topic == route.to;
+            return std::ranges::count(each.routes, route.to, &data::stream_route::to) > 0;
+        };
+        if (std::ranges::any_of(of.components, writes_it)) out.push_back(route.to);
+    }
+    return out;
 }
 
 void check_truncates(reading& of) {

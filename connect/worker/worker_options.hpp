@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
@@ -24,6 +25,8 @@ struct task_claim {
     std::string component;  // its name
     std::int32_t task = 0;
 };
+
+enum class source_activity : std::uint8_t { working, troubled, halted };
 
 struct worker_options {
     // Where the cluster is, and further settings of librdkafka's names for all clients.
@@ -47,6 +50,10 @@ struct worker_options {
     // Reads the assignment to its end, for at most about 2 s. The error says why this worker may
     // not run the task now; the run asks again. Called from the threads of runs; may be empty.
     std::function<std::expected<void, std::string>(const task_claim&)> confirm_owner;
+    // What a running stateful transform asks about other components. Called from the threads of
+    // runs; they do not wait, and may be empty.
+    std::function<source_activity(const std::string& source)> activity_of;
+    std::function<std::vector<std::string>(const std::string& transform)> shared_outputs_of;
     // Called when worker::take_changes() has news, from a thread of the worker that holds no lock.
     // It must not block; may be empty.
     std::function<void()> on_change;
