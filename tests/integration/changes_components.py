@@ -1,144 +1,344 @@
-"""The components of changes_test.py. A class says how one is configured, what its output must be,
-and what it is. To add a connector, add a class, and an instance to `all_components`.
+"""The sources and sinks of changes_test.py. A class says how a component is configured, what its
+output must be, and what it is. To add a connector, add a class here and an instance to
+`changes_steps.all_components`; the steps then apply to it too.
 
 No expectation comes from Weir: it is Postgres's answer, or the list of the events that were sent.
+Attributes hold immutable values, so that a shallow copy of a component saves its state.
 """
+import collections
+import dataclasses
+import glob
 import json
-import os
+import re
+import shutil
 
 import psycopg2
 
 from node import read_text
 from postgres_capture import component
 
-CUSTOMERS = "select id, name from customers"
-ORDERS = "select id, customer_id, amount, state from orders"
+
+@dataclasses.dataclass(frozen=True)
+class Definition:
+    """What an operator edits, and can undo."""
+    name: str
+    output: str  # names the topic, the prefix of topics, the database or the directory
+    variant: int = 0
+    was: str = None
+
+    @property
+    def state_name(self):
+        return self.was or self.name
+
+
+def compare(expected, actual):
+    """Describes how two lists of rows differ, in any order. Returns None if they are equal."""
+    expected, actual = (collections.Counter(json.dumps(row, sort_keys=True) for row in rows)
+                        for rows in (expected, actual))
+    if expected == actual:
+        return None
+    missing, unexpected = (" ".join(sorted(rows)[:3]) or "nothing"
+                           for rows in (expected - actual, actual - expected))
+    return f"missing {missing}; unexpected {unexpected}"
 
 
 class Component:
     kind = type = None
-    inputs = ()  # the roles whose trouble also explains a wrong output of this one
     variants = ({},)  # the options between which an edit chooses
 
-    def __init__(self, role):
-        self.role = self.name = role
-        self.history = [0]  # of variants; the last one applies
+    def __init__(self, role, *inputs):
+        self.role = role
+        self.inputs = inputs  # the roles that write what this one reads
+        self.history = (Definition(role, role),)  # the last one applies
+        self.accepted = None  # the history when the output was last right
+        self.remedy_options = {}  # set until the output is right again
         self.is_present, self.is_paused, self.is_from_rest = True, False, False
+        self.missed = frozenset()  # the events that the operator has agreed to do without
+
+    @property
+    def definition(self):
+        return self.history[-1]
+
+    @property
+    def name(self):
+        return self.definition.name
+
+    @property
+    def output(self):
+        return self.definition.output
 
     @property
     def variant(self):
-        return self.variants[self.history[-1]]
+        return self.variants[self.definition.variant]
+
+    def change(self, **fields):
+        self.history += (dataclasses.replace(self.definition, **fields),)
 
     def options(self, site):
         raise NotImplementedError
 
-    def expected(self, site):
+    def mistake(self, site):
+        """Describes what is wrong with the output now, or returns None."""
         raise NotImplementedError
 
-    def actual(self, site):
-        raise NotImplementedError
+    def leak(self, site):
+        """Returns a hidden value that the output shows, or None."""
+
+    def activity(self, site):
+        """Maps actions of a plan to numbers that grow when the action happens."""
+        return {}
+
+    def note_deployed(self, site):
+        """The present definition is being applied."""
+
+    def note_right(self, site):
+        self.accepted = self.history
+
+    def note_started_anew(self, site):
+        """The operator has knowingly discarded the component's state."""
+        self.history = self.history[-1:]
+        self.accepted = None
+        self.missed = site.expired
+
+    def note_gap_accepted(self, site):
+        """The operator has told the component to continue without input that is gone."""
+
+    def all_options(self, site):
+        was = {"was": self.definition.was} if self.definition.was else {}
+        return {**self.options(site), "retry.backoff": "20ms..200ms", **was, **self.remedy_options}
 
     def text(self, site):
-        return component(self.kind, self.name, self.options(site), self.type)
+        return component(self.kind, self.name, self.all_options(site), self.type)
 
     def config(self, site):
         config = {"connector.class": self.type or "sql"}
-        for key, value in self.options(site).items():
+        for key, value in self.all_options(site).items():
             text = value if isinstance(value, str) else json.dumps(value)
             config[key] = ",".join(value) if isinstance(value, list) else text
         return config
 
 
+def tables_of(site, database, schema, kinds="rp"):
+    """`kinds` are values of pg_class.relkind: r holds rows, and p is partitioned."""
+    return [name for name, in site.server.sql(
+        f"select '{schema}.' || relname from pg_class where strpos('{kinds}', relkind::text) > 0 "
+        f"and relnamespace::regnamespace::text = '{schema}' order by 1", database)]
+
+
+def rows_of(site, database, table):
+    """A table that does not exist has no rows."""
+    try:
+        return [row for row, in site.server.sql(f"select to_jsonb(t) from {table} t", database)]
+    except (psycopg2.errors.UndefinedTable, psycopg2.errors.InvalidSchemaName):
+        return []
+
+
 class Capture(Component):
+    """The source that the views read."""
     kind, type = "source", "postgres"
     variants = ({}, {"heartbeat.interval.ms": 500})
+    # A record keeps the columns that its table had, so only those that no migration changes count.
+    COLUMNS = ("id", "name", "customer_id", "state", "quantity")
 
-    def options(self, site):
-        mask = {"columns.mask": ["public.customers.email"]} if site.is_masked else {}
-        return {"dsn": site.server.dsn(site.source), "topic": "{table}", "compact": True,
-                "tables": ["public.customers", "public.orders"],
-                "slot.name": f"{site.source}_{self.name}", **mask, **self.variant}
-
-    def expected(self, site):
-        return site.sql(CUSTOMERS) + site.sql(ORDERS)
-
-    def actual(self, site):
-        def rows(topic, columns):
-            rows = (event.get("payload", event)["after"] for event in site.table(topic))
-            return [tuple(row[each] for each in columns.split()) for row in rows if row]
-
-        return rows("customers", "id name") + rows("orders", "id customer_id amount state")
-
-
-class View(Component):
-    """Postgres runs the same text, because the topics are named like its tables."""
-    kind = "transform"
-
-    def __init__(self, role, inputs, *queries):
+    def __init__(self, role):
         super().__init__(role)
-        self.inputs, self.variants = inputs, [{"sql": each} for each in queries]
+        self.is_masked = False
+        self.clear_prefixes = frozenset()  # those that were in use before the mask
+        self.last_clear_id = None  # of a customer; known once the mask is on every node
+
+    def tables(self, site):
+        return ["public.customers", "public.members", "public.orders"]
+
+    def topic(self, table):
+        return f"{self.output}.{table}"
+
+    def format_options(self, site):
+        if "exact" in site.traits:
+            return {"format": "exact", "compact": True}
+        if "unwrap" in site.traits:
+            return {"transforms": "row", "transforms.row.type": "ExtractNewRecordState",
+                    "transforms.row.add.fields": "op"}
+        return {"compact": True}
 
     def options(self, site):
-        return {"to": self.role, "retry.backoff": "20ms..200ms", **self.variant}
+        options = {"dsn": site.server.dsn(site.source), "topic.prefix": self.output,
+                   "tables": self.tables(site), **self.format_options(site)}
+        if self.is_masked:
+            options["columns.mask"] = ["public.customers.email"]
+        if "named_slot" in site.traits:
+            options |= {"slot.name": self.role, "slot.drop_on_delete": True}
+        if "one_publication" in site.traits:
+            options["publication.name"] = "shared"
+        return options | self.variant
 
-    def expected(self, site):
-        query = f"select to_jsonb(answer) from ({self.variant['sql']}) answer"
-        return [sorted(row.items()) for row, in site.sql(query)]
+    def captured_rows(self, site, table):
+        rows = {}
+        for key, value in site.records(self.topic(table)):
+            event = json.loads(value or "null") or {"op": "d"}
+            if event.get("op") == "t":
+                rows.clear()
+            elif event.get("op") == "d":
+                rows.pop(key, None)
+            elif event.get("op") != "s":
+                rows[key] = event.get("after", event)
+        return rows.values()
 
-    def actual(self, site):
-        return [sorted(row.items()) for row in site.table(self.role)]
+    def mistake(self, site):
+        def stable(rows):
+            return [{key: row[key] for key in self.COLUMNS if key in row} for row in rows]
+
+        for table in self.tables(site):
+            expected = rows_of(site, site.source, table)
+            if wrong := compare(stable(expected), stable(self.captured_rows(site, table))):
+                return f"{table}: {wrong}"
+        return None
+
+    def leak(self, site):
+        """No clear value follows a masked one, or is newer than the rollout of the mask."""
+        if not self.is_masked:
+            return None
+        is_hidden = self.output not in self.clear_prefixes
+        for _, value in site.records(self.topic("public.customers")):
+            numbers = [int(each) for each in re.findall(r"private-(\d+)", value)]
+            if numbers and (is_hidden or max(numbers) > (self.last_clear_id or site.last_id)):
+                return value
+            is_hidden = is_hidden or "****" in value
+        return None
+
+    def activity(self, site):
+        return {"reloaded": sum('op":"r"' in value for table in self.tables(site)
+                                for _, value in site.records(self.topic(table)))}
+
+    def note_deployed(self, site):
+        if not self.is_masked:
+            self.clear_prefixes |= {self.output}
+
+    def note_right(self, site):
+        super().note_right(site)
+        if self.is_masked and self.last_clear_id is None:
+            self.last_clear_id = site.last_id
+
+
+class StockCapture(Capture):
+    """A second source on the same database, whose tables the migrations change. An edit takes away
+    or adds a table that the first source reads too."""
+    variants = ({"tables": ["stock.*", "public.orders"]}, {"tables": ["stock.*"]})
+
+    def tables(self, site):
+        return tables_of(site, site.source, "stock", "r") + self.variant["tables"][1:]
+
+    def format_options(self, site):
+        return {"format": "exact", "compact": True}
 
 
 class Replica(Component):
-    kind, type, inputs = "sink", "postgres", ("capture",)
+    """Copies one schema of a capture. Columns that only the target has are not compared."""
+    kind, type = "sink", "postgres"
     variants = ({}, {"batch.size": 2})
 
+    def __init__(self, role, capture, schema):
+        super().__init__(role, capture)
+        self.schema = schema
+        self.backup = None
+
+    def target(self, site):
+        return site.database(self.output)
+
+    def reading_options(self, site):
+        capture = site.components[self.inputs[0]]
+        options = {"from": [capture.topic(f"{self.schema}.*")]}
+        if "transforms" in capture.format_options(site):
+            options |= {"primary.key.mode": "record_key", "insert.mode": "upsert",
+                        "transforms": "table", "transforms.table.type": "RegexRouter",
+                        "transforms.table.regex": ".*[.](.*)", "transforms.table.replacement": "$1"}
+        return options
+
     def options(self, site):
-        return {"dsn": site.server.dsn(site.target), "from": ["customers", "orders"],
-                "schema.evolution": "full", **self.variant}
+        return {"dsn": site.server.dsn(self.target(site)), "schema.evolution": "full",
+                **self.reading_options(site), **self.variant}
 
     def expected(self, site):
-        return site.sql(CUSTOMERS) + site.sql(ORDERS)
+        """The rows of each table of the target. `Capture.leak` judges the e-mail addresses."""
+        is_masked = site.components[self.inputs[0]].is_masked
+        return {table: [{key: value for key, value in row.items()
+                         if key != "email" or not is_masked}
+                        for row in rows_of(site, site.source, table)]
+                for table in tables_of(site, site.source, self.schema)}
 
-    def actual(self, site):
-        try:
-            return site.server.sql(CUSTOMERS, site.target) + site.server.sql(ORDERS, site.target)
-        except psycopg2.errors.UndefinedTable:
-            return []
+    def mistake(self, site):
+        target, expected = self.target(site), self.expected(site)
+        for table, rows in expected.items():
+            actual = [{key: row.get(key, "no such column") for key in (rows[0] if rows else row)}
+                      for row in rows_of(site, target, table)]
+            if wrong := compare(rows, actual):
+                return f"{table}: {wrong}"
+        return self.leftover(site, expected)
+
+    def leftover(self, site, expected):
+        tables = set(tables_of(site, self.target(site), self.schema)) - set(expected)
+        return f"only the target has {sorted(tables)}" if tables else None
+
+    def empty_output(self, site):
+        for table in tables_of(site, self.target(site), self.schema):
+            site.server.sql(f"delete from {table}", self.target(site))
+
+    def note_right(self, site):
+        super().note_right(site)
+        if self.backup is None:
+            self.backup = site.dump(self.target(site))
+
+
+class ViewReplica(Replica):
+    """Keeps a view as a table, which is named after the view's topic."""
+
+    def __init__(self, role, view):
+        super().__init__(role, view, "public")
+
+    def reading_options(self, site):
+        return {"from": [site.components[self.inputs[0]].output]}
+
+    def expected(self, site):
+        view = site.components[self.inputs[0]]
+        return {view.output: view.answer(site)}
+
+    def leftover(self, site, expected):
+        """The tables of topics that the sink no longer reads are the operator's."""
 
 
 class Archive(Component):
+    """Writes each event once for every time that it began without offsets."""
     kind, type = "sink", "file"
     variants = ({}, {"log_errors": False})
 
+    def __init__(self, role):
+        super().__init__(role)
+        self.state_names = frozenset()
+        self.restarts = 0
+
+    def directory(self, site):
+        return f"{site.nodes.files}/{self.output}"
+
     def options(self, site):
-        return {"from": ["events"], "path": f"{site.files}/archive", "format": "raw",
-                **self.variant}
+        return {"from": ["events"], "path": self.directory(site) + "/{partition}-{offset}.txt",
+                "format": "raw", "roll.idle": "100ms", **self.variant}
 
-    def expected(self, site):
-        return site.sent
+    def mistake(self, site):
+        lines = collections.Counter(line for path in glob.glob(self.directory(site) + "/*.txt")
+                                    for line in read_text(path).splitlines())
+        events = {json.dumps(event): number for number, event in site.sent.items()}
+        missing = [number for text, number in events.items()
+                   if text not in lines and number not in self.missed]
+        unexpected = [line for line, count in lines.items()
+                      if line not in events or count > len(self.state_names) + self.restarts]
+        return compare(missing, unexpected)
 
-    def actual(self, site):
-        path = f"{site.files}/archive"
-        return read_text(path).splitlines() if os.path.exists(path) else []
+    def empty_output(self, site):
+        shutil.rmtree(self.directory(site), ignore_errors=True)
+        self.missed = site.expired
 
+    def note_deployed(self, site):
+        self.state_names |= {self.definition.state_name}
 
-def all_components():
-    window = ("SELECT page, window_start, count(*) AS n FROM events, tumble(ts, '{}') "
-              "GROUP BY page, window_start")
-    return [
-        Capture("capture"),
-        View("totals", ("capture",),
-             "SELECT state, count(*) AS n FROM orders GROUP BY state",
-             "SELECT state, sum(amount) AS n FROM orders WHERE amount > 20 GROUP BY state",
-             "SELECT c.name, count(o.id) AS n FROM customers c "
-             "LEFT JOIN orders o ON o.customer_id = c.id GROUP BY c.name"),
-        View("counts", (),
-             "SELECT page, count(*) AS n FROM events GROUP BY page",
-             "SELECT page, count(*) AS n FROM events GROUP BY page HAVING count(*) > 1"),
-        # One window holds all events and stays open, so that no event is late.
-        View("windows", (), window.format("700 days"),
-             window.format("700 days") + " HAVING count(*) > 1"),
-        Replica("replica"),
-        Archive("archive"),
-    ]
+    def note_started_anew(self, site):
+        super().note_started_anew(site)
+        self.restarts += 1

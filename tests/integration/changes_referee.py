@@ -1,18 +1,17 @@
 """The rule of changes_test.py: once quiet, every output is right, or /health names the problem and
 its remedy makes the output right; and a hidden column never appears again."""
-import collections
 import os
 import re
 import time
 
-from changes_steps import undo
+from changes_remedies import remedy_for
 from node import wait_for
-from pipeline_process import weir
 from workers import SECONDS
 
 PATIENCE = float(os.environ.get("WEIR_CHANGES_SECONDS", SECONDS))
-LASTING = 3  # seconds after which an operator acts on a problem
-REMEDIES_MAX = 3
+LASTING = 2  # seconds after which an operator acts on a problem
+ROUND = 0.2  # seconds between two looks at an output, so that looking does not starve Weir
+REMEDIES_MAX = 5  # for one component in one check
 
 
 class Fault(Exception):
@@ -23,78 +22,108 @@ class Fault(Exception):
         self.kind = kind
 
 
-def take_snapshot(site, _):
-    capture = site.components["capture"]
-    done = weir("snapshot", "--http", site.owner(capture).worker_id, capture.name,
-                "public.customers", "public.orders")
-    assert done.returncode == 0, done
+def within_patience(condition):
+    """Returns the first true value of `condition`, or None. The last look begins after the time is
+    up, so a slow look does not shorten it."""
+    deadline, next_look, value = time.monotonic() + PATIENCE, 0, None
 
-
-def undo_edits(site, component):
-    """An edit that needs expired records is refused; the former SQL must resume."""
-    undo(site, component)
-    site.finish_rollout()
-
-
-# A pattern in a problem, and what an operator who reads it does.
-REMEDIES = (("on_gap", undo_edits), ("weir snapshot", take_snapshot))
-
-
-def difference(site, component):
-    expected, actual = (collections.Counter(map(str, rows(site)))
-                        for rows in (component.expected, component.actual))
-    if expected == actual:
-        return None
-    return f"missing {list(expected - actual)[:3]}, unexpected {list(actual - expected)[:3]}"
-
-
-def problems_of(site, component):
-    concerned = [component, *(site.components[each] for each in component.inputs)]
-    return " ".join(problem for problem in site.problems()
-                    if any(f"{each.kind}.{each.name}" in problem for each in concerned))
-
-
-def remedy_for(problems):
-    return next((action for pattern, action in REMEDIES if pattern in problems), None)
-
-
-def await_verdict(site, component):
-    """Returns the remedy of a lasting problem, or None once the output is right."""
-    began = clear_at = time.monotonic()
-    wrong = problems = None
-
-    def is_decided():
-        nonlocal clear_at, wrong, problems
-        wrong, problems = difference(site, component), problems_of(site, component)
+    def is_over():
+        nonlocal next_look, value
         now = time.monotonic()
-        if not remedy_for(problems):
-            clear_at = now
-        return not wrong or now - clear_at > LASTING or now - began > PATIENCE
+        if now < next_look:
+            return False
+        value = condition()
+        next_look = time.monotonic() + ROUND
+        return value or now > deadline
 
-    wait_for(is_decided, PATIENCE + SECONDS, "the referee decides")
-    if wrong and not remedy_for(problems):
-        kind = "stays wrong after a problem" if problems else "is wrong in silence"
-        raise Fault(f"{component.role} {kind}", f"{wrong} {problems}")
-    return remedy_for(problems) if wrong else None
-
-
-def settle(site, component):
-    for _ in range(REMEDIES_MAX):
-        remedy = await_verdict(site, component)
-        if remedy is None:
-            return
-        remedy(site, component)
-    if await_verdict(site, component):
-        raise Fault(f"{component.role} stays wrong after a problem", problems_of(site, component))
+    wait_for(is_over, PATIENCE + 10 * SECONDS, "a look at the output ends")
+    return value or None
 
 
-def judge(site):
-    for each in site.components.values():
-        if all(site.components[role].is_present for role in (each.role, *each.inputs)):
-            settle(site, each)
-    if site.first_hidden_id is None:
-        return
-    for _, value in site.records("customers"):
-        for number in re.findall(r"private-(\d+)", value):
-            if int(number) >= site.first_hidden_id:
-                raise Fault("a hidden column appears", value)
+class Referee:
+    """`report` gets a line for each thing that the operator does outside the script."""
+
+    def __init__(self, site, plans, report):
+        self.site, self.plans, self.report = site, plans, report
+
+    def is_judged(self, component):
+        inputs = (self.site.components[each] for each in component.inputs)
+        return component.is_present and all(map(self.is_judged, inputs))
+
+    def problems_of(self, component):
+        """The lines that name the component, without their duration and backlog."""
+        name = re.escape(component.name)
+        pattern = rf'({component.kind}\.|connect-|weir reset |connector |"){name}(?![\w.])'
+        return sorted({re.sub(r" \(for \d.*", "", each) for each in self.site.nodes.problems()
+                       if re.search(pattern, each)})
+
+    def note_rejection(self, message):
+        self.report(f"rejected: {message}")
+        self.plans.note_rejection(message)
+
+    def await_verdict(self, component, followed):
+        """Returns None once the output is right, or a lasting problem of the component or its
+        inputs that has a remedy and is not among those `followed`."""
+        site, first_seen, wrong, problems = self.site, {}, None, []
+        concerned = [component, *(site.components[each] for each in component.inputs)]
+
+        def verdict():
+            nonlocal first_seen, wrong, problems
+            if not (wrong := component.mistake(site)):
+                return "right"
+            problems = [(each, text) for each in concerned for text in self.problems_of(each)]
+            now = time.monotonic()
+            first_seen = {each: first_seen.get(each, now) for each in problems}
+            return next((each for each in problems if each[1] not in followed
+                         and now - first_seen[each] > LASTING and remedy_for(site, *each)), None)
+
+        if found := within_patience(verdict):
+            return None if found == "right" else found
+        if followed:
+            kind = "stays wrong after the remedy"
+        else:
+            kind = "has a problem without a known remedy" if problems else "is wrong in silence"
+        raise Fault(f"{component.role} {kind}",
+                    f"{wrong}\n  followed: {followed}\n  /health: {site.nodes.problems()}")
+
+    def follow(self, component, message):
+        action, found = remedy_for(self.site, component, message)
+        self.report(f"{action.__name__}, because of: {message}")
+        self.plans.note_remedy(component, message)
+        action(self.site, component, found)
+
+    def settle(self, component):
+        """Returns whether a remedy was needed."""
+        followed = []
+        while problem := self.await_verdict(component, followed):
+            if len(followed) == REMEDIES_MAX:
+                raise Fault(f"{component.role} needs ever more remedies", followed)
+            self.follow(*problem)
+            followed.append(problem[1])
+        return bool(followed)
+
+    def judge(self):
+        site = self.site
+        judged = [each for each in site.components.values() if self.is_judged(each)]
+        for component, message in self.plans.await_refusals(judged):
+            if not remedy_for(site, component, message):
+                raise Fault(f"{component.role} has a problem without a known remedy", message)
+            self.follow(component, message)
+        # A remedy may disturb an output that was right before it.
+        for _ in range(REMEDIES_MAX):
+            if not [each for each in judged if self.settle(each)]:
+                break
+        else:
+            raise Fault("remedies do not end", site.nodes.problems())
+        for each in judged:
+            if leak := each.leak(site):
+                raise Fault("a hidden column appears", leak)
+            each.note_right(site)
+        self.plans.compare(judged)
+        if any(each.remedy_options for each in judged):
+            for each in judged:
+                each.remedy_options = {}
+            site.deploy()
+            site.nodes.finish_rollout()
+        else:
+            self.plans.note_calm()

@@ -1,67 +1,89 @@
-"""What an operator of changes_test.py has: two databases, a stream, and one node or three."""
+"""What an operator of changes_test.py has: a database, a stream, components, and the nodes that
+run them."""
 import contextlib
+import datetime
 import json
+import os
 import subprocess
 
-from changes_components import all_components
+from changes_nodes import Nodes
 from node import wait_for
 from pipeline_process import weir
-from workers import SECONDS, Worker, Workers, connector_path
+from postgres_server import BIN
+from workers import SECONDS
 
 SCHEMA = """
+create type plan as enum ('free', 'pro');
+create table members(id int primary key, name text, plan plan);
 create table customers(id int primary key, name text, email text);
-create table orders(id int primary key, customer_id int, amount int, state text);
+create table orders(id int primary key, customer_id int, amount int, state text, note text);
+insert into members select id, 'member' || id, 'free' from generate_series(1, 2) id;
 insert into customers select id, 'name' || id, 'private-0' from generate_series(1, 3) id;
-insert into orders select id, id % 3 + 1, id * 10, 'open' from generate_series(1, 5) id;
-create function tumble(t timestamptz, size interval) returns table(window_start timestamptz)
-language sql as $$ select date_bin(size, t, '2001-01-01') $$"""
-# Postgres's copy of the stream. The capture leaves it out.
-EVENTS = "create table sent(id int, page text, ts timestamptz); create view events as table sent"
-BROKER = '"log.cleaner.backoff.ms" = 200\n'
+insert into orders select id, id % 3 + 1, id * 10, 'open', 'note' from generate_series(1, 5) id;
+
+create schema stock;
+create type stock.size as enum ('small', 'large');
+create table stock.items(id int primary key, quantity int, label text default 'item',
+                         size stock.size default 'small');
+create table stock.bins(id int primary key, quantity int);
+insert into stock.items select id, id from generate_series(1, 5) id;
+insert into stock.bins select id, id from generate_series(1, 5) id;
+
+create schema referee;
+create table referee.events(id int, page text, member int, ts timestamptz);
+create function tumble(t timestamptz, size interval)
+returns table(window_start timestamptz, window_end timestamptz) language sql
+as $$ select date_bin(size, t, '2001-01-01'), date_bin(size, t, '2001-01-01') + size $$"""
 
 
 class Site(contextlib.ExitStack):
-    """`judge` is called with the site whenever a script asks for the referee."""
+    """`traits` are the choices that hold for a whole script; see changes_steps.TRAITS."""
 
-    def __init__(self, server, name, node_count, judge):
+    def __init__(self, server, name, components, traits):
         super().__init__()
-        self.judge = judge
-        self.server, self.source, self.target = server, name, name + "_copy"
-        self.node_count, self.nodes, self.files = node_count, [], None
-        self.components = {each.role: each for each in all_components()}
-        self.stale = []  # the nodes that have not reloaded the newest file
-        self.sent = []  # the events, as text
-        self.last_id = 100
-        self.is_masked = False
-        self.first_hidden_id = None  # of the first e-mail address that must never be seen
+        self.server, self.name, self.traits = server, name, traits
+        self.components = {each.role: each for each in components}
+        self.source = self.nodes = self.referee = None
+        self.databases = set()
+        self.last_id = 100  # rows, events and names share one sequence
+        self.clock = datetime.datetime(2024, 3, 30, tzinfo=datetime.UTC)  # of the newest event
+        self.sent = {}  # the events by id
+        self.expired = frozenset()  # the ids of the events that the topic no longer has
+        self.member_history = []  # (the next id, the plan of each member from then on)
 
-    def open(self):
-        for each in (self.source, self.target):
-            self.server.sql(f"create database {each}")
-            self.callback(self.drop_database, each)
-        self.sql(SCHEMA + ";" + EVENTS)
-        if self.node_count == 1:
-            self.nodes = [self.push(Worker(settings=BROKER))]
-        else:
-            self.nodes = self.push(Workers(count=self.node_count, settings=BROKER)).members
-        self.files = self.nodes[0].files
-        for each in self.nodes:
-            each.write(self.text())
-            each.launch()
-        for each in self.nodes:
-            each.await_ready()
-        self.tool("topics", "--create", "--if-not-exists", "--topic", "events")
+    def open(self, node_count, referee):
+        self.referee = referee
+        self.source = self.database("source")
+        self.sql(SCHEMA)
+        self.note_members()
+        self.callback(self.drop_databases)
+        self.nodes = self.enter_context(Nodes(node_count))
+        self.deploy()
+        self.create_stream()
 
-    def drop_database(self, name):
-        slots = f"from pg_replication_slots where database = '{name}'"
-        wait_for(lambda: not self.server.sql(f"select 1 {slots} and active"), SECONDS,
-                 "the slots are free")
-        self.server.sql(f"select pg_drop_replication_slot(slot_name) {slots}")
-        self.server.sql(f"drop database {name} with (force)")
+    def database(self, suffix):
+        """Creates the database at its first use."""
+        name = f"{self.name}_{suffix}"
+        if name not in self.databases:
+            self.server.sql(f"create database {name}")
+            self.databases.add(name)
+        return name
 
-    @property
-    def address(self):
-        return ",".join(each.address for each in self.nodes)
+    def drop_databases(self):
+        wait_for(lambda: not self.server.sql("select from pg_replication_slots where active"),
+                 SECONDS, "the slots are free")
+        self.server.sql("select pg_drop_replication_slot(slot_name) from pg_replication_slots")
+        for each in self.databases:
+            self.server.sql(f"drop database {each} with (force)")
+
+    def dump(self, database):
+        command = [os.path.join(BIN, "pg_dump"), "--no-publications", self.server.dsn(database)]
+        return subprocess.run(command, capture_output=True, text=True, timeout=SECONDS,
+                              check=True).stdout
+
+    def load(self, database, dump):
+        said = self.server.psql(dump, database)
+        assert "ERROR" not in said, said
 
     def next_id(self):
         self.last_id += 1
@@ -70,21 +92,57 @@ class Site(contextlib.ExitStack):
     def sql(self, text):
         return self.server.sql(text, self.source)
 
+    def note_members(self):
+        self.member_history.append((self.next_id(), dict(self.sql("select id, plan from members"))))
+
+    def present(self):
+        return [each for each in self.components.values() if each.is_present]
+
+    def named(self, name):
+        return next((each for each in self.present() if each.name == name), None)
+
+    def text(self):
+        return "".join(each.text(self) for each in self.present() if not each.is_from_rest)
+
+    def deploy(self, first=None):
+        """Applies the definitions. A rollout of the file begins on the node that runs the
+        component named `first`."""
+        configs = {each.name: each.config(self) for each in self.present() if each.is_from_rest}
+        for each in self.present():
+            each.note_deployed(self)
+        self.nodes.deploy(self.text(), configs, first, self.referee.plans)
+
     def tool(self, name, *arguments):
-        done = weir("tool", f"kafka-{name}.sh", "--bootstrap-server", self.address, *arguments)
+        done = weir("tool", f"kafka-{name}.sh", "--bootstrap-server", self.nodes.address(),
+                    *arguments)
         assert done.returncode == 0, done
         return done.stdout
 
-    def kcat(self, *arguments, text=None):
-        return subprocess.run(["kcat", "-q", "-b", self.address, *arguments], input=text, text=True,
-                              capture_output=True, timeout=SECONDS, check=False)
+    def topics(self):
+        return self.tool("topics", "--list").split()
 
-    def send(self, event):
+    def delete_topic(self, topic):
+        self.tool("topics", "--delete", "--if-exists", "--topic", topic.replace(".", r"\."))
+
+    def create_stream(self):
+        self.tool("topics", "--create", "--if-not-exists", "--topic", "events")
+
+    def kcat(self, *arguments, text=None):
+        return subprocess.run(["kcat", "-q", "-b", self.nodes.address(), *arguments], input=text,
+                              text=True, capture_output=True, timeout=2 * SECONDS, check=False)
+
+    def send(self, page, minutes):
+        """Sends an event that is `minutes` later than the last one, so none is ever late."""
+        self.clock += datetime.timedelta(minutes=minutes)
+        number = self.next_id()
+        event = {"id": number, "page": page, "member": len(self.sent) % 2 + 1,
+                 "ts": self.clock.isoformat()}
         text = json.dumps(event)
         done = self.kcat("-P", "-t", "events", "-X", "enable.idempotence=true", text=text + "\n")
         assert done.returncode == 0, done
-        self.sent.append(text)
-        self.sql(f"insert into events select * from json_populate_record(null::events, '{text}')")
+        self.sent[number] = event
+        self.sql("insert into referee.events "
+                 f"select * from json_populate_record(null::referee.events, '{text}')")
 
     def records(self, topic):
         """The committed keys and values. A topic that does not exist has none."""
@@ -94,50 +152,3 @@ class Site(contextlib.ExitStack):
     def table(self, topic):
         """The last value of each key."""
         return [json.loads(value) for value in dict(self.records(topic)).values() if value]
-
-    def problems(self):
-        pages = [json.loads(each.page("/health")) for each in self.nodes]
-        return [problem for page in pages for problem in page.get("problems", [])]
-
-    def text(self):
-        return "".join(each.text(self) for each in self.components.values()
-                       if each.is_present and not each.is_from_rest)
-
-    def request(self, method, component, tail="", body=None):
-        """Repeats the request while the group is changing, as a client of Connect must."""
-        answers = []
-
-        def is_accepted():
-            answers[:] = [self.nodes[0].rest.call(method, connector_path(component.name, tail),
-                                                  body)]
-            return answers[0].status < 300
-
-        try:
-            wait_for(is_accepted, SECONDS, f"{method} {component.name}{tail} is accepted")
-        except AssertionError as error:
-            raise AssertionError(f"{error}: {answers[0].body}") from None
-
-    def owner(self, component):
-        """The node that runs the component's task, or the first one."""
-        running = [each["worker_id"] for each in self.nodes[0].rest.tasks(component.name)]
-        return next((each for each in self.nodes if each.worker_id in running), self.nodes[0])
-
-    def publish(self, component):
-        """Applies a changed definition. A rollout of the file begins with the component's node."""
-        if not component.is_from_rest:
-            owner = self.owner(component)
-            self.stale = [owner, *(each for each in self.nodes if each is not owner)]
-            self.reload_next()
-        elif component.is_present:
-            self.request("PUT", component, "/config", component.config(self))
-        else:
-            self.request("DELETE", component)
-
-    def reload_next(self):
-        if self.stale:
-            logged = self.stale.pop(0).reload_with(self.text())
-            assert "reload: done" in logged, logged
-
-    def finish_rollout(self):
-        while self.stale:
-            self.reload_next()

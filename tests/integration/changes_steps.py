@@ -1,196 +1,296 @@
-"""What an operator of changes_test.py does. A step is written `edit:totals`. One that makes no
-sense in the present state does nothing, so that any part of a script is a script."""
-import json
+"""What an operator of changes_test.py does to the data and to the pipeline. A step is written
+`edit:totals`. One that makes no sense in the present state does nothing, so that any part of a
+script is a script."""
+import collections
+import copy as copying
 
-from node import wait_for, write_text
+from changes_components import Archive, Capture, Replica, StockCapture, ViewReplica, tables_of
+from changes_nodes import Rejected
+from changes_views import all_views
+from node import wait_for
 from workers import SECONDS
 
-ROLES = ("capture", "totals", "counts", "windows", "replica", "archive")
-STEPS = {}  # name: (function, the arguments that a seed chooses from)
+# A script may begin with some of these, as in `with:exact`.
+TRAITS = {
+    "exact": 'the first source has format = "exact"',
+    "unwrap": "the first source has ExtractNewRecordState, and does not compact its topics",
+    "named_slot": "sources have slot.name and slot.drop_on_delete",
+    "one_publication": "sources have the same publication.name",
+    "rest": "all components begin as connectors created by REST",
+    "reset": "of the remedies in a message, the operator prefers `weir reset`",
+}
+Step = collections.namedtuple("Step", "function group arguments")
+STEPS = {}
 
 
-def step(*arguments):
+def all_components():
+    """Each component comes after its inputs."""
+    return [Capture("capture"), StockCapture("stock"), *all_views(),
+            Replica("replica", "capture", "public"), Replica("mirror", "stock", "stock"),
+            ViewReplica("report", "totals"), Archive("archive")]
+
+
+ROLES = tuple(each.role for each in all_components())
+
+
+def step(group, *arguments):
+    """A seed chooses one of the `arguments`. Steps of the group "traffic" disturb nothing."""
     def register(function):
-        STEPS[function.__name__] = (function, arguments)
+        STEPS[function.__name__] = Step(function, group, arguments)
         return function
     return register
 
 
 def perform(site, text):
+    """If Weir rejects a change at once, the operator takes it back."""
     name, _, argument = text.partition(":")
-    function, _ = STEPS[name]
-    if argument:
-        function(site, site.components.get(argument, argument))
-    else:
-        function(site)
+    function, group, _ = STEPS[name]
+    arguments = [site.components.get(argument, argument)] if argument else []
+    if group == "traffic":
+        function(site, *arguments)
+        return
+    saved = {role: copying.copy(each) for role, each in site.components.items()}
+    with site.referee.plans.disturbance():
+        try:
+            function(site, *arguments)
+        except Rejected as rejection:
+            site.referee.note_rejection(str(rejection))
+            site.components = saved
+            site.deploy()
 
 
-@step("insert", "update", "delete")
+@step("traffic", "insert", "update", "delete")
 def write(site, action):
-    new_id = site.next_id()
-    site.sql({
-        "insert": f"insert into customers values ({new_id}, 'name{new_id % 4}', "
-                  f"'private-{new_id}'); "
-                  f"insert into orders values ({new_id}, {new_id}, {new_id % 50}, 'open')",
-        "update": f"update orders set state = 'state{new_id % 3}', amount = {new_id % 50} "
-                  f"where id % 2 = {new_id % 2}",
-        "delete": "delete from orders where id = (select min(id) from orders)",
-    }[action])
+    number = site.next_id()
+    stock = [table for table in tables_of(site, site.source, "stock") if "_part" not in table]
+    statements = {
+        "insert": [f"insert into customers values ({number}, 'name{number % 4}', "
+                   f"'private-{number}')",
+                   f"insert into orders(id, customer_id, amount, state) "
+                   f"values ({number}, {number}, {number % 50 + 10}, 'open')",
+                   *(f"insert into {each}(id, quantity) values ({number}, 1)" for each in stock)],
+        "update": [f"update orders set state = 'state{number % 3}', amount = {number % 50} "
+                   f"where id % 2 = {number % 2}",
+                   *(f"update {each} set quantity = {number} where id % 2 = {number % 2}"
+                     for each in stock)],
+        "delete": [f"delete from {each} where id = (select min(id) from {each})"
+                   for each in ("orders", *stock)],
+    }
+    site.sql(";".join(statements[action]))
 
 
-@step("a", "b")
+@step("traffic", "a", "b")
 def send(site, page):
-    site.send({"id": site.next_id(), "page": page, "ts": "2024-03-30T00:00:00+00:00"})
+    site.send(page, minutes=4)
 
 
-@step(*ROLES)
+@step("traffic")
+def promote(site):
+    """Both members get the next plan, which is the newest label if a migration has added one."""
+    site.sql("update members set name = name || '+', plan = (select max(label) "
+             "from unnest(enum_range(null::plan)) label where label <> plan)")
+    site.note_members()
+
+
+@step("traffic")
+def reload(site):
+    site.nodes.reload_next()
+
+
+@step("traffic")
+def check(site):
+    """Ends all that is under way, and asks the referee. Every output gets new rows, so one that is
+    right has caught up. The events close an hour and begin the next."""
+    site.nodes.finish_rollout()
+    site.nodes.start()
+    for each in site.present():
+        resume(site, each)
+    write(site, "insert")
+    site.send("a", minutes=65 - site.clock.minute)
+    site.send("a", minutes=20)
+    site.referee.judge()
+
+
+@step("edits", *ROLES)
 def edit(site, component):
     if component.is_present:
-        component.history.append((component.history[-1] + 1) % len(component.variants))
-        site.publish(component)
+        component.change(variant=(component.definition.variant + 1) % len(component.variants))
+        site.deploy(component.name)
 
 
-@step(*ROLES)
+@step("edits", *ROLES)
 def undo(site, component):
+    """Takes back the last edit, rename or change of the output."""
     if component.is_present and len(component.history) > 1:
-        component.history.pop()
-        site.publish(component)
+        running = component.name
+        if site.named(component.history[-2].name) in (None, component):
+            resume(site, component)
+            component.history = component.history[:-1]
+            site.deploy(running)
 
 
-@step()
+@step("edits", *ROLES)
+def plan(site, component):
+    """Asks for the plan of an edit, and decides against it."""
+    if component.is_present:
+        history = component.history
+        component.change(variant=(component.definition.variant + 1) % len(component.variants))
+        text, config = site.text(), component.config(site)
+        component.history = history
+        site.referee.plans.consider(component, text, config)
+
+
+@step("edits")
 def mask(site):
-    """Notes from which row on the column is hidden, as the operator would see it."""
+    """Waits for the mask, unless the source waits for the rest of the rollout."""
     capture = site.components["capture"]
-    if site.is_masked or not capture.is_present or capture.is_paused:
+    if capture.is_masked or not capture.is_present:
         return
-    site.is_masked = True
-    site.publish(capture)
+    resume(site, capture)
+    site.nodes.running()
+    capture.is_masked = True
+    site.deploy(capture.name)
 
     def is_hidden():
         write(site, "insert")
-        return any("****" in value for _, value in site.records("customers"))
+        return any("****" in value for _, value in site.records(capture.topic("public.customers")))
 
-    wait_for(is_hidden, SECONDS, "the mask applies")
-    site.first_hidden_id = site.last_id + 1
-
-
-@step()
-def reload(site):
-    site.reload_next()
+    wait_for(lambda: is_hidden() or site.referee.problems_of(capture), SECONDS, "the mask applies")
 
 
-@step(*ROLES)
+@step("edits", "capture", "stock")
+def prefix(site, capture):
+    """The source gets another topic.prefix, and its readers follow."""
+    if capture.is_present:
+        capture.change(output=f"{capture.role}{site.next_id()}")
+        site.deploy(capture.name)
+
+
+@step("edits", *ROLES)
+def pause(site, component):
+    if component.is_present and not component.is_paused:
+        site.nodes.suspend(component.name, "pause")
+        component.is_paused = True
+
+
+@step("edits", *ROLES)
+def resume(site, component):
+    if component.is_paused:
+        site.nodes.request("PUT", component.name, "/resume")
+        component.is_paused = False
+
+
+@step("names", *ROLES)
 def remove(site, component):
     if component.is_present:
         resume(site, component)
         component.is_present = False
-        site.publish(component)
+        site.deploy(component.name)
 
 
-@step(*ROLES)
+@step("names", *ROLES)
 def add(site, component):
-    if not component.is_present:
-        site.finish_rollout()
+    if not component.is_present and not site.named(component.name):
         component.is_present = True
-        site.publish(component)
+        site.deploy()
 
 
-@step(*ROLES)
-def rename(site, component):
-    if component.is_present:
-        remove(site, component)
-        component.name = f"{component.role}{site.next_id()}"
-        add(site, component)
-
-
-@step(*ROLES)
+@step("names", *ROLES)
 def move(site, component):
     """From the file to REST, or back."""
     if component.is_present:
-        remove(site, component)
-        site.finish_rollout()
+        resume(site, component)
+        site.nodes.finish_rollout()
         component.is_from_rest = not component.is_from_rest
+        site.deploy(component.name)
+
+
+def change_name(site, component, was):
+    if component.is_present:
+        resume(site, component)
+        running = component.name
+        component.change(name=f"{component.role}{site.next_id()}", was=was)
+        site.deploy(running)
+
+
+@step("names", *ROLES)
+def rename(site, component):
+    """Only the name changes. A `was` of an earlier rename stays."""
+    change_name(site, component, component.definition.was)
+
+
+@step("names", *ROLES)
+def rename_with_was(site, component):
+    change_name(site, component, component.definition.state_name)
+
+
+@step("names", "totals", "counts", "replica", "mirror")
+def reuse(site, component):
+    """The component is removed, and another one with another output gets its name."""
+    if component.is_present:
+        remove(site, component)
+        site.nodes.finish_rollout()
+        component.change(output=f"{component.role}{site.next_id()}", was=None,
+                         variant=(component.definition.variant + 1) % len(component.variants))
+        component.note_started_anew(site)
+        component.backup = None
         add(site, component)
 
 
-@step(*ROLES)
-def pause(site, component):
-    if component.is_present and not component.is_paused:
-        site.finish_rollout()
-        site.request("PUT", component, "/pause")
-        site.nodes[0].rest.await_state(component.name, "PAUSED")
-        component.is_paused = True
+@step("names", "totals,counts", "replica,mirror", "capture,stock")
+def swap_names(site, roles):
+    first, second = (site.components[each] for each in roles.split(","))
+    if all(each.is_present and not each.definition.was for each in (first, second)):
+        resume(site, first)
+        resume(site, second)
+        first_name, second_name = first.name, second.name
+        first.change(name=second_name)
+        second.change(name=first_name)
+        site.deploy(first_name)
 
 
-@step(*ROLES)
-def resume(site, component):
-    if component.is_paused:
-        site.request("PUT", component, "/resume")
-        component.is_paused = False
+@step("names", *ROLES)
+def copy(site, component):
+    """The copy has a name and an output of its own, and the other options of the original."""
+    role = component.role + "_copy"
+    if component.is_present and role not in site.components:
+        twin = next(each for each in all_components() if each.role == component.role)
+        twin.role, twin.is_from_rest = role, component.is_from_rest
+        twin.is_masked = getattr(component, "is_masked", False)
+        twin.change(name=role, output=role, variant=component.definition.variant)
+        twin.note_started_anew(site)
+        site.components[role] = twin
+        site.deploy()
 
 
-@step("capture", "replica")
+@step("resets", *ROLES)
 def reset(site, component):
-    """Deletes the offsets of a component whose output does not show a repetition."""
-    if component.is_present and not component.is_paused:
-        site.finish_rollout()
-        site.request("PUT", component, "/stop")
-        site.request("DELETE", component, "/offsets")
-        site.request("PUT", component, "/resume")
+    if component.is_present:
+        resume(site, component)
+        site.referee.plans.reset(component)
 
 
-@step(*ROLES)
-def kill(site, component):
-    node = site.owner(component)
-    node.kill()
-    if site.node_count > 1:
-        write(site, "insert")
-        others = [each for each in site.nodes if each is not node]
-        wait_for(lambda: all(each.metric("weir_worker_members") == len(others) for each in others),
-                 SECONDS, "the others take over")
-    node.start()
+@step("resets", "capture", "stock", "replica", "mirror", "report", "archive")
+def delete_offsets(site, component):
+    if component.is_present:
+        site.nodes.suspend(component.name, "stop")
+        site.nodes.request("DELETE", component.name, "/offsets")
+        site.nodes.request("PUT", component.name, "/resume")
+        component.is_paused = False
+        component.note_started_anew(site)
 
 
-@step()
-def expire(site):
-    """Retention removes the events, after all their readers have had them."""
+@step("resets", "replica", "mirror", "report", "archive")
+def reset_group(site, sink):
+    """The operator empties the output and resets the sink's consumer group, as with Connect."""
     check(site)
-    if all(each.is_present for each in site.components.values()):
-        path = f"{site.files}/offsets.json"
-        write_text(path, json.dumps(
-            {"version": 1, "partitions": [{"topic": "events", "partition": 0, "offset": -1}]}))
-        site.tool("delete-records", "--offset-json-file", path)
-
-
-@step("totals", "replica")
-def compact(site, component):
-    """Compaction removes a delete that the paused component has not read."""
-    check(site)
-    victim = site.sql("select min(id) from orders")[0][0]
-    if not component.is_present or not site.components["capture"].is_present:
+    if not site.referee.is_judged(sink):
         return
-    pause(site, component)
-    options = ("--alter", "--topic", "orders")
-    settings = {"delete.retention.ms": 200, "segment.ms": 200, "min.cleanable.dirty.ratio": 0}
-    site.tool("configs", *options, "--add-config",
-              ",".join(f"{key}={value}" for key, value in settings.items()))
-    write(site, "delete")
-
-    def is_compacted():
-        write(site, "update")
-        return all(f'"id":{victim}}}' not in key for key, _ in site.records("orders"))
-
-    wait_for(is_compacted, SECONDS, "the delete is compacted")
-    site.tool("configs", *options, "--delete-config", ",".join(settings))
-
-
-@step()
-def check(site):
-    """Ends all that is under way, and asks the referee. An output that has the new rows has caught
-    up."""
-    site.finish_rollout()
-    for each in site.components.values():
-        resume(site, each)
-    write(site, "insert")
-    send(site, "a")
-    site.judge(site)
+    site.nodes.suspend(sink.name, "stop")
+    group = ("--group", f"connect-{sink.definition.state_name}")
+    wait_for(lambda: "Empty" in site.tool("consumer-groups", *group, "--describe", "--state"),
+             SECONDS, "the group is empty")
+    sink.empty_output(site)
+    site.tool("consumer-groups", *group, "--reset-offsets", "--to-earliest", "--all-topics",
+              "--execute")
+    site.nodes.request("PUT", sink.name, "/resume")

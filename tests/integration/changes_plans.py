@@ -1,0 +1,192 @@
+"""Compares plans with what then happens, for changes_test.py.
+
+Each change is planned first. The plan becomes a promise if the pipeline was calm: every output was
+right, and nothing but traffic has happened since. The next check compares the promise with the
+facts, unless another step has come between.
+"""
+import contextlib
+import json
+
+from changes_referee import Fault, within_patience
+from node import read_text, write_text
+from pipeline_process import weir
+
+ACTIONS = ("kept", "added", "restarted", "rebuilt", "reloaded", "removed", "refused")
+
+
+def refusals_in(entry):
+    return [each["text"] for each in entry["effects"] if each["kind"] == "refusal"]
+
+
+class NoPlans:
+    """For a release that has no `weir plan`."""
+
+    def __getattr__(self, _):
+        return lambda *_: ()
+
+    def disturbance(self):
+        return contextlib.nullcontext()
+
+
+class Plans:
+    def __init__(self, site, report):
+        self.site, self.report = site, report
+        self.is_calm = False
+        self.promise = {}  # the entries of a plan by name
+        self.activity = {}  # of each component, before the promised change
+        self.is_reset = False  # whether the promise is that of `weir reset`
+        self.refusals = set()  # the texts of all plans
+        self.last = None  # the plan of the change that is being made
+
+    @contextlib.contextmanager
+    def disturbance(self):
+        """Surrounds a step that is not traffic."""
+        self.promise, self.last = {}, None
+        yield
+        self.is_calm = False
+
+    def ask_file(self, node, text):
+        """The node's own file stays as it is."""
+        present, path = read_text(node.file), node.path("planned.toml")
+        node.write(text)
+        write_text(path, read_text(node.file))
+        write_text(node.file, present)
+        done = weir("plan", path, "--json")
+        if done.returncode == 2 and not done.stdout.startswith("{"):
+            return {"components": [], "errors": done.stdout + done.stderr}
+        if done.returncode not in (0, 2, 3):
+            raise Fault("a plan fails", done)
+        plan = json.loads(done.stdout)
+        actions = {each["action"] for each in plan["components"]}
+        status = 2 if "refused" in actions else 0 if actions <= {"kept"} else 3
+        if done.returncode != status:
+            raise Fault("a plan has the wrong exit status", done)
+        return plan
+
+    def ask_rest(self, path, body=None):
+        answer = self.site.nodes.running()[0].rest.call("POST", path, body)
+        if answer.status == 400:
+            return {"components": [], "errors": answer.body}
+        if answer.status != 200:
+            raise Fault("a plan fails", f"{path}: {answer.status} {answer.body}")
+        return answer.body
+
+    def fingerprint(self):
+        """What a plan must not change. It is constant only while the pipeline is calm."""
+        site = self.site
+        return (sorted(site.topics()), site.nodes.running()[0].rest.get("/connectors?expand=info"),
+                site.sql("select slot_name, active_pid from pg_replication_slots order by 1"),
+                site.sql("select pubname, tablename from pg_publication_tables order by 1, 2"))
+
+    def ask(self, question):
+        before = self.is_calm and self.fingerprint()
+        plan = question()
+        if before and before != (after := self.fingerprint()):
+            raise Fault("a plan changes something", f"{before}\n{after}")
+        for entry in plan["components"]:
+            is_refused = entry["action"] == "refused"
+            if entry["action"] not in ACTIONS or is_refused != bool(refusals_in(entry)):
+                raise Fault("a plan is malformed", entry)
+            self.refusals.update(refusals_in(entry))
+            if entry["action"] != "kept" or entry["effects"]:
+                self.report(f"plan: {entry}")
+        return plan
+
+    def announce(self, question, is_reset=False):
+        self.last = self.ask(question)
+        self.promise, self.is_reset = {}, is_reset
+        if self.is_calm:
+            self.promise = {each["name"]: each for each in self.last["components"]}
+            self.activity = {each.role: each.activity(self.site) for each in self.site.present()}
+        self.is_calm = False
+
+    def before_reload(self, node, text):
+        self.announce(lambda: self.ask_file(node, text))
+
+    def before_request(self, name, config):
+        self.announce(lambda: self.ask_rest("/plan", {"name": name, "config": config}))
+
+    def consider(self, component, text, config):
+        """Plans a change that is not made, so all components must stay as they are."""
+        if component.is_from_rest:
+            self.before_request(component.name, config)
+        else:
+            self.before_reload(self.site.nodes.owner(component.name), text)
+        if self.promise:
+            self.promise = {each.name: {"action": "kept", "effects": []}
+                            for each in self.site.present()}
+
+    def reset(self, component):
+        nodes = self.site.nodes
+        nodes.finish_rollout()
+        self.announce(lambda: self.ask_rest(f"/connectors/{component.name}/reset?dry_run=true"),
+                      is_reset=True)
+        if component.is_from_rest:
+            nodes.request("POST", component.name, "/reset")
+        else:
+            done = weir("reset", component.name, "--yes", "--http", nodes.running()[0].worker_id)
+            if done.returncode != 0:
+                raise Fault("a reset fails", done)
+        component.note_started_anew(self.site)
+
+    def is_refusal(self, message):
+        return any(each in message for each in self.refusals)
+
+    def note_rejection(self, message):
+        plan, self.promise = self.last, {}
+        if plan and "errors" not in plan and not any(map(refusals_in, plan["components"])):
+            raise Fault("a plan accepts what is then rejected", message)
+
+    def note_remedy(self, component, message):
+        """A change that needs a remedy must have had an effect in its plan."""
+        promise, self.promise = self.promise, {}
+        if promise and not any(each["effects"] for each in promise.values()):
+            raise Fault(f"a plan does not foresee the problem of {component.role}", message)
+
+    def await_refusals(self, judged):
+        """Yields a refused component, with the problem that has the text of the refusal."""
+        for component in judged:
+            entry = self.promise.get(component.name)
+            if entry and entry["action"] == "refused":
+                found = within_patience(lambda component=component, entry=entry: [
+                    each for each in self.site.referee.problems_of(component)
+                    if any(text in each for text in refusals_in(entry))])
+                if not found:
+                    raise Fault(f"the refusal of {component.role} is not in /health",
+                                f"{entry}\n  /health: {self.site.nodes.problems()}")
+                yield component, found[0]
+
+    def compare(self, judged):
+        """Every output is right by now, without a remedy."""
+        promise, self.promise = self.promise, {}
+        for name, entry in promise.items():
+            is_listed = bool(self.site.named(name))
+            if is_listed == (entry["action"] == "removed"):
+                raise Fault("a plan lists the wrong components", entry)
+        for component in judged:
+            if entry := promise.get(component.name):
+                self.compare_activity(component, entry)
+
+    def compare_activity(self, component, entry):
+        """A new or reset component does all its work again, whatever the plan calls that."""
+        if entry["action"] == "added" or (self.is_reset and entry["action"] != "kept"):
+            return
+        for action, before in self.activity[component.role].items():
+            def has_happened(action=action, before=before):
+                return component.activity(self.site)[action] > before
+
+            if entry["action"] == action and not within_patience(has_happened):
+                raise Fault(f"{component.role} is not {action} as planned", entry)
+            if entry["action"] in ("kept", "restarted") and has_happened():
+                raise Fault(f"{component.role} is {action} against its plan", entry)
+
+    def note_calm(self):
+        """The running file needs no change."""
+        self.is_calm = False
+        nodes = self.site.nodes
+        plan = self.ask(lambda: self.ask_file(nodes.running()[-1], nodes.text))
+        changed = [each for each in plan["components"] if each["action"] != "kept"]
+        if "errors" in plan or any(self.site.referee.is_judged(self.site.named(each["name"]))
+                                   if self.site.named(each["name"]) else True for each in changed):
+            raise Fault("the plan of the running file has changes", changed or plan)
+        self.is_calm = True

@@ -1,0 +1,93 @@
+"""What an operator of changes_test.py does about a problem. A remedy applies only if the message
+names it. An edit may also be undone if its plan was refused."""
+import dataclasses
+import re
+
+from pipeline_process import weir
+
+
+def restart(site, component):
+    site.nodes.request("POST", component.name, "/restart?includeTasks=true")
+
+
+def redeploy(site, component):
+    site.deploy(component.name)
+    site.nodes.finish_rollout()
+
+
+def undo(site, component, _):
+    """The former definition must resume."""
+    component.history = component.accepted
+    for each in site.present():
+        if each is not component and each.name == component.name:
+            each.history = each.accepted
+    redeploy(site, component)
+
+
+def set_was(site, component, found):
+    """Two components that have swapped their names both need it."""
+    component.history = (dataclasses.replace(component.definition, was=found[1]),)
+    other = site.named(found[1])
+    if other and other is not component and not other.definition.was:
+        other.history = (dataclasses.replace(other.definition, was=component.name),)
+    redeploy(site, component)
+
+
+def reset(site, component, found):
+    site.referee.plans.reset(site.named(found[1]) or component)
+
+
+def set_on_gap(site, component, found):
+    component.remedy_options = {"on_gap": found[1]}
+    component.note_gap_accepted(site)
+    redeploy(site, component)
+
+
+def run_in_target(site, sink, found):
+    site.server.sql(found[0], sink.target(site))
+    restart(site, sink)
+
+
+def run_in_source(site, source, found):
+    site.sql(found[0])
+    restart(site, source)
+
+
+def take_snapshot(site, component, _):
+    while component.inputs:
+        component = site.components[component.inputs[0]]
+    done = weir("snapshot", "--http", site.nodes.owner(component.name).worker_id, component.name,
+                *component.tables(site))
+    assert done.returncode == 0, done
+
+
+def delete_state(site, view, _):
+    site.delete_topic(f"weir-state.connect-{view.definition.state_name}")
+    site.delete_topic(view.output)
+    view.note_started_anew(site)
+    restart(site, view)
+
+
+# A pattern in a message and what its reader does. Those that lose the least come first.
+REMEDIES = (
+    (r'was = "([\w-]+)"', set_was),
+    (r"weir reset ([\w-]+)", reset),
+    (r"DELETE FROM \S+ WHERE [^;]+;", run_in_target),
+    (r"SELECT pg_drop_replication_slot\('\w+'\)", run_in_source),
+    (r'on_gap = "(resnapshot|accept)"', set_on_gap),
+    (r"weir snapshot", take_snapshot),
+    (r"delete this topic and the output topic", delete_state),
+)
+
+
+def remedy_for(site, component, message):
+    """Returns the function and its match, or None."""
+    named = [(action, found) for pattern, action in REMEDIES
+             if (found := re.search(pattern, message))]
+    is_edited = component.accepted and component.accepted[-1] != component.definition
+    is_refused = site.referee.plans.is_refusal(message) or re.search("undo|on_gap", message)
+    if is_edited and is_refused:
+        named.insert(int(bool(named) and named[0][0] is set_was), (undo, None))
+    if "reset" in site.traits:
+        named.sort(key=lambda each: each[0] is not reset)
+    return named[0] if named else None
