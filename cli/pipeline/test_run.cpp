@@ -8,6 +8,7 @@
 #include "base/text/glob.hpp"
 #include "base/text/numbers.hpp"
 #include "base/time/clock.hpp"
+#include "cli/pipeline/test_types.hpp"
 #include "cli/pipeline/test_view.hpp"
 #include "cli/pipeline_tools/local_steps.hpp"
 #include "connect/data/column_types.hpp"
@@ -104,7 +105,7 @@ class case_run {
         headers.reserve(input.headers.size());
         for (const auto& [key, value] : input.headers)
             headers.push_back({key, value});
-        const auto topic = input.topic.empty() ? default_topic() : input.topic;
+        const auto topic = topic_of(input);
         if (topic.empty()) return std::unexpected("the record needs a topic = \"...\"");
         const topic_record record{.topic = topic,
                                   .offset = offsets_[topic]++,
@@ -130,6 +131,10 @@ class case_run {
             if (auto done = run_views(); !done) return done;
         }
         return {};
+    }
+
+    std::string topic_of(const test_record& input) const {
+        return input.topic.empty() ? default_topic() : input.topic;
     }
 
     test_records take() { return std::move(out_); }
@@ -282,7 +287,22 @@ std::expected<test_records, std::string> run_test_case(const connect::pipeline::
     if (!now_ms) return std::unexpected(fmt::format("{}: now: {}", test.place, now_ms.error()));
     const auto tested = without_avro(of);
     case_run run(tested, test, *now_ms);
-    for (const auto& each : test.input) {
+    // The records of a case view their input until it ends.
+    auto input = test.input;
+    for (const auto& types : test.types) {
+        bool is_used = false;
+        for (auto& each : input) {
+            if (run.topic_of(each) != types.topic) continue;
+            auto typed = with_types(each, types);
+            if (!typed) return std::unexpected(typed.error());
+            each = std::move(*typed);
+            is_used = true;
+        }
+        if (!is_used)
+            return std::unexpected(fmt::format("{}: types: no input record has the topic {}",
+                                               types.place, types.topic));
+    }
+    for (const auto& each : input) {
         if (auto fed = run.feed(each); !fed)
             return std::unexpected(fmt::format("{}: {}", each.place, fed.error()));
     }

@@ -21,12 +21,25 @@ struct test_record {
     std::optional<std::string> error;  // a part of the reason of a bad record
 };
 
+struct test_column {
+    std::string place;
+    std::string name;
+    std::string type;  // as it is written in SQL
+};
+
+struct test_topic_types {
+    std::string topic;
+    std::string place;
+    std::vector<test_column> columns;
+};
+
 struct test_case {
     std::string name;
     std::string place;
     std::string component;  // its name; empty: all transforms, joined by their topics
     std::optional<std::string> now;
     std::optional<std::vector<std::string>> tables;  // none: those that the file shows
+    std::vector<test_topic_types> types;
     std::vector<test_record> input;
     std::vector<test_record> expected;
 };

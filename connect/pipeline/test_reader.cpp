@@ -13,7 +13,8 @@ using config::document_entry;
 using config::document_value;
 using config::value_kind;
 
-constexpr std::string_view case_keys[] = {"name", "component", "now", "tables", "input", "expect"};
+constexpr std::string_view case_keys[] = {"name",  "component", "now",   "tables",
+                                          "types", "input",     "expect"};
 constexpr std::string_view record_keys[] = {"topic",     "key",     "value", "tombstone",
                                             "timestamp", "headers", "error"};
 
@@ -51,6 +52,7 @@ class test_reader {
             if (each.key == "now") out.now = content_of(each.value);
             if (each.key == "component") out.component = component_named(each.value);
             if (each.key == "tables") out.tables = read_tables(each.value);
+            if (each.key == "types") out.types = read_types(each.value);
             if (each.key == "input") out.input = read_records(each);
             if (each.key == "expect") out.expected = read_records(each);
         }
@@ -97,6 +99,22 @@ class test_reader {
             if (std::ranges::none_of(into_.result.components, reads))
                 error(item.place, "tables", "no stateful transform reads the topic " + item.text);
             out.push_back(item.text);
+        }
+        return out;
+    }
+
+    std::vector<test_topic_types> read_types(const document_value& from) {
+        constexpr auto usage =
+            "must be a table of topics, as in { \"shop.orders\" = { id = \"integer\" } }";
+        if (from.kind != value_kind::table) error(from.place, "types", usage);
+        std::vector<test_topic_types> out;
+        for (const auto& topic : from.entries) {
+            if (topic.value.kind != value_kind::table) error(topic.place, "types", usage);
+            out.push_back({topic.key, topic.place, {}});
+            for (const auto& each : topic.value.entries) {
+                if (each.value.kind != value_kind::text) error(each.place, "types", usage);
+                out.back().columns.push_back({each.place, each.key, each.value.text});
+            }
         }
         return out;
     }

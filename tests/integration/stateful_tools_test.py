@@ -113,6 +113,24 @@ def runs_cases():
            ['{"n": 1}', {"error": "JSON"}, '{"n": 2}'])
 
 
+def runs_cases_with_types():
+    def run(sql, records, expect, types, code=0):
+        case = table("[[test]]", input=records, expect=expect, types=types)
+        return on_file("test", transform(sql) + case, code=code)
+    columns = {"n": "integer", "price": "numeric(10, 2)", "tags": "text[]"}
+    items = "n / 2 AS half, price::text AS price, tags[1] AS tag"
+    row = {"n": 7, "price": 1.5, "tags": ["a"]}
+    typed = {"value": {"half": 3, "price": "1.50", "tag": "a"}}
+    for sql in (f"SELECT {items} FROM orders", f"SELECT DISTINCT {items} FROM orders"):
+        run(sql, [change("c", id=1, **row)], [typed], {"orders": columns})
+        run(sql, [{"value": row}, {"value": {"n": 1}}],
+            [typed, '{"half": 0, "price": null, "tag": null}'], {"orders": columns})
+    for types, reason, code in (({"orders": {"n": "whole"}}, 'unknown type "whole"', 1),
+                                ({"order": columns}, "no input record has the topic order", 1),
+                                (columns, "must be a table of topics", 2)):
+        has(run("SELECT n FROM orders", [{"value": row}], [], types, code), reason)
+
+
 def fill(node):
     admin = AdminClient({"bootstrap.servers": node.address})
     topics = [NewTopic("orders", 3, 1), NewTopic("clicks", 2, 1), NewTopic("empty", 1, 1),
@@ -197,6 +215,7 @@ def main():
     checks_the_file()
     checks_the_sources()
     runs_cases()
+    runs_cases_with_types()
     with Node() as node:
         fill(node)
         answers_queries(node)
