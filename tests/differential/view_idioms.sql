@@ -50,3 +50,20 @@ SELECT k, array_agg(n::int«¦ ORDER BY id»), string_agg(s, ','«¦ ORDER BY id
 SELECT k, sum(f::real), max(t::timestamp), min(t::timestamptz::time) FROM a GROUP BY k;
 SELECT convert_to(s, 'UTF8') AS bytes, ('10.0.0.' || n % 2 * n % 2)::inet AS host, count(*) FROM a
     GROUP BY 1, 2;
+-- Postgres has a result, although it runs the same divisions.
+WITH u AS (SELECT id, k, 60 / k::int AS per FROM a)
+    SELECT u.id, per FROM u JOIN (SELECT DISTINCT k FROM b WHERE k > 0) x ON x.k = u.k;
+SELECT id, CASE WHEN k > 0 THEN per END AS per
+    FROM (SELECT a.id, a.k, 60 / a.k::int AS per FROM a JOIN b USING (id)) u;
+SELECT count(*) FROM a WHERE 60 / k::int > 40 AND k <> 0;
+SELECT k, sum(60 / k::int) FROM a GROUP BY k HAVING k <> 0;
+SELECT sum(per)
+    FROM (SELECT k, 60 / k::int AS per FROM a UNION ALL SELECT k, 1 FROM b) u WHERE k > 0;
+SELECT * FROM (SELECT id, k, 60 / k::int AS per,
+    rank() OVER (PARTITION BY k ORDER BY 6 / k::int, id) r FROM a) u WHERE r = 1 AND k > 0;
+SELECT id FROM a WHERE k > 0 AND n IN (SELECT 2 / b.k::int FROM b WHERE b.k = a.k);
+-- A function in the select list.
+SELECT DISTINCT ON (k) k, generate_series(1, id::int % 3) AS i FROM a ORDER BY k, id;
+SELECT k, unnest(array_agg(id::int)) AS id, count(*) FROM a GROUP BY k;
+SELECT id, generate_series(0, k::int) AS i, count(*) FROM a GROUP BY id;
+SELECT generate_series(0, k::int) AS i, count(*) FROM a GROUP BY i ORDER BY 2 DESC, 1 LIMIT 2;

@@ -28,12 +28,16 @@ COLUMNS = {
     "j": ("json", "jsonb", "J", [{"x": 1}, {"x": 1.0}, {"x": 2, "y": [None]}, {}, [], [1]]),
     "tags": ("array", "int[]", "[i", [[], [1], [1, 1], [2, None, 0]]),
     "e": ("enum", "level", "e(12)low,mid,high", ["low", "high"] * 5 + ["mid"]),
+    # Equal values with several spellings. Only QueryMaker.spelled() compares them.
+    "nick": (None, "citext", "C", ["ann", "Ann", "ANN", "bob", "Bob"]),
+    "code": (None, "bpchar", "c", ["a", "a ", "a  ", "b"]),
+    "span": (None, "interval", "v", ["1 day", "24:00:00", "30 days", "1 mon", "720:00:00"]),
 }
 TYPES = {name: column[2] for name, column in COLUMNS.items()}
 KEYS = {"a": ["id"], "b": ["id"], "c": ["id", "k"]}
 STREAMS = ["events", "more_events"]
 DEFINITION = ", ".join(f"{name} {column[1]}" for name, column in COLUMNS.items())
-SCHEMA = "CREATE TYPE level AS ENUM ('low', 'mid', 'high');" + "".join(
+SCHEMA = "CREATE EXTENSION citext; CREATE TYPE level AS ENUM ('low', 'mid', 'high');" + "".join(
     [f"CREATE TABLE {name} ({DEFINITION}, PRIMARY KEY ({', '.join(key)}));"
      for name, key in KEYS.items()] +
     # a_then has the rows of a at every step, for lookups.

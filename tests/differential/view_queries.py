@@ -164,6 +164,8 @@ class QueryMaker:
     def topic(self, name, may_nest=False):
         alias, columns = self.name("t"), {}
         for column, (kind, sql_type, *_) in COLUMNS.items():
+            if kind is None:
+                continue
             if name in self.typed or kind in ("int", "numeric", "text", "bool"):
                 columns[f"{alias}.{column}"] = kind
             elif kind != "enum":
@@ -321,13 +323,41 @@ class QueryMaker:
         return self.listed(values, f"{self.where(rows)} {word} SELECT {items} {self.where(other)}",
                            key)
 
+    def with_set(self, rows):
+        """A function in the select list, which Postgres expands as late as it can."""
+        def elements(values):
+            call = self.pick(["generate_series(0, {int}::int % 3)",
+                              "unnest(ARRAY[{int}::int, 7, {int}::int])"])
+            return {self.fill(call, Rows("", values, None)): "int"}
+        values, form = self.with_key(rows), self.pick(["on", "on", "limit", "groups", "rank"])
+        rest, head = self.where(rows), "SELECT"
+        if form == "groups" or rows.key is None:
+            keys = self.values(rows, [1, 2])
+            values = {**keys, **self.aggregates(rows)}
+            return self.listed({**values, **elements(values)},
+                               f"{rest} GROUP BY {', '.join(keys)}", None)
+        selected = {**values, **elements(values)}
+        if form == "rank":
+            selected[f"rank() OVER (ORDER BY {self.order(rows)})"] = "int"
+            inner = self.listed(selected, rest, None)
+            inner = self.nested(inner, f"({inner.sql})")
+            return self.projected(inner, f"{list(inner.columns)[-1]} <= 2")
+        order = [self.order(rows), *values]
+        if self.chance(0.2):
+            order.insert(0, list(selected)[-1] + " DESC")
+        if form == "on":
+            order.insert(0, self.value(rows)[0])
+            head = f"SELECT DISTINCT ON ({order[0]})"
+        limit = f" LIMIT {self.pick([1, 2, 4])}" if form == "limit" or self.chance(0.3) else ""
+        return self.listed(selected, f"{rest} ORDER BY {', '.join(order)}{limit}", None, head=head)
+
     def select(self, size):
         if self.chance(0.25):
             return self.projected(self.join(size))
         return self.pick([self.grouped, self.grouped, self.grouped, self.grouped_by_key,
                           self.distinct, self.limited, self.distinct_on, self.ranked, self.ranked,
                           self.with_subquery, self.with_subquery, self.comma_join,
-                          self.united])(self.source(size))
+                          self.united, self.with_set])(self.source(size))
 
     def keyed(self, select):
         if select.key is not None:
@@ -354,9 +384,87 @@ class QueryMaker:
         select = self.projected(rows)
         return Query(select.sql, key=set(select.key))
 
+    def spelled(self):
+        """Of equal values, Postgres may show any spelling that a row has."""
+        value = self.pick(["m", "f::float8", "j", "nick", "code", "span::interval",
+                           "ARRAY[m::numeric]"])
+        one, two = (f"(SELECT id, k, {value} AS v FROM {self.pick(list(KEYS))} "
+                    f"WHERE {value} IS NOT NULL)" for _ in range(2))
+        if value in ("nick", "code") and not set(KEYS) <= set(self.typed):
+            return self.spelled()
+        shown = ["SELECT v FROM one GROUP BY v", "SELECT DISTINCT v FROM one",
+                 "SELECT v FROM one GROUP BY k, v HAVING sum(id) > 1",
+                 "SELECT v FROM one UNION SELECT v FROM two",
+                 "SELECT DISTINCT ON (v) v FROM one ORDER BY v, id",
+                 "SELECT v FROM one FULL JOIN two USING (v) GROUP BY v",
+                 "SELECT two.v FROM one JOIN two ON one.v = two.v GROUP BY 1"]
+        if value != "j":
+            shown += [f"SELECT {name}(v) AS v FROM one GROUP BY k" for name in ("min", "max")]
+        if value in ("m", "f::float8", "span::interval"):
+            shown += ["SELECT sum(DISTINCT v) AS v FROM one GROUP BY one.v"] * 3
+        if value not in ("j", "m", "ARRAY[m::numeric]"):
+            shown.append("SELECT (array_agg(DISTINCT v))[1] AS v FROM one GROUP BY k")
+        return Query(f"WITH one AS {one}, two AS {two} SELECT count(*) AS n "
+                     f"FROM ({self.pick(shown)}) shown WHERE concat(v) IN "
+                     "(SELECT concat(v) FROM one UNION ALL SELECT concat(v) FROM two)",
+                     has_total=True)
+
+    def with_quotient(self, rows, carriers):
+        """Rows whose `quotient` fails where `guard` is 2. They pass some operators after that."""
+        value = self.value(rows, "int")[0]
+        select = self.listed({f"{value}::int": "int", **self.with_key(rows),
+                              f"60 / «¦nullif»({value}::int - 2«¦, 0»)": "int"},
+                             self.where(rows), None)
+        rows = self.nested(select, f"({select.sql})")
+        guard, *_, quotient = rows.columns
+        del rows.columns[quotient]
+        for _ in range(carriers):
+            form, other = self.pick(["join", "join", "union", "limit"]), self.source(0)
+            if form == "join":
+                left, right = self.random.sample([rows, other], 2)
+                rows = Rows(f"({left.sql} {self.pick(['', 'LEFT', 'FULL'])} JOIN {right.sql} ON "
+                            f"{self.match(left, right)})", {**rows.columns, **other.columns}, None)
+                continue
+            rest = (f"UNION ALL SELECT 1, -60 FROM {other.sql}" if form == "union" else
+                    f"ORDER BY {guard} {self.pick(['', 'DESC'])} LIMIT 5")
+            select = self.listed({guard: "int", quotient: "int"}, f"FROM {rows.sql} {rest}", None)
+            rows = self.nested(select, f"({select.sql})")
+            guard, quotient = rows.columns
+            del rows.columns[quotient]
+        return rows.sql, guard, quotient
+
+    def guarded_view(self):
+        """A division by zero that the result needs only in the last form."""
+        source, guard, quotient = self.with_quotient(self.source(self.pick([0, 0, 1])),
+                                                     self.pick([0, 1, 1, 2]))
+        total, safe = "SELECT count(*) AS n, sum({q}) AS s FROM", "SELECT k FROM c WHERE k <> 2"
+        forms = [
+            "SELECT count(*) AS n, sum(CASE WHEN {g} <> 2 THEN {q} END) AS s FROM {rows}",
+            "SELECT count(*) AS n, max({q}) FILTER (WHERE {g} <> 2) AS s FROM {rows}",
+            "SELECT {g} AS g, sum({q}) AS s FROM {rows} GROUP BY 1 HAVING {g} <> 2",
+            "SELECT * FROM (SELECT DISTINCT {g} AS g, {q} AS s FROM {rows}) x WHERE g <> 2",
+            total + " {rows} WHERE {q} < 30 AND {g} <> 2",
+            total + " {rows} WHERE {g} IN ({safe})",
+            total + " {rows} JOIN ({safe}) z ON z.k = {g}",
+            "SELECT count(*) AS n, sum({q}) AS s FROM ({safe}) z LEFT JOIN {rows} ON z.k = {g}",
+            "SELECT count(*) AS n FROM ({safe}) z WHERE z.k * 30 - 90 IN "
+            "(SELECT {q} FROM {rows} WHERE {g} = z.k)",
+            "SELECT count(*) AS n FROM ({safe}) z WHERE NOT EXISTS "
+            "(SELECT FROM (SELECT {g} AS g FROM {rows} WHERE {q} IS NOT NULL) x WHERE g = z.k)"
+            if "JOIN" not in source else total + " {rows} WHERE {g} < 2",
+            total + " {rows}«¦ WHERE {g} IS DISTINCT FROM 2»"]
+        form = self.pick(forms + forms[-1:] * 2)
+        sql = self.statement(form.format(rows=source, g=guard, q=quotient, safe=safe))
+        if form != forms[-1]:
+            return Query(sql, has_total=True)
+        return Query(sql, self.statement(f"SELECT FROM {source} WHERE {guard} = 2"),
+                     self.chance(0.5), has_total=True)
+
     def view(self):
         if self.chance(0.08):
             return self.foreign_keys()
+        if self.chance(0.12):
+            return self.spelled()
         select = self.keyed(self.select(self.pick([0, 0, 1, 1, 2, 3])))
         sql = self.statement(select.sql)
         if self.chance(0.1):

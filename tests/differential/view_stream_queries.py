@@ -118,10 +118,22 @@ class StreamQueryMaker(QueryMaker):
         make = self.pick([self.grouped, self.distinct, self.distinct_on, self.limited, self.ranked])
         return Query(self.statement(self.keyed(make(rows)).sql))
 
+    def per_looked_up_row(self):
+        """A group shows the columns that its last event has looked up."""
+        rows = self.looked_up()
+        events, *_, table = (name.strip("(").split(".")[0] for name in rows.columns)
+        names = [f"{table}.{each}" for each in self.random.sample(["s", "n", "m", "ok"], 2)]
+        latest = {f"«{each}¦(array_agg({each} ORDER BY {events}.step DESC))[1]»": "any"
+                  for each in names}
+        return Query(self.listed({f"{table}.id": "int", **latest, **self.aggregates(rows)},
+                                 f"FROM {rows.sql} GROUP BY {table}.id", None).sql)
+
     def timed(self):
         return self.pick([self.windowed, self.windowed, self.sessions, self.interval_join])()
 
     def untimed(self):
+        if self.chance(0.2):
+            return self.per_looked_up_row()
         if self.chance(0.6):
             return self.as_table()
         return self.stream_result(self.pick([self.looked_up, self.unbounded_join])())

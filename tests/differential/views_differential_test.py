@@ -22,7 +22,7 @@ from view_inputs import GRACE_SECONDS, SCHEMA, STREAMS, History, moment
 from view_queries import FUNCTIONS, QueryMaker, for_postgres, for_weir, idioms
 from view_stream_queries import StreamQueryMaker
 
-CASES_PER_SEED = 12
+CASES_PER_SEED = 14
 SHOWN = 8
 TIME = re.compile(r"\d{4}-\d\d-\d\dT")
 DECODER = json.JSONDecoder(parse_float=Decimal)
@@ -70,7 +70,8 @@ def table_case(random, history):
         return Case({random.randrange(count): maker().query()}, is_query=True)
     if form < 0.3:
         return edited(random, count, lambda: maker().view())
-    query = maker().failing_view() if form < 0.45 else maker().view()
+    query = (maker().failing_view() if form < 0.42 else
+             maker().guarded_view() if form < 0.55 else maker().view())
     return Case(dict.fromkeys(range(random.choice([0, 0, 4]), count), query))
 
 

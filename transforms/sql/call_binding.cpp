@@ -44,6 +44,13 @@ std::string suggestion_for(std::string_view name) {
     return nearest.empty() ? "" : fmt::format("; did you mean {}?", nearest);
 }
 
+bool is_unsupported_aggregate(std::string_view name) {
+    constexpr std::string_view names[] = {
+        "any_value", "bit_and",    "bit_or",      "bit_xor", "corr",     "covar_pop", "covar_samp",
+        "stddev",    "stddev_pop", "stddev_samp", "var_pop", "var_samp", "variance"};
+    return name.starts_with("regr_") || std::ranges::count(names, name) > 0;
+}
+
 // Runs `check` or `members` of the function over the arguments that are constant.
 result<datum> run_on_constants(call_function hook, const expression& call,
                                connect::data::arena& memory) {
@@ -148,6 +155,9 @@ std::vector<type> binder::open_types_of(std::span<const expression> of) {
 result<expression> binder::bind_call(std::string_view name, const syntax_node& of) {
     if (is_aggregate(name))
         return refuse(of.at, fmt::format("{} is an aggregate, which is not allowed here", name));
+    if (is_unsupported_aggregate(name))
+        return refuse(of.at, fmt::format("the aggregate {} is not supported; the aggregates are {}",
+                                         name, fmt::join(aggregate_names(), ", ")));
     if (of.is_over)
         return refuse(of.at, fmt::format("{}() OVER (...) is not supported here: select it in a "
                                          "subquery over a topic, and limit it with <, <= or =",

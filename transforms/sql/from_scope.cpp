@@ -25,6 +25,26 @@ bool has_in_source(const from_table& table, std::string_view name) {
     });
 }
 
+// Whether a topic has the name at most in records other than its first.
+bool is_only_possible(from_scope& names, std::string_view name) {
+    return std::ranges::any_of(names.tables(), [&](const from_table& table) {
+        return std::ranges::any_of(table.columns, [&](const table_column& each) {
+            return each.source != nullptr && each.source->match(name) == column_match::possible;
+        });
+    });
+}
+
+void warn_of_outer_member(from_scope& reader, std::string_view name, int at) {
+    if (!is_only_possible(reader, name)) return;
+    for (auto* each = reader.outer; each != nullptr; each = each->outer) {
+        if (!is_only_possible(*each, name)) continue;
+        reader.state.row.warn(
+            at, fmt::format("no input has \"{0}\" in its first record, so it is read from the "
+                            "subquery's topic; to choose the topic, write alias.{0}",
+                            name));
+    }
+}
+
 // Whether only an input without records may have the column.
 bool is_only_assumed(std::span<const from_table> tables, std::string_view name) {
     auto best = column_match::none;
@@ -270,6 +290,7 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
     std::vector<std::string_view> known;
     bool sees_record = false;
     for (auto* each = this; each != nullptr; each = each->outer) {
+        warn_of_outer_member(*each, name, at);
         if (auto found = find_open(each->tables_, names, at)) return std::move(*found);
         add_names(each->tables_, known);
         for (const auto& other : each->tables_) {

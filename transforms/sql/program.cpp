@@ -6,6 +6,7 @@
 #include "base/text/ascii.hpp"
 #include "transforms/sql/decimal.hpp"
 #include "transforms/sql/derived_value.hpp"
+#include "transforms/sql/failed_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -360,8 +361,10 @@ void program::attempt(const step& of, call_context& in) {
             break;
         case step_kind::load_column:
             into = row[of.other];
-            if (into.is_unchanged() && of.is_strict) [[unlikely]]
-                return in.fail(into.unchanged->error);
+            if (into.form >= failed_form) [[unlikely]] {
+                if (is_failed(into)) return in.fail(std::string(into.text()));
+                if (of.is_strict) return in.fail(into.unchanged->error);
+            }
             break;
         case step_kind::load_derived:
             return derived_[of.other]->load(row, in, into);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "transforms/sql/failed_value.hpp"
+
 namespace weir::transforms::sql {
 namespace {
 
@@ -64,7 +66,7 @@ row_expression::row_expression(const expression& of)
       program_(of) {}
 
 result<datum> row_expression::run(std::span<const datum> row, const evaluation& in) {
-    if (is_column) return row[columns.front()];
+    if (is_column && !is_failed(row[columns.front()])) return row[columns.front()];
     auto value = program_.run(row, in);
     if (!value) return refuse(at, std::move(value.error()));
     return *value;

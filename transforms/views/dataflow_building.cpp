@@ -35,6 +35,7 @@ dataflow::dataflow(run_context& in, result_topics& results, const query_output& 
     : in_(in), results_(results), query_(query), scans_(in.running->inputs.size()) {
     const auto& all = *in.running;
     in.row.assign(all.places.size(), sql::null_datum());
+    in.waiting_bytes = 0;
     in.types.clear();
     for (const auto& each : all.places)
         in.types.push_back(each.type);

@@ -155,6 +155,14 @@ result<void> check_statement(const sql::select_statement& statement, const state
     return {};
 }
 
+// Without records, every column counts as untyped, also one of a captured table.
+std::string without_guessed_types(std::string message) {
+    const auto untyped = sql::name_of({sql::type_id::dynamic});
+    for (auto at = message.find(untyped); at != message.npos; at = message.find(untyped))
+        message.replace(at, untyped.size(), "any type");
+    return message;
+}
+
 // Plans the statements for inputs without records, to refuse early what no types can mend.
 data::made_stream make_view(view_definition definition) {
     problem_list problems;
@@ -177,7 +185,8 @@ data::made_stream make_view(view_definition definition) {
         shapes.push_back({each});
     const auto trial = make_plan(definition.statements, definition.options, shapes);
     if (!trial && !trial.error().depends_on_columns)
-        return std::unexpected(problem_list{{trial.error().at, trial.error().text}});
+        return std::unexpected(
+            problem_list{{trial.error().at, without_guessed_types(trial.error().text)}});
     if (!trial) routes.front().needs_types = {trial.error().at, trial.error().text};
     for (const auto& each : trial ? std::span((*trial)->inputs) : std::span<input_use>()) {
         if (each.is_log) definition.logs.push_back(each.shape.topic);

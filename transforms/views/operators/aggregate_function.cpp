@@ -1,5 +1,7 @@
 #include "transforms/views/operators/aggregate_function.hpp"
 
+#include "transforms/views/operators/spellings.hpp"
+
 namespace weir::transforms::views {
 
 aggregate_function::aggregate_function(run_context& in, const plan_node& node, std::size_t number)
@@ -7,7 +9,9 @@ aggregate_function::aggregate_function(run_context& in, const plan_node& node, s
       plan_(node.aggregates[number]),
       number_(static_cast<std::int64_t>(number)),
       type_(plan_.arguments.empty() ? value_type() : in.types[plan_.arguments.front()]),
-      keeps_first_(plan_.method == aggregate_method::first && node.input().is_stream) {}
+      keeps_first_(plan_.method == aggregate_method::first && node.input().is_stream),
+      tracks_spellings_(plan_.method == aggregate_method::sum && has_spellings(type_.is) &&
+                        !node.input().is_stream) {}
 
 bool aggregate_function::stores_values() const {
     return !keeps_first_ && (plan_.call.is_distinct || plan_.method >= aggregate_method::first);
@@ -36,35 +40,66 @@ void aggregate_function::begin_values(std::string_view group) {
     append_number(number_, key_);
 }
 
-// The value, if it is the first or was the last of those that are equal. A sum gets back the one
-// that it was given: 1.0 and 1.00 differ in their scale.
-std::optional<datum> aggregate_function::count_distinct(std::string_view group,
-                                                        std::int64_t weight) {
+const datum* aggregate_function::failed_input() const {
+    if (plan_.filter != no_slot) {
+        const auto& filter = in_.row[plan_.filter];
+        if (!filter.is_true()) return is_failed(filter) ? &filter : nullptr;
+    }
+    for (const auto& each : plan_.order) {
+        if (is_failed(in_.row[each.by])) return &in_.row[each.by];
+    }
+    return in_.first_failed(plan_.arguments);
+}
+
+void aggregate_function::add_value(aggregate_cell& cell, const datum& value, std::int64_t weight) {
+    cell.count += weight;
+    if (cell.sum != nullptr) cell.sum->add(value, type_.is, weight, in_.memory);
+}
+
+// Of the values that are equal, a sum has one: 1.0 and 1.00 differ in their scale.
+void aggregate_function::add_distinct(std::string_view group, aggregate_cell& cell,
+                                      std::int64_t weight) {
     begin_values(group);
     in_.append_key(plan_.arguments, key_);
-    auto value = in_.row[plan_.arguments.front()];
-    const bool is_sum = plan_.method == aggregate_method::sum;
+    const auto current = in_.row[plan_.arguments.front()];
+    auto summed = current;
     std::int64_t before = 0;
+    std::int64_t other_rows = 0;
     if (const auto stored = in_.store.get(key_)) {
         value_reader reader(in_.memory.copy(*stored), in_.is_damaged);
         before = reader.number();
-        if (is_sum) value = reader.value(type_, in_.memory);
+        if (cell.sum != nullptr) summed = reader.value(type_, in_.memory);
+        if (!reader.rest().empty()) other_rows = reader.number();
     }
-    if (before + weight == 0) {
-        in_.store.erase(key_);
-        return value;
+    const auto after = before + weight;
+    if (tracks_spellings_ && before > 0) {
+        std::array<std::string, 2> spellings;
+        append_value(current, type_, spellings[0]);
+        append_value(summed, type_, spellings[1]);
+        other_spellings others(in_, key_ + '\0', other_rows);
+        if (spellings[0] != spellings[1]) others.add(spellings[0], weight);
+        if (after > 0 && after == other_rows) {
+            add_value(cell, summed, -1);
+            summed = value_reader(others.take_first(in_.memory), in_.is_damaged)
+                         .value(type_, in_.memory);
+            if (!summed.is_null) add_value(cell, summed, 1);
+        }
     }
+    if ((before == 0 || after == 0) && !summed.is_null)
+        add_value(cell, summed, weight > 0 ? 1 : -1);
+    if (after == 0) return in_.store.erase(key_);
     std::string bytes;
-    append_number(before + weight, bytes);
-    if (is_sum) append_value(value, type_, bytes);
+    append_number(after, bytes);
+    if (cell.sum != nullptr) append_value(summed, type_, bytes);
+    if (other_rows > 0) append_number(other_rows, bytes);
     in_.store.put(key_, bytes);
-    return before == 0 ? std::optional(value) : std::nullopt;
 }
 
 void aggregate_function::add(std::string_view group, aggregate_cell& cell, std::int64_t weight,
                              cell_memory& memory) {
     if (plan_.filter != no_slot && !in_.row[plan_.filter].is_true()) return;
-    auto value = plan_.arguments.empty() ? sql::boolean_datum(true) : in_.row[plan_.arguments[0]];
+    const auto value =
+        plan_.arguments.empty() ? sql::boolean_datum(true) : in_.row[plan_.arguments[0]];
     if (value.is_null && !plan_.call.takes_nulls) return;
     if (keeps_first_) {
         const int order = sql::order_of(value, *cell.first, type_.is, in_.memory);
@@ -80,13 +115,9 @@ void aggregate_function::add(std::string_view group, aggregate_cell& cell, std::
         in_.append_row(plan_.arguments, key_);
         add_counted(in_.store, {key_, row_at, weight}, in_.is_damaged);
     } else if (plan_.call.is_distinct) {
-        const auto changed = count_distinct(group, weight);
-        if (!changed || changed->is_null) return;
-        value = *changed;
-        weight = weight > 0 ? 1 : -1;
+        return add_distinct(group, cell, weight);
     }
-    cell.count += weight;
-    if (cell.sum != nullptr) cell.sum->add(value, type_.is, weight, in_.memory);
+    add_value(cell, value, weight);
 }
 
 bool aggregate_function::collect(sql::call_context& context, datum& into) {

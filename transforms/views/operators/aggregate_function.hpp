@@ -29,6 +29,8 @@ class aggregate_function {
     // Without `from`, the cell of an empty group. It views the reader's bytes.
     aggregate_cell read(value_reader* from, cell_memory& memory) const;
     void write(const aggregate_cell& cell, std::string& to) const;
+    // A deferred error that it would read in the current row; null if there is none.
+    const datum* failed_input() const;
     // Adds or removes the current row.
     void add(std::string_view group, aggregate_cell& cell, std::int64_t weight,
              cell_memory& memory);
@@ -37,7 +39,8 @@ class aggregate_function {
 
   private:
     void begin_values(std::string_view group);
-    std::optional<datum> count_distinct(std::string_view group, std::int64_t weight);
+    void add_distinct(std::string_view group, aggregate_cell& cell, std::int64_t weight);
+    void add_value(aggregate_cell& cell, const datum& value, std::int64_t weight);
     bool collect(sql::call_context& context, datum& into);
 
     run_context& in_;
@@ -45,6 +48,7 @@ class aggregate_function {
     std::int64_t number_;
     value_type type_;  // of the first argument
     bool keeps_first_;
+    bool tracks_spellings_;
     std::string key_;
 };
 

@@ -6,10 +6,22 @@
 
 #include "connect/data/key_order.hpp"
 #include "transforms/views/operators/aggregate_function.hpp"
+#include "transforms/views/operators/row_errors.hpp"
+#include "transforms/views/operators/spellings.hpp"
 #include "transforms/views/state/key_index.hpp"
 
 namespace weir::transforms::views {
 namespace {
+
+// Whether the rows of `node` have that slot from the table of a lookup.
+bool is_looked_up(const plan& in, const plan_node& node, slot wanted) {
+    for (std::size_t side = 0; side < node.inputs.size(); ++side) {
+        if (!in.provides(*node.inputs[side], wanted)) continue;
+        return (side == 1 && node.join.method == join_method::lookup) ||
+               is_looked_up(in, *node.inputs[side], wanted);
+    }
+    return false;
+}
 
 class group_operator final : public row_operator {
   public:
@@ -22,7 +34,12 @@ class group_operator final : public row_operator {
             const bool is_dependent = node_.clause == "GROUP BY" && !contains(node_.group, each) &&
                                       in_.running->places[each].origin->kind == plan_kind::scan;
             (is_dependent ? dependent_ : keys_).push_back(each);
+            has_stale_columns_ |= is_dependent && is_looked_up(*in_.running, node_, each);
         }
+        const auto is_spelled = [&](slot each) { return has_spellings(in_.types[each].is); };
+        counts_spellings_ = !node_.input().is_stream &&
+                            (has_stale_columns_ || std::ranges::any_of(keys_, is_spelled));
+        stores_values_ = counts_spellings_;
         for (std::size_t index = 0; index < node_.aggregates.size(); ++index) {
             stores_values_ |= functions_.emplace_back(in_, node_, index).stores_values();
             results_.push_back(node_.aggregates[index].into);
@@ -33,12 +50,20 @@ class group_operator final : public row_operator {
         if (node_.group.empty()) find_group();
     }
 
+    const datum* failed_input(std::size_t) const override {
+        const auto* out = is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(columns_);
+        for (std::size_t index = 0; out == nullptr && index < functions_.size(); ++index)
+            out = functions_[index].failed_input();
+        return out;
+    }
+
     void push(std::int64_t weight, std::size_t) override {
         auto& into = find_group();
+        if (counts_spellings_ || has_stale_columns_) compare_columns(into, weight);
         into.rows += weight;
         has_removals_ |= weight < 0;
         for (std::size_t index = 0; index < functions_.size(); ++index)
-            functions_[index].add(key_, into.cells[index], weight, memory_);
+            functions_[index].add(into.key, into.cells[index], weight, memory_);
         if (cached_bytes() <= in_.cache_bytes_max) return;
         const saved_slots saved(in_, columns_);
         flush();
@@ -48,7 +73,7 @@ class group_operator final : public row_operator {
         const auto order = flush_order();
         for (std::size_t at = 0; at < order.size(); ++at) {
             prefetch(std::span(order).subspan(at));
-            save(index_.key(order[at]), cached_[order[at]]);
+            save(cached_[order[at]]);
         }
         clear();
     }
@@ -67,13 +92,13 @@ class group_operator final : public row_operator {
             if (window <= last) {
                 by_window[window].push_back(index);
             } else {
-                save(index_.key(index), cached_[index]);
+                save(cached_[index]);
             }
         }
         for (const auto& [window, numbers] : by_window) {
             close_stored(window, false);
             for (const auto each : numbers)
-                close_group(index_.key(each), cached_[each]);
+                close_group(cached_[each]);
         }
         close_stored(last, true);
         clear();
@@ -85,12 +110,41 @@ class group_operator final : public row_operator {
     static constexpr char error_outcome = 'e';
 
     struct group {
+        std::string_view key;  // in the store
         std::int64_t rows = 0;
+        std::int64_t other_rows = 0;  // those whose columns are spelled otherwise
         aggregate_cell* cells = nullptr;
         std::string_view columns = {};
         std::string_view emitted = {};  // the outcome that was passed on last
+        std::string_view emitted_columns = {};
         bool is_stored = false;
     };
+
+    // In place of the number of an aggregate.
+    static constexpr std::int64_t spellings_number = -1;
+
+    other_spellings spellings_of(group& owner) {
+        std::string prefix(owner.key);
+        append_number(spellings_number, prefix);
+        return {in_, std::move(prefix), owner.other_rows};
+    }
+
+    // A group of events shows what its last event has looked up.
+    void compare_columns(group& into, std::int64_t weight) {
+        bytes_.clear();
+        in_.append_row(columns_, bytes_);
+        if (bytes_ == into.columns) return;
+        if (counts_spellings_ && into.rows > 0) {
+            spellings_of(into).add(bytes_, weight);
+        } else {
+            into.columns = memory_.values.copy(bytes_);
+        }
+    }
+
+    void choose_spelling(group& owner) {
+        if (owner.other_rows > 0 && owner.other_rows == owner.rows)
+            owner.columns = spellings_of(owner).take_first(memory_.values);
+    }
 
     std::size_t cached_bytes() const {
         // A sum of floats or long decimals has more on the heap.
@@ -127,8 +181,10 @@ class group_operator final : public row_operator {
 
     bool exists(const group& of) const { return of.rows > 0 || node_.group.empty(); }
 
-    group read_group(std::optional<std::string_view> stored, cell_memory& memory) {
-        group out{.cells = memory.values.take_array<aggregate_cell>(functions_.size()).data(),
+    group read_group(std::string_view key, std::optional<std::string_view> stored,
+                     cell_memory& memory) {
+        group out{.key = key,
+                  .cells = memory.values.take_array<aggregate_cell>(functions_.size()).data(),
                   .is_stored = stored.has_value()};
         value_reader reader(memory.values.copy(stored.value_or("")), in_.is_damaged);
         if (stored) {
@@ -141,30 +197,40 @@ class group_operator final : public row_operator {
         }
         for (std::size_t index = 0; index < functions_.size(); ++index)
             out.cells[index] = functions_[index].read(stored ? &reader : nullptr, memory);
+        if (!reader.rest().empty()) out.other_rows = reader.number();
+        out.emitted_columns = out.columns;
         return out;
     }
 
     group& find_group() {
         begin_key(node_.input(), key_);
         in_.append_key(keys_, key_);
-        in_.append_row(dependent_, key_);
+        if (!has_stale_columns_) in_.append_row(dependent_, key_);
         const auto number = index_.insert(key_);
         if (number < cached_.size()) return cached_[number];
-        auto& out = cached_.emplace_back(read_group(in_.store.get(key_), memory_));
+        const auto key = has_stale_columns_ ? complete_key() : index_.key(number);
+        auto& out = cached_.emplace_back(read_group(key, in_.store.get(key), memory_));
         if (out.is_stored && !node_.emits_at_close)
-            out.emitted = memory_.values.copy(outcome_of(key_, out));
+            out.emitted = memory_.values.copy(outcome_of(out));
         return out;
     }
 
+    // The stored key ends with the dependent columns of the group's first row.
+    std::string_view complete_key() {
+        if (const auto found = first_with(in_.store, key_)) return memory_.values.copy(found->key);
+        in_.append_row(dependent_, key_);
+        return memory_.values.copy(key_);
+    }
+
     // Valid until the next call.
-    std::string_view outcome_of(std::string_view key, const group& of) {
+    std::string_view outcome_of(const group& of) {
         if (!exists(of)) return {};
         const data::arena::scope temporary(in_.memory);
         result<void> done;
         if (node_.requires_unique && of.rows > 1)
-            done = refuse(node_.at, "duplicate _key: two rows of the result have the same key");
+            done = refuse(node_.at, std::string(repeated_key_error));
         for (std::size_t index = 0; done && index < functions_.size(); ++index)
-            done = functions_[index].finish(key, of.cells[index]);
+            done = functions_[index].finish(of.key, of.cells[index]);
         outcome_.assign(1, done ? row_outcome : error_outcome);
         if (done) {
             in_.append_row(results_, outcome_);
@@ -178,7 +244,7 @@ class group_operator final : public row_operator {
     void emit_outcome(const group& of, std::string_view outcome, std::int64_t weight) {
         if (outcome.empty()) return;
         const data::arena::scope temporary(in_.memory);
-        in_.read_row(columns_, of.columns);
+        in_.read_row(columns_, weight < 0 ? of.emitted_columns : of.columns);
         if (outcome.front() == row_outcome) {
             in_.read_row(results_, outcome.substr(1));
             return emit(weight);
@@ -187,7 +253,8 @@ class group_operator final : public row_operator {
         fail({static_cast<int>(error.number()), std::string(error.rest())}, weight);
     }
 
-    void save(std::string_view key, const group& of) {
+    void save(group& of) {
+        choose_spelling(of);
         in_.is_damaged = in_.is_damaged || of.rows < 0;
         if (exists(of)) {
             bytes_.clear();
@@ -195,23 +262,25 @@ class group_operator final : public row_operator {
             append_bytes(of.columns, bytes_);
             for (std::size_t index = 0; index < functions_.size(); ++index)
                 functions_[index].write(of.cells[index], bytes_);
-            in_.store.put(key, bytes_);
+            if (of.other_rows > 0) append_number(of.other_rows, bytes_);
+            in_.store.put(of.key, bytes_);
         } else if (of.is_stored) {
-            in_.store.erase(key);
+            in_.store.erase(of.key);
         }
         if (node_.emits_at_close) return;
-        const auto outcome = outcome_of(key, of);
-        if (outcome == of.emitted) return;
+        const auto outcome = outcome_of(of);
+        if (outcome == of.emitted && of.columns == of.emitted_columns) return;
         emit_outcome(of, of.emitted, -1);
         emit_outcome(of, outcome, 1);
     }
 
-    void close_group(std::string_view key, const group& of) {
-        emit_outcome(of, outcome_of(key, of), 1);
+    void close_group(group of) {
+        choose_spelling(of);
+        emit_outcome(of, outcome_of(of), 1);
         if (stores_values_) {
-            erase_range(in_.store, {key});
+            erase_range(in_.store, {of.key});
         } else if (of.is_stored) {
-            in_.store.erase(key);
+            in_.store.erase(of.key);
         }
     }
 
@@ -223,7 +292,7 @@ class group_operator final : public row_operator {
         while (const auto* each = entries.next()) {
             if (!includes_window && each->key >= window) return;
             const data::arena::scope temporary(in_.memory);
-            close_group(each->key, read_group(each->value, memory));
+            close_group(read_group(each->key, each->value, memory));
             memory.sums.clear();
             // The group's values lay ahead, and are gone.
             if (stores_values_) entries.start({each->key, window}, 1);
@@ -235,6 +304,9 @@ class group_operator final : public row_operator {
     // Columns of a table whose key is grouped. They are compared exactly, so that an update to an
     // equal value, such as the citext Ann for ann, reaches the result.
     slots dependent_;
+    // A lookup is never taken back, so the rows of one group can differ in these columns.
+    bool has_stale_columns_ = false;
+    bool counts_spellings_ = false;
     slots results_;
     std::vector<aggregate_function> functions_;
     bool stores_values_ = false;

@@ -2,8 +2,18 @@
 
 #include <algorithm>
 
+#include "transforms/views/operators/doubtful_rows.hpp"
+#include "transforms/views/operators/waiting_rows.hpp"
+
 namespace weir::transforms::views {
 namespace {
+
+// Undoes what one pair of rows has done to the context.
+struct match_scope {
+    explicit match_scope(run_context& in) : memory(in.memory), doubt(in) {}
+    data::arena::scope memory;
+    saved_doubt doubt;
+};
 
 // A stored key is the window, the join's key, the side, for an interval the time, and the row. So
 // the rows that meet are neighbours in the store.
@@ -12,7 +22,33 @@ class join_operator : public row_operator {
     explicit join_operator(const operator_setup& setup)
         : row_operator(setup), join_(node_.join), others_(in_.store) {}
 
+    // A left row keeps its doubt, and a right one becomes one of the doubtful_rows.
+    const datum* failed_input(std::size_t side) const override {
+        const auto& keys = join_.keys[side];
+        if (join_.kind == join_kind::full && is_failed(in_.doubt)) return &in_.doubt;
+        if (side == 0 || join_.kind == join_kind::full || join_.method == join_method::interval)
+            return in_.first_failed(keys);
+        return !keys.empty() && is_failed(in_.row[keys.front()]) ? &in_.row[keys.front()] : nullptr;
+    }
+
+    bool discards(std::size_t side, bool checks_nulls) override {
+        if (!is_tracked(side) && has_null_key(side)) return true;
+        if (side == 1 && !yields_pairs()) return false;
+        for (const auto each : join_.stored[1 - side])
+            in_.row[each] = sql::failed_datum("");
+        if (!is_discarded_above(checks_nulls)) return false;
+        if (!checks_nulls || !is_tracked(1 - side)) return true;
+        in_.set_null(join_.stored[side]);
+        return is_discarded_above(false);
+    }
+
   protected:
+    bool has_null_key(std::size_t side) const {
+        return std::ranges::any_of(join_.keys[side], [&](slot each) {
+            return in_.row[each].is_null && !is_failed(in_.row[each]);
+        });
+    }
+
     bool yields_pairs() const {
         return join_.kind != join_kind::semi && join_.kind != join_kind::anti;
     }
@@ -33,6 +69,7 @@ class join_operator : public row_operator {
     void store_row(std::size_t side, counted_row change) {
         change.row_at = own_.size();
         in_.append_row(join_.stored[side], own_);
+        if (in_.has_deferred) in_.append_doubt(own_);
         change.key = own_;
         add_counted(in_.store, change, in_.is_damaged);
         own_.resize(change.row_at);
@@ -56,27 +93,89 @@ class join_operator : public row_operator {
     std::string other_;
 };
 
+// A join whose right side may have doubtful_rows.
+class table_join : public join_operator {
+  public:
+    explicit table_join(const operator_setup& setup)
+        : join_operator(setup),
+          doubtful_(in_, node_, prefix_,
+                    [this](const datum& error, std::int64_t pairs) { raise(error, pairs); }) {}
+
+  protected:
+    // False if the current row is an ordinary one.
+    bool take_doubtful(std::int64_t weight, std::size_t side) {
+        if (!in_.has_deferred || side == 0) return false;
+        const auto* error = is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(join_.keys[1]);
+        if (error == nullptr) return false;
+        if (is_discarded_by({this, side})) return true;
+        const auto& right = node_.inputs[1]->yields;
+        // An error expires with the window of the pair.
+        if (right.window) in_.row[node_.yields.window->end] = in_.row[right.window->end];
+        begin_key(right, own_);
+        doubtful_.add(*error, weight, own_);
+        return true;
+    }
+
+    // `own_` has no key yet.
+    void meet_doubtful(std::int64_t weight, std::size_t side) {
+        if (side == 0 && doubtful_.may_exist()) [[unlikely]]
+            doubtful_.meet(weight, own_);
+    }
+
+  private:
+    doubtful_rows doubtful_;
+};
+
 // Rows with one key all match each other unless there is a further condition. Only then are matches
 // counted, which writes each matching row again.
-class stored_join final : public join_operator {
+class stored_join final : public table_join {
   public:
-    using join_operator::join_operator;
+    explicit stored_join(const operator_setup& setup)
+        : table_join(setup),
+          waiting_{{{in_, node_.inputs[0]->needed}, {in_, node_.inputs[1]->needed}}} {}
 
+    // Summing costs more than it saves for a row with few matches. So the changes of a side are
+    // summed only after a removal has had many, here or in the joins above.
     void push(std::int64_t weight, std::size_t side) override {
+        if (take_doubtful(weight, side)) return;
         if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
+        if (is_summed_[side]) weight = waiting_[side].absorb(weight);
+        if (weight == 0) return;
+        const auto matches_before = in_.matches_read;
+        apply(weight, side);
+        is_summed_[side] |= weight < 0 && in_.matches_read - matches_before >= summed_matches_min;
+    }
+
+    void flush() override {
+        for (std::size_t side = 0; side < 2; ++side) {
+            while (is_summed_[side]) {
+                const data::arena::scope temporary(in_.memory);
+                const auto weight = waiting_[side].take_first();
+                is_summed_[side] = weight != 0;
+                if (weight != 0) apply(weight, side);
+                in_.doubt = {};
+            }
+        }
+    }
+
+    void close(std::int64_t watermark_us) override {
+        flush();
+        if (const auto last = closed_keys(watermark_us); !last.empty())
+            erase_range(in_.store, {prefix_, last});
+    }
+
+  private:
+    static constexpr std::uint64_t summed_matches_min = 4;
+
+    void apply(std::int64_t weight, std::size_t side) {
         begin_key(node_.inputs[side]->yields, own_);
+        meet_doubtful(weight, side);
         complete_keys(side);
         const bool has_match =
             node_.conditions.empty() ? match_all(weight, side) : match_each(weight, side);
         emit_tracked(side, weight, has_match);
     }
 
-    void close(std::int64_t watermark_us) override {
-        if (const auto last = closed_keys(watermark_us); !last.empty())
-            erase_range(in_.store, {prefix_, last});
-    }
-
-  private:
     bool match_all(std::int64_t weight, std::size_t side) {
         const auto is_only_match = [&] {
             return is_tracked(1 - side) && !first_with(in_.store, own_);
@@ -87,7 +186,7 @@ class stored_join final : public join_operator {
         if (yields_pairs() || changes_others) {
             others_.start({other_});
             while (const auto* each = others_.next()) {
-                const data::arena::scope temporary(in_.memory);
+                const match_scope temporary(in_);
                 emit_match(read_other(*each, side), weight, side, changes_others);
                 has_match = true;
             }
@@ -102,7 +201,7 @@ class stored_join final : public join_operator {
         std::int64_t matches = 0;
         others_.start({other_});
         while (const auto* each = others_.next()) {
-            const data::arena::scope temporary(in_.memory);
+            const match_scope temporary(in_);
             auto other = read_other(*each, side);
             if (!holds(weight * other.count)) continue;
             matches += other.count;
@@ -116,6 +215,7 @@ class stored_join final : public join_operator {
     }
 
     counted_row read_other(const data::state_entry& entry, std::size_t side) {
+        ++in_.matches_read;
         const auto out = read_counted(entry, in_.is_damaged);
         in_.read_row(join_.stored[1 - side], out.row());
         return out;
@@ -127,21 +227,27 @@ class stored_join final : public join_operator {
         if (yields_pairs()) emit(weight * other.count);
         if (is_only) emit_tracked(1 - side, other.count, weight > 0);
     }
+
+    std::array<waiting_rows, 2> waiting_;
+    std::array<bool, 2> is_summed_ = {};
 };
 
 // Only the table is stored, and its changes yield nothing.
-class lookup_join final : public join_operator {
+class lookup_join final : public table_join {
   public:
-    using join_operator::join_operator;
+    using table_join::table_join;
 
     void push(std::int64_t weight, std::size_t side) override {
+        if (take_doubtful(weight, side)) return;
         if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
         own_ = prefix_;
+        meet_doubtful(weight, side);
         complete_keys(side);
         if (side == 1) return store_row(side, {.count = weight});
         bool has_match = false;
         others_.start({other_}, 2);
         while (const auto* each = others_.next()) {
+            const saved_doubt saved(in_);
             const auto other = read_counted(*each, in_.is_damaged);
             // The event's gate keeps the values beyond this loop.
             in_.read_row(join_.stored[1], in_.memory.copy(other.row()));
@@ -208,7 +314,7 @@ class interval_join final : public join_operator {
     bool match(std::int64_t weight, std::size_t side) {
         bool has_match = false;
         while (const auto* each = others_.next()) {
-            const data::arena::scope temporary(in_.memory);
+            const match_scope temporary(in_);
             auto other = read_counted(*each, in_.is_damaged);
             in_.read_row(join_.stored[1 - side], other.row());
             if (!holds(weight * other.count)) continue;

@@ -6,6 +6,10 @@
 
 namespace weir::transforms::views {
 
+// Errors are stored by their text, so this one must not change. row_errors rewords it.
+inline constexpr std::string_view repeated_key_error =
+    "duplicate _key: two rows of the result have the same key";
+
 class row_errors {
   public:
     struct change {
@@ -16,6 +20,9 @@ class row_errors {
     explicit row_errors(run_context& in) : in_(in) {}
 
     void add(const data::row_error& error, change by);
+    // Whether errors may be deferred. Release 96351ac has left failing rows out at once, so their
+    // removals must fail in the same place as long as any of its errors remains.
+    bool may_defer();
     // One of the current errors, with its row's key in the text.
     std::optional<data::stream_problem> first();
     // Passes on those that were not there at the last report.
@@ -24,6 +31,7 @@ class row_errors {
     void clear();
 
   private:
+    std::string reason_for_repeated_key(int at) const;
     data::row_error read(const data::state_entry& entry);
 
     run_context& in_;

@@ -1,5 +1,9 @@
 #include "transforms/views/operators/row_operator.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "transforms/views/operators/row_errors.hpp"
 #include "transforms/views/plan/needs.hpp"
 
@@ -15,27 +19,91 @@ row_operator::row_operator(const operator_setup& setup)
 
 row_operator::~row_operator() = default;
 
-[[gnu::cold]] void row_operator::fail(const sql::problem& why, std::int64_t weight) {
+// ---- errors ------------------------------------------------------------------------------------
+
+[[gnu::cold]] data::row_error row_operator::error_of_row(const sql::problem& why) {
     const auto& rows = failing_rows_;
-    if (rows.is_event) {
-        if (!in_.event.error) in_.event.error = why;
-        return;
-    }
     const auto& all = *in_.running;
     data::row_error error{.problem = {why.at, why.text}};
     std::vector<named_slot> key;
     for (const auto each : error_key(rows))
         key.push_back({all.places[each].name.empty() ? "?column?" : all.places[each].name, each});
-    if (!rows.keys.empty()) in_.append_json_key(key, error.key);
+    if (!rows.keys.empty() && !rows.is_event) in_.append_json_key(key, error.key);
     const auto* source = &node_;
     while (!source->inputs.empty())
         source = source->inputs.front();
     error.topic = all.inputs[source->scan.input].shape.topic;
+    return error;
+}
+
+[[gnu::cold]] void row_operator::add_error(const data::row_error& error, const relation& rows,
+                                           std::int64_t weight) {
+    if (rows.is_event) {
+        const auto& [at, reason] = error.problem;
+        const auto row = error.key.empty() ? ""
+                                           : fmt::format(", in the row {:.300} of \"{}\"",
+                                                         error.key, error.topic);
+        if (!in_.event.error) in_.event.error = sql::problem{at, reason + row};
+        return;
+    }
     const auto expiry_us = rows.is_stream ? data::no_time
                            : rows.window  ? in_.row[rows.window->end].integer
                                           : INT64_MAX;
     row_errors(in_).add(error, {.weight = weight, .expiry_us = expiry_us});
 }
+
+[[gnu::cold]] void row_operator::fail(const sql::problem& why, std::int64_t weight) {
+    add_error(error_of_row(why), failing_rows_, weight);
+}
+
+[[gnu::cold]] void row_operator::raise(const datum& deferred, std::int64_t weight) {
+    add_error(error_of(deferred, in_.is_damaged), node_.yields, weight);
+}
+
+[[gnu::cold]] std::optional<datum> row_operator::defer(const sql::problem& why,
+                                                       const slots& columns, std::int64_t weight) {
+    for (const auto each : columns) {
+        if (is_failed(in_.row[each]) && in_.row[each].text() == why.text) return in_.row[each];
+    }
+    // An event has left no trace that a removal would have to find.
+    if (!failing_rows_.is_event && !row_errors(in_).may_defer()) {
+        fail(why, weight);
+        return std::nullopt;
+    }
+    in_.has_deferred = true;
+    return defer_error(error_of_row(why), in_.memory);
+}
+
+const datum* row_operator::failed_input(std::size_t side) const {
+    return is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(node_.inputs[side]->needed);
+}
+
+bool row_operator::admits(std::int64_t weight) {
+    const auto* failed = next_.to->failed_input(next_.side);
+    if (failed != nullptr && !is_discarded_by(next_)) raise(*failed, weight);
+    return failed == nullptr;
+}
+
+[[gnu::cold]] bool row_operator::discards(std::size_t, bool checks_nulls) {
+    for (const auto each : node_.needed) {
+        if (in_.running->places[each].origin == &node_) in_.row[each] = sql::failed_datum("");
+    }
+    return is_discarded_above(checks_nulls);
+}
+
+[[gnu::cold]] bool row_operator::is_discarded_above(bool checks_nulls) {
+    return next_.to != nullptr && next_.to->discards(next_.side, checks_nulls);
+}
+
+[[gnu::cold]] bool row_operator::is_discarded_by(row_target target) {
+    const data::arena::scope temporary(in_.memory);
+    const auto saved = in_.row;
+    const bool out = target.to->discards(target.side, true);
+    std::ranges::copy(saved, in_.row.begin());
+    return out;
+}
+
+// ---- rows --------------------------------------------------------------------------------------
 
 sql::evaluation row_operator::evaluation() {
     auto& all = *in_.running;
@@ -47,10 +115,29 @@ sql::evaluation row_operator::evaluation() {
 bool row_operator::holds(std::int64_t weight) {
     for (auto& each : conditions_) {
         const auto value = each.run(in_.row, evaluation());
-        if (!value) fail(value.error(), weight);
-        if (!value || !value->is_true()) return false;
+        if (!value) [[unlikely]]
+            return may_hold(defer(value.error(), each.columns, weight), weight);
+        if (!value->is_true()) return false;
     }
     return true;
+}
+
+// Postgres tests cheap conditions first, so any other condition may protect the one that failed.
+[[gnu::cold]] bool row_operator::may_hold(const std::optional<datum>& error, std::int64_t weight) {
+    if (!error || rejects_row()) return false;
+    if (node_.join.kind != join_kind::inner) {
+        raise(*error, weight);
+        return false;
+    }
+    if (!is_failed(in_.doubt)) in_.doubt = *error;
+    return true;
+}
+
+bool row_operator::rejects_row() {
+    return std::ranges::any_of(conditions_, [&](sql::row_expression& each) {
+        const auto value = each.run(in_.row, evaluation());
+        return value && !value->is_true();
+    });
 }
 
 void row_operator::begin_key(const relation& of, std::string& key) const {

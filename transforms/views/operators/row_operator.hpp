@@ -4,6 +4,9 @@
 //
 // Invariants: a row is removed only after it was added, with exactly the same values. When a row
 // replaces another, the removal comes first. So the changes so far always add up to a valid result.
+//
+// An expression that fails yields a deferred_error. An operator never receives a row in which it
+// cannot pass that error on: emit() raises the error instead.
 #pragma once
 
 #include "transforms/views/operators/run_context.hpp"
@@ -44,15 +47,35 @@ class row_operator {
     // The watermark that finishes an event of that time.
     virtual std::int64_t closing_time(std::int64_t /*time_us*/) const { return data::no_time; }
 
+    // The deferred error that keeps it from taking the current row; null if there is none.
+    virtual const datum* failed_input(std::size_t side) const;
+    // Whether conditions further up make the current row irrelevant, whatever its failed values
+    // are. It overwrites slots. `checks_nulls`: also where an outer join would have no match.
+    virtual bool discards(std::size_t side, bool checks_nulls);
+
     const plan_node& node() const { return node_; }
 
   protected:
-    void emit(std::int64_t weight) { next_.to->push(weight, next_.side); }
+    void emit(std::int64_t weight) {
+        if (in_.has_deferred && !admits(weight)) [[unlikely]]
+            return;
+        next_.to->push(weight, next_.side);
+    }
     // The current row has an error instead of a result. Its removal takes the error back.
     void fail(const sql::problem& why, std::int64_t weight);
+    // The same for a deferred error, in a row that the node yields.
+    void raise(const datum& deferred, std::int64_t weight);
+    // The error of an expression that reads `columns`, as a value. Nothing if it had to be raised.
+    std::optional<datum> defer(const sql::problem& why, const slots& columns, std::int64_t weight);
+    // Calls discards(), and restores the row.
+    bool is_discarded_by(row_target target);
+    bool is_discarded_above(bool checks_nulls);
     sql::evaluation evaluation();
-    // The conditions of the node. An error counts as false.
+    // The conditions of the node. If one fails and no other rejects the row, the row gets a doubt,
+    // which the caller must reset. In an outer join or EXISTS the error is raised instead.
     bool holds(std::int64_t weight);
+    // Whether one of them is false or null.
+    bool rejects_row();
     // Sets `key` to the operator's prefix and the end of the row's window, if it has one.
     void begin_key(const relation& of, std::string& key) const;
     // The last key of the windows that have closed; empty if none can have.
@@ -64,6 +87,11 @@ class row_operator {
     const std::string prefix_;
 
   private:
+    bool admits(std::int64_t weight);
+    bool may_hold(const std::optional<datum>& error, std::int64_t weight);
+    data::row_error error_of_row(const sql::problem& why);
+    void add_error(const data::row_error& error, const relation& rows, std::int64_t weight);
+
     const relation& failing_rows_;
     std::vector<sql::row_expression> conditions_;
 };

@@ -3,16 +3,52 @@
 #include <algorithm>
 
 namespace weir::transforms::views {
+namespace {
 
+// In place of the index of a column.
+constexpr std::int64_t doubt_index = -1;
+
+int position_of(const plan& in, slot computed) {
+    const auto& origin = *in.places[computed].origin;
+    const auto found = std::ranges::find(origin.assignments, computed, &assignment::into);
+    return found == origin.assignments.end() ? origin.at : found->value.at;
+}
+
+}  // namespace
+
+// A deferred error is written as null, and follows after the last value.
 void run_context::append_row(const slots& columns, std::string& to) const {
     for (const auto each : columns)
         append_value(row[each], types[each], to);
+    for (std::size_t index = 0; has_deferred && index < columns.size(); ++index) {
+        if (!is_failed(row[columns[index]])) continue;
+        append_number(static_cast<std::int64_t>(index), to);
+        append_deferred(row[columns[index]], to);
+    }
+}
+
+void run_context::append_doubt(std::string& to) const {
+    if (!is_failed(doubt)) return;
+    append_number(doubt_index, to);
+    append_deferred(doubt, to);
 }
 
 void run_context::read_row(const slots& columns, std::string_view bytes) {
     value_reader values(bytes, is_damaged);
     for (const auto each : columns)
         row[each] = values.value(types[each], memory);
+    while (!values.rest().empty()) [[unlikely]] {
+        has_deferred = true;
+        const auto index = values.number();
+        if (index == doubt_index) {
+            doubt = read_deferred(values, -1);
+        } else if (index >= 0 && index < std::ssize(columns)) {
+            const auto place = columns[static_cast<std::size_t>(index)];
+            row[place] = read_deferred(values, position_of(*running, place));
+        } else {
+            values.mark_damaged();
+        }
+    }
 }
 
 void run_context::append_key(const slots& columns, std::string& to) {
@@ -32,6 +68,12 @@ void run_context::set_null(const slots& columns) {
 
 bool run_context::has_null(const slots& columns) const {
     return std::ranges::any_of(columns, [&](slot each) { return row[each].is_null; });
+}
+
+const datum* run_context::first_failed(const slots& columns) const {
+    const auto found =
+        std::ranges::find_if(columns, [&](slot each) { return is_failed(row[each]); });
+    return found == columns.end() ? nullptr : &row[*found];
 }
 
 void run_context::append_json_key(std::span<const named_slot> columns, std::string& to) {

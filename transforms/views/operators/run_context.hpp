@@ -1,6 +1,7 @@
 // run_context: what the operators of one plan share while they run. Pure.
 #pragma once
 
+#include "transforms/views/operators/deferred_error.hpp"
 #include "transforms/views/plan/plan.hpp"
 
 namespace weir::transforms::views {
@@ -22,11 +23,15 @@ struct run_context {
     // The exact form of some slots of the row, and back. `bytes` must outlive the values.
     void append_row(const slots& columns, std::string& to) const;
     void read_row(const slots& columns, std::string_view bytes);
+    // After append_row(): adds the row's doubt, if it has one. read_row() then sets it again.
+    void append_doubt(std::string& to) const;
     // Their ordered form.
     void append_key(const slots& columns, std::string& to);
     void append_order(std::span<const ordered_slot> order, std::string& to);
     void set_null(const slots& columns);
     bool has_null(const slots& columns) const;
+    // The first deferred error in these slots; null if there is none.
+    const datum* first_failed(const slots& columns) const;
     // A JSON object. Equal keys have equal bytes.
     void append_json_key(std::span<const named_slot> columns, std::string& to);
 
@@ -34,9 +39,14 @@ struct run_context {
     plan* running = nullptr;
     std::vector<datum> row;
     std::vector<value_type> types;
+    // A deferred error if it is not known whether the row exists, because a condition has failed.
+    datum doubt;
+    bool has_deferred = false;  // a row may have a deferred error
     // A stack: a loop over rows frees what each of them has allocated.
     data::arena memory;
     std::size_t cache_bytes_max = 0;  // for each operator that gathers changes in memory
+    std::size_t waiting_bytes = 0;    // of the waiting_rows of all joins
+    std::uint64_t matches_read = 0;   // by all joins of tables
     bool is_damaged = false;          // the store contradicts itself
     std::int64_t query_time_us = 0;
 
@@ -46,6 +56,18 @@ struct run_context {
     // rebuild reads streams again; their results and errors are then not reported a second time.
     std::int64_t closed_us = data::no_time;
     bool is_replaying = false;
+};
+
+class saved_doubt {
+  public:
+    explicit saved_doubt(run_context& in) : in_(in), doubt_(in.doubt) {}
+    saved_doubt(const saved_doubt&) = delete;
+    saved_doubt& operator=(const saved_doubt&) = delete;
+    ~saved_doubt() { in_.doubt = doubt_; }
+
+  private:
+    run_context& in_;
+    datum doubt_;
 };
 
 // Restores some slots. For an operator that overwrites them while those below it are in a loop.

@@ -34,23 +34,43 @@ class compute_operator : public row_operator {
     }
 
     void push(std::int64_t weight, std::size_t) override {
-        if (!holds(weight)) return;
-        for (std::size_t index = 0; index < values_.size(); ++index) {
-            const auto value = values_[index].run(in_.row, evaluation());
-            if (!value) return fail(value.error(), weight);
-            in_.row[node_.assignments[index].into] = *value;
-        }
-        emit(weight);
+        const saved_doubt saved(in_);
+        if (holds(weight) && compute(weight)) emit(weight);
     }
 
     void probe() override {
-        for (std::size_t index = 0; index < values_.size(); ++index)
-            in_.row[node_.assignments[index].into] =
-                values_[index].run(in_.row, evaluation()).value_or(sql::null_datum());
+        compute_or(sql::null_datum());
         next_.to->probe();
     }
 
+    const datum* failed_input(std::size_t) const override { return nullptr; }
+
+    bool discards(std::size_t, bool checks_nulls) override {
+        if (rejects_row()) return true;
+        compute_or(sql::failed_datum(""));
+        return is_discarded_above(checks_nulls);
+    }
+
   private:
+    bool compute(std::int64_t weight) {
+        for (std::size_t index = 0; index < values_.size(); ++index) {
+            auto value = values_[index].run(in_.row, evaluation());
+            if (!value) [[unlikely]] {
+                const auto error = defer(value.error(), values_[index].columns, weight);
+                if (!error) return false;
+                value = *error;
+            }
+            in_.row[node_.assignments[index].into] = *value;
+        }
+        return true;
+    }
+
+    void compute_or(const datum& on_error) {
+        for (std::size_t index = 0; index < values_.size(); ++index)
+            in_.row[node_.assignments[index].into] =
+                values_[index].run(in_.row, evaluation()).value_or(on_error);
+    }
+
     std::vector<sql::row_expression> values_;
 };
 
@@ -61,10 +81,22 @@ class expand_operator final : public compute_operator {
     void push(std::int64_t weight, std::size_t) override {
         const auto done = run([&](std::span<const datum>, bool) -> result<void> {
             compute_operator::push(weight, 0);
-            if (in_.event.error || in_.store.has_failed()) return refuse(node_.at, "stopped");
+            if (is_stopped()) return refuse(node_.at, "stopped");
             return {};
         });
-        if (!done) fail(done.error(), weight);
+        if (done || is_stopped()) return;
+        // One doubtful row stands for those that the function has not yielded.
+        const auto error = defer(done.error(), node_.inputs.front()->needed, weight);
+        if (!error) return;
+        for (const auto& each : node_.assignments)
+            in_.row[each.into] = *error;
+        const saved_doubt saved(in_);
+        if (!is_failed(in_.doubt)) in_.doubt = *error;
+        emit(weight);
+    }
+
+    bool discards(std::size_t side, bool checks_nulls) override {
+        return row_operator::discards(side, checks_nulls);
     }
 
     // The time may not depend on the function, which may have no rows.
@@ -83,6 +115,8 @@ class expand_operator final : public compute_operator {
 
   private:
     static constexpr int probed_rows_max = 16;
+
+    bool is_stopped() const { return in_.event.error || in_.store.has_failed(); }
 
     result<void> run(const sql::row_steps::visitor& visit) {
         const auto context = evaluation();
@@ -112,6 +146,20 @@ void event_gate::push(std::int64_t weight, std::size_t) {
     weights_.push_back(weight);
     for (const auto each : node_.needed)
         cells_.push_back(in_.row[each]);
+}
+
+// Where bad records are tolerated, an event is rejected while its record can still be copied.
+// Otherwise a join or a rank may store a failed value, which the result may never need.
+const datum* event_gate::failed_input(std::size_t) const {
+    if (is_failed(in_.doubt)) return &in_.doubt;
+    if (in_.running->options.definition.is_tolerant &&
+        next_.to->node().kind != plan_kind::aggregate)
+        return in_.first_failed(node_.needed);
+    return next_.to->failed_input(next_.side);
+}
+
+bool event_gate::discards(std::size_t, bool checks_nulls) {
+    return is_discarded_above(checks_nulls);
 }
 
 void event_gate::release() {

@@ -18,6 +18,8 @@ class event_gate final : public row_operator {
   public:
     using row_operator::row_operator;
     void push(std::int64_t weight, std::size_t side) override;
+    const datum* failed_input(std::size_t side) const override;
+    bool discards(std::size_t side, bool checks_nulls) override;
     // Passes the rows on, unless the event has an error.
     void release();
 

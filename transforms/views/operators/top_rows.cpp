@@ -59,7 +59,28 @@ class top_operator final : public row_operator {
           stored_(passed_slots(*in_.running, node_)),
           shows_rank_(contains(node_.needed, rank_.into)),
           keeps_all_(!node_.input().is_stream || rank_.limit == no_limit),
-          entries_(in_.store) {}
+          entries_(in_.store),
+          compared_(node_.group) {
+        for (const auto* order : {&rank_.order, &node_.input().ties}) {
+            for (const auto& each : *order)
+                add_slots(compared_, {each.by});
+        }
+        add_slots(compared_, {rank_.last_tie});
+        // Without a limit it only sorts, and a query shows no row if any has an error.
+        if (rank_.limit == no_limit && rank_.into == no_slot) add_slots(compared_, stored_);
+    }
+
+    const datum* failed_input(std::size_t) const override {
+        return is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(compared_);
+    }
+
+    // A row changes the ranks of its whole partition.
+    bool discards(std::size_t, bool checks_nulls) override {
+        for (const auto each : node_.needed) {
+            if (!contains(node_.group, each)) in_.row[each] = sql::failed_datum("");
+        }
+        return is_discarded_above(checks_nulls);
+    }
 
     void push(std::int64_t weight, std::size_t) override {
         begin_key(node_.input(), key_);
@@ -69,6 +90,7 @@ class top_operator final : public row_operator {
         in_.append_order(rank_.order, key_);
         if (rank_.function != rank_function::row_number) row.note |= std::ssize(key_) << peer_shift;
         in_.append_order(node_.input().ties, key_);
+        if (rank_.last_tie != no_slot) in_.append_key({rank_.last_tie}, key_);
         row.row_at = key_.size();
         in_.append_row(stored_, key_);
         row.key = key_;
@@ -239,6 +261,7 @@ class top_operator final : public row_operator {
     std::size_t cached_rows_ = 0;
     std::size_t largest_read_bytes_ = 0;
     range_scan entries_;
+    slots compared_;
     std::string key_;
 };
 

@@ -11,9 +11,20 @@ bool is_valid_time(const datum& of) {
     return !of.is_null && of.integer > -time_us_max && of.integer < time_us_max;
 }
 
-class event_time_operator final : public row_operator {
+// Reads only the time of a row.
+class timed_operator : public row_operator {
   public:
     using row_operator::row_operator;
+
+    const datum* failed_input(std::size_t) const override {
+        const auto& time = in_.row[node_.window.time];
+        return is_failed(time) ? &time : nullptr;
+    }
+};
+
+class event_time_operator final : public timed_operator {
+  public:
+    using timed_operator::timed_operator;
 
     void push(std::int64_t weight, std::size_t) override {
         const auto& time = in_.row[node_.window.time];
@@ -38,9 +49,9 @@ class event_time_operator final : public row_operator {
     }
 };
 
-class window_operator final : public row_operator {
+class window_operator final : public timed_operator {
   public:
-    using row_operator::row_operator;
+    using timed_operator::timed_operator;
 
     void push(std::int64_t weight, std::size_t) override {
         const auto& window = node_.window;
@@ -103,6 +114,9 @@ class session_operator final : public row_operator {
     std::int64_t closing_time(std::int64_t time_us) const override {
         return time_us + node_.window.spec.size_us;
     }
+
+    // Each event shapes the session of the others.
+    bool discards(std::size_t, bool) override { return false; }
 
   private:
     static constexpr char closing_part = 'c';  // end, group -> start

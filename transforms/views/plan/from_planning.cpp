@@ -22,6 +22,11 @@ bool is_expansion(const sql::select_origin& of) {
     return of.select->branches.empty() && traits_of(*of.select).topics.empty();
 }
 
+sql::syntax_node& argument_of(sql::syntax_node& call, std::size_t index) {
+    auto& out = call.arguments[index];
+    return out.kind == sql::node_kind::named_argument ? out.arguments.front() : out;
+}
+
 result<void> add_table(select_tree& tree, const sql::select_origin& origin,
                        result<sql::from_table> table) {
     if (!table) return std::unexpected(table.error());
@@ -182,12 +187,23 @@ result<void> plan_join(select_tree& tree, const sql::select_origin& origin, std:
 
 }  // namespace
 
-result<sql::from_table> plan_expansion(select_tree& tree, const sql::select_origin& origin) {
+result<sql::from_table> plan_expansion(select_tree& tree, sql::select_origin origin,
+                                       sql::binder* arguments) {
     auto& all = tree.all;
+    std::vector<expression> values;
+    for (std::size_t index = 0; arguments && index < origin.function->arguments.size(); ++index) {
+        auto value = arguments->bind(argument_of(*origin.function, index));
+        if (!value) return std::unexpected(value.error());
+        values.push_back(std::move(*value));
+    }
     auto& node = all.add_above(tree.root, plan_kind::expand, origin.at);
     node.expand.loops = std::make_unique<sql::row_steps>(all.state.rows);
     sql::step_builder steps{.into = *node.expand.loops};
     sql::from_scope names(all.state, steps, &tree.names, tree.names.level);
+    for (std::size_t index = 0; index < values.size(); ++index) {
+        auto& written = argument_of(*origin.function, index);
+        written = names.reference_to({.value = std::move(values[index])}, written.at);
+    }
     if (auto bound = sql::bind_origin(names, origin); !bound) return std::unexpected(bound.error());
     auto out = std::move(names.tables().back());
     if (out.number) out.columns.push_back(*out.number);

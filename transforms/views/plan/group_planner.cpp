@@ -45,6 +45,13 @@ void choose_method(aggregate_plan& of) {
 
 }  // namespace
 
+// As in Postgres, a column of FROM comes before an output with its name.
+result<const sql::syntax_node*> written_key(const sql::syntax_node& item,
+                                            const sql::select_statement& select,
+                                            sql::from_scope& names) {
+    return names_known_column(item, names) ? &item : sql::referred(item, select, "GROUP BY");
+}
+
 group_planner::group_planner(select_tree& tree, const sql::select_statement& select)
     : group_binder(tree.names, tree.all.state.constants),
       tree_(tree),
@@ -58,10 +65,7 @@ group_planner::group_planner(select_tree& tree, const sql::select_statement& sel
 result<void> group_planner::add_keys() {
     tree_.target = &node_.inputs.front();
     for (const auto& each : select_.group_by) {
-        // As in Postgres, a column of FROM comes before an output with its name.
-        const auto written = names_known_column(each, tree_.names)
-                                 ? &each
-                                 : sql::referred(each, select_, "GROUP BY");
+        const auto written = written_key(each, select_, tree_.names);
         if (!written) return std::unexpected(written.error());
         if (auto added = add_key(**written); !added) return added;
     }

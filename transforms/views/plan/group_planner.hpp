@@ -5,6 +5,11 @@
 
 namespace weir::transforms::views {
 
+// The expression that an item of GROUP BY stands for.
+result<const sql::syntax_node*> written_key(const sql::syntax_node& item,
+                                            const sql::select_statement& select,
+                                            sql::from_scope& names);
+
 class group_planner final : public sql::group_binder {
   public:
     // Adds the node above the root.

@@ -74,6 +74,7 @@ slots used_by(const plan& in, plan_node& node) {
     if (node.kind == plan_kind::rank) {
         add_order(out, node.rank.order);
         add_order(out, node.input().ties);
+        add_slots(out, {node.rank.last_tie});
     }
     if (node.expand.loops) add_loop_reads(out, *node.expand.loops);
     if (node.output != nullptr) add_result_reads(out, in, node);

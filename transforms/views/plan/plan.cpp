@@ -84,6 +84,17 @@ bool plan::provides(const plan_node& node, const expression& value) const {
     return std::ranges::all_of(slots_read(value), [&](slot each) { return provides(node, each); });
 }
 
+bool plan::depends_on(slot value, const slots& wanted) const {
+    slots sources = {value};
+    for (std::size_t index = 0; index < sources.size(); ++index) {
+        if (contains(wanted, sources[index])) return true;
+        for (const auto& each : places[sources[index]].origin->assignments) {
+            if (each.into == sources[index]) add_slots(sources, slots_read(each.value));
+        }
+    }
+    return false;
+}
+
 bool plan::has_empty_input() const {
     return std::ranges::any_of(
         inputs, [](const input_use& each) { return each.shape.kind == input_kind::empty; });

@@ -108,6 +108,7 @@ struct expand_plan {
     std::unique_ptr<sql::row_steps> loops = {};
     slot ordinality = no_slot;
     bool is_one_row = false;  // an aggregate without GROUP BY
+    slot key = no_slot;       // tells the rows apart in place of `ordinality`, but may repeat
 };
 
 struct window_plan {
@@ -158,6 +159,7 @@ struct rank_plan {
     std::int64_t limit = no_limit;  // the highest rank
     std::int64_t offset = 0;        // only in a query
     slot into = no_slot;
+    slot last_tie = no_slot;  // orders the rows that a function in the select list has made of one
 };
 
 // A statement's rows as records.
@@ -268,6 +270,8 @@ class plan {
 
     bool provides(const plan_node& node, slot wanted) const;
     bool provides(const plan_node& node, const expression& value) const;
+    // Whether the slot is one of `wanted`, or is computed from one.
+    bool depends_on(slot value, const slots& wanted) const;
     bool has_empty_input() const;
 
     const plan_options options;

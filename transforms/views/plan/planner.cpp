@@ -73,6 +73,12 @@ void append_layout(const plan& in, const plan_node& node, std::string& to) {
     auto described = node.needed;
     for (const auto& each : node.scan.columns)
         add_slots(described, {each.place});
+    // The rows of one event are stored together and never removed, so a rank can continue with
+    // rows that were stored without their last tie.
+    for (const auto& each : in.nodes) {
+        if (each.kind == plan_kind::rank && each.input().is_stream)
+            std::erase(described, each.rank.last_tie);
+    }
     for (const auto each : described) {
         const auto& [type, name, origin] = in.places[each];
         to += fmt::format(" {}:{}", name, sql::name_of(type.is));

@@ -50,6 +50,12 @@ void derive_expand(plan_node& node) {
         return !std::ranges::all_of(step.sets, &sql::row_set::is_one_value);
     };
     if (std::ranges::none_of(node.expand.loops->steps, has_rows) || node.expand.is_one_row) return;
+    if (node.expand.key != no_slot) {
+        multiply_rows(node.yields, {node.expand.key});
+        node.yields.ties.back() = {node.expand.ordinality};
+        node.yields.key_may_repeat = true;
+        return;
+    }
     slots parts;
     add_slots(parts, {node.expand.ordinality});
     // The rows of VALUES and the like are most often distinct in their first column.
@@ -99,7 +105,8 @@ result<void> derive_window(plan& in, plan_node& node) {
     if (!out.is_event)
         return refuse(node.at,
                       "a window after a join of two streams is not supported; write the join to a "
-                      "topic and read that in another transform");
+                      "topic and read that in another transform, whose `grace` must exceed the "
+                      "join's time bound plus this transform's `grace`");
     add_event_time(in, node.inputs.front(), window.time, node.at).rejects_late = is_session;
     node.rejects_late = true;
     out.window = {window.end, {window.start}, {window.end}, node.group, window.spec.text};
@@ -112,12 +119,41 @@ bool is_window_bound(const window_slots& of, slot wanted) {
     return contains(of.starts, wanted) || contains(of.ends, wanted);
 }
 
+result<void> refuse_ungrouped_window(const plan& in, const plan_node& node) {
+    auto out = refuse_missing_window(node);
+    auto bounds = node.yields.window->starts;
+    add_slots(bounds, node.yields.window->ends);
+    if (std::ranges::any_of(node.group, [&](slot each) { return in.depends_on(each, bounds); }))
+        out.error().text +=
+            " itself, not only an expression over it; for totals per day, use tumble(time, '1 "
+            "day'), group by window_start, and select window_start::date beside it";
+    return out;
+}
+
+void warn_of_shared_sessions(plan& in, const plan_node& node) {
+    const auto& window = *node.yields.window;
+    const auto& session = *in.places[window.end].origin;
+    if (session.kind != plan_kind::session || !window.session_keys.empty()) return;
+    auto bounds = window.starts;
+    add_slots(bounds, window.ends);
+    const auto other =
+        std::ranges::find_if(node.group, [&](slot each) { return !in.depends_on(each, bounds); });
+    if (other == node.group.end()) return;
+    const auto& name = in.places[*other].name;
+    in.state.row.warn(session.at,
+                      fmt::format("this session has no key, so all events share its windows and {} "
+                                  "only divides them; for separate sessions, write session(time, "
+                                  "gap, {})",
+                                  node.clause, name.empty() ? "key" : name));
+}
+
 // What an aggregate and a rank have in common.
-result<void> derive_grouped(const plan& in, plan_node& node) {
+result<void> derive_grouped(plan& in, plan_node& node) {
     auto& out = node.yields;
     if (const auto& window = out.window) {
         const auto is_bound = [&](slot each) { return is_window_bound(*window, each); };
-        if (std::ranges::none_of(node.group, is_bound)) return refuse_missing_window(node);
+        if (std::ranges::none_of(node.group, is_bound)) return refuse_ungrouped_window(in, node);
+        warn_of_shared_sessions(in, node);
         if (!contains_all(node.group, window->session_keys))
             return refuse(node.at, fmt::format("{} must include the keys of session", node.clause));
     }
@@ -141,7 +177,7 @@ std::vector<slots> keys_of_group(const plan_node& node) {
     return out;
 }
 
-result<void> derive_aggregate(const plan& in, plan_node& node) {
+result<void> derive_aggregate(plan& in, plan_node& node) {
     if (auto valid = derive_grouped(in, node); !valid) return valid;
     auto& out = node.yields;
     for (auto& each : node.aggregates) {
@@ -157,7 +193,7 @@ result<void> derive_aggregate(const plan& in, plan_node& node) {
     return {};
 }
 
-result<void> derive_rank(const plan& in, plan_node& node) {
+result<void> derive_rank(plan& in, plan_node& node) {
     const auto& rank = node.rank;
     if (rank.limit == no_limit && !in.options.is_query)
         return refuse(

@@ -31,23 +31,13 @@ struct key_choice {
         return std::nullopt;
     }
 
-    bool depends_on(slot value, const slots& wanted) const {
-        slots sources = {value};
-        for (std::size_t index = 0; index < sources.size(); ++index) {
-            if (contains(wanted, sources[index])) return true;
-            for (const auto& each : all.places[sources[index]].origin->assignments) {
-                if (each.into == sources[index]) add_slots(sources, slots_read(each.value));
-            }
-        }
-        return false;
-    }
-
     // Published rows are stored by their window, so a key must not pass from one to another.
     result<void> choose_window_order(const slots& key) {
         if (out.kind != data::result_kind::windowed) return {};
         const auto& window = *yields.window;
         const auto reads = [&](const slots& bounds) {
-            return std::ranges::any_of(key, [&](slot each) { return depends_on(each, bounds); });
+            return std::ranges::any_of(key,
+                                       [&](slot each) { return all.depends_on(each, bounds); });
         };
         out.window_order = reads(window.starts) ? window.starts.front() : window.end;
         const auto* part = out.projection->key_part();
@@ -74,8 +64,8 @@ struct key_choice {
             if (column.is_all || !contains_all(key, reads) || contains_all(covered, reads))
                 continue;
             if (out.kind == data::result_kind::windowed &&
-                (depends_on(place, yields.window->starts) ||
-                 depends_on(place, yields.window->ends)))
+                (all.depends_on(place, yields.window->starts) ||
+                 all.depends_on(place, yields.window->ends)))
                 continue;
             out.key_columns.push_back({column.name, place});
             add_slots(covered, reads);

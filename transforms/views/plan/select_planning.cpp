@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "transforms/sql/resolution.hpp"
-#include "transforms/sql/set_function.hpp"
 #include "transforms/sql/stack_room.hpp"
 #include "transforms/views/plan/from_planning.hpp"
 #include "transforms/views/plan/group_planner.hpp"
+#include "transforms/views/plan/selected_sets.hpp"
 #include "transforms/views/plan/subquery_planning.hpp"
 
 namespace weir::transforms::views {
@@ -21,10 +21,6 @@ constexpr std::size_t plan_nodes_max = 1000;
 
 bool is_ranking_call(const syntax_node& of) {
     return of.is_over;
-}
-
-bool is_set_call(const syntax_node& of) {
-    return sql::set_function_of(of) != nullptr;
 }
 
 void find_calls(syntax_node& of, bool (*matches)(const syntax_node&),
@@ -43,12 +39,8 @@ class select_planner {
 
     result<planned_select> run(std::vector<expression>* correlated) {
         auto done = select_.branches.empty() ? plan_source(correlated) : plan_union();
-        for (const auto step : {&select_planner::plan_sets, &select_planner::expand_stars,
-                                &select_planner::plan_groups, &select_planner::plan_ranking,
-                                &select_planner::bind_outputs, &select_planner::plan_distinct,
-                                &select_planner::plan_limits, &select_planner::place_outputs}) {
-            if (done) done = (this->*step)();
-        }
+        if (done) done = expand_stars();
+        if (done) done = plan_clauses(place_of_sets(select_, tree_.names));
         if (!done) return std::unexpected(done.error());
         out_.root = tree_.root;
         if (!groups_ && !select_.is_distinct)
@@ -57,6 +49,26 @@ class select_planner {
     }
 
   private:
+    result<void> plan_clauses(set_place sets) {
+        using enum set_place::stage;
+        const auto expand_at = [&](set_place::stage now) {
+            return sets.when == now ? plan_sets(sets) : result<void>();
+        };
+        const bool sorts_first = sets.when == after_distinct_on;
+        auto done = expand_at(after_where);
+        if (done) done = plan_groups();
+        if (done) done = expand_at(after_groups);
+        if (done) done = plan_ranking();
+        if (done) done = expand_at(after_ranking);
+        if (done && sorts_first) done = plan_order();
+        if (done) done = expand_at(after_distinct_on);
+        if (done) done = bind_outputs();
+        if (done) done = plan_distinct();
+        if (done && !sorts_first) done = plan_order();
+        if (done) done = plan_limit();
+        return done ? place_outputs() : done;
+    }
+
     sql::binder& binder() { return groups_ ? *groups_ : tree_.plain; }
 
     bool is_grouped() const {
@@ -71,6 +83,8 @@ class select_planner {
             find_calls(each, matches, out);
         for (auto& each : select_.order_by)
             find_calls(each.by, matches, out);
+        for (auto& each : select_.distinct_on)
+            find_calls(each, matches, out);
         return out;
     }
 
@@ -153,15 +167,23 @@ class select_planner {
         return out;
     }
 
-    result<void> plan_sets() {
+    result<void> plan_sets(set_place sets) {
         constexpr auto why = "move this function that returns rows to FROM";
         const auto found = calls(is_set_call);
         if (found.empty()) return {};
-        const auto table = plan_expansion(tree_, {.function = *found[0], .at = found[0]->at});
+        const bool is_early = sets.when == set_place::stage::after_where;
+        const auto table = plan_expansion(
+            tree_, {.function = *found[0], .has_ordinality = true, .at = found[0]->at},
+            is_early ? nullptr : &binder());
         if (!table) return std::unexpected(table.error());
-        if (table->columns.size() != 1 || !calls(is_ranking_call).empty())
-            return refuse(found[0]->at, why);
-        return replace(found, table->columns.front().value, why);
+        if (table->columns.size() != 2) return refuse(found[0]->at, why);
+        const auto& value = table->columns.front().value;
+        auto& expand = tree_.root->expand;
+        if (sets.keeps_order) limit_.last_tie = expand.ordinality;
+        // The ordinality cannot be selected, so it is never part of a key.
+        if (is_early) expand.ordinality = no_slot;
+        if (!is_early) expand.key = value.index;
+        return replace(found, value, why);
     }
 
     sql::select_output output_for(const sql::table_column& column, int at) {
@@ -319,20 +341,23 @@ class select_planner {
         return {};
     }
 
-    result<void> plan_limits() {
-        const bool is_query = all_.options.is_query;
-        if (select_.offset && !is_query)
-            return refuse(select_.offset->at, "OFFSET is not supported in a transform");
-        rank_plan rank;
+    result<void> plan_order() {
         for (const auto& each : select_.order_by) {
             const auto place = referred_slot(each.by, "ORDER BY");
             if (!place) return std::unexpected(place.error());
-            rank.order.push_back(
+            limit_.order.push_back(
                 {*place, {each.is_descending, each.nulls_first.value_or(each.is_descending)}});
         }
+        return select_.distinct_on.empty() ? result<void>() : plan_distinct_on(limit_.order);
+    }
+
+    result<void> plan_limit() {
+        const bool is_query = all_.options.is_query;
+        if (select_.offset && !is_query)
+            return refuse(select_.offset->at, "OFFSET is not supported in a transform");
+        auto rank = std::move(limit_);
         auto done = sql::bind_count(select_.limit, tree_.plain, "LIMIT", rank.limit);
         if (done) done = sql::bind_count(select_.offset, tree_.plain, "OFFSET", rank.offset);
-        if (done && !select_.distinct_on.empty()) done = plan_distinct_on(rank.order);
         if (!done) return done;
         if (rank.limit == no_limit && rank.offset == 0 && (!is_query || rank.order.empty())) {
             // An aggregate over a sorted subquery takes the rows in that order.
@@ -352,6 +377,7 @@ class select_planner {
     std::vector<syntax_node> replaced_;  // `groups_` points into them
     std::vector<sql::table_column> hidden_;
     slots distinct_;
+    rank_plan limit_;
     planned_select out_;
 };
 

@@ -21,6 +21,8 @@ TEST(planning, refuses_by_name_and_position) {
         {"^SELECT count(*) AS n FROM a GROUP BY x", "must be selected"},
         {"SELECT x FROM a ^UNION ALL SELECT x FROM b", "_key"},
         {"SELECT count(*) AS n FROM a; ^SELECT x FROM a", "stateless"},
+        {"SELECT x, ^stddev(y) FROM a GROUP BY x", "aggregate stddev is not supported"},
+        {"SELECT x, ^uper(y) FROM a GROUP BY x", "uper(any type)"},
         {"SELECT window_end FROM a, tumble(t, ^'1 month') GROUP BY 1", "months"},
         {"SELECT window_end FROM a, tumble(t, '1 hour', ^zone => 'UTC') GROUP BY 1", "whole days"},
         {"SELECT window_end FROM a, ^session(t, '1 hour') GROUP BY 1", "final"}};
@@ -100,6 +102,34 @@ TEST(planning, a_stream_is_checked_at_its_first_record) {
     view_rig view({.sql = "SELECT k FROM s, tumble(_timestamp, '1 minute') GROUP BY k"});
     EXPECT_THAT(view.step(), IsEmpty());
     EXPECT_THAT(view.put("s", "", "{'k':1}"), ElementsAre(HasSubstr("must include window_start")));
+}
+
+TEST(planning, an_expression_over_a_window_is_not_taken_for_a_missing_window) {
+    view_rig view({.sql = "SELECT window_start::date FROM s, tumble(_timestamp, '1 hour') "
+                          "GROUP BY window_start::date"});
+    EXPECT_THAT(view.put("s", "", "{'k':1}"), ElementsAre(HasSubstr("not only an expression")));
+}
+
+TEST(planning, warns_of_a_session_that_all_groups_share) {
+    for (const std::string key : {"", ", who"}) {
+        view_rig view({.sql = "SELECT who, window_end FROM s, session(_timestamp, '1 hour'" + key +
+                              ") GROUP BY who, window_end",
+                       .emits_once = true});
+        view.put("s", "", "{'who':1}");
+        const auto warnings = view.transform().take_warnings();
+        ASSERT_EQ(warnings.size(), key.empty() ? 1 : 0);
+        if (key.empty()) {
+            EXPECT_THAT(warnings.front().reason, HasSubstr("session(time, gap, who)"));
+        }
+    }
+}
+
+TEST(planning, warns_of_a_member_that_either_side_of_exists_may_have) {
+    view_rig view({.sql = "SELECT s.id FROM s WHERE EXISTS (SELECT FROM t WHERE t.id = s.id AND "
+                          "level > 1)"});
+    view.add("t", "{'id':1}", "{'id':1}");
+    view.put("s", "", "{'id':1}");
+    EXPECT_THAT(view.transform().take_warnings().at(0).reason, HasSubstr("alias.level"));
 }
 
 TEST(planning, a_name_that_typed_and_untyped_records_have_is_ambiguous) {

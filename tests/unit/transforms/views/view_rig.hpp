@@ -44,7 +44,7 @@ class view_rig final : data::result_listener {
                                  .first_offset = first_offset,
                                  .is_table = each.from.starts_with('t')});
         }
-        if (!passes(transform().open(store, *this))) return;
+        if (!passes(transform().open(*opened_store, *this))) return;
         if (const auto assigned = transform().assign(facts); passes(assigned))
             partitions = *assigned;
     }
@@ -79,6 +79,7 @@ class view_rig final : data::result_listener {
 
     data::memory_store store;
     data::memory_store committed;
+    data::state_store* opened_store = &store;  // a test may put a wrapper in between
     std::vector<data::input_partition*> partitions;
     std::int64_t now_us = 1'000'000 * second;
     std::int64_t first_offset = 0;
