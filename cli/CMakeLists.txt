@@ -15,7 +15,7 @@ weir_library(weir_loading COLD pipeline/loading.cpp pipeline/registry_setup.cpp
 add_executable(weir main.cpp tool.cpp
   pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp pipeline/test_view.cpp
   pipeline/test_types.cpp
-  pipeline/check.cpp pipeline/plugins.cpp pipeline/run.cpp
+  pipeline/check.cpp pipeline/file_planner.cpp pipeline/plugins.cpp pipeline/run.cpp
   pipeline/node_link.cpp pipeline/service.cpp pipeline/worker_setup.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
 if(CMAKE_BUILD_TYPE STREQUAL "Release")

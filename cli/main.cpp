@@ -98,6 +98,8 @@ struct verb {
 constexpr verb verbs[] = {
     {"run", "Run a pipeline", run_pipeline, run_help},
     {"check", "Check a pipeline for errors", check_pipeline, check_help},
+    {"plan", "Show what an edited file would do to a running pipeline", pipeline_tools::run_plan},
+    {"reset", "Start a component anew, without its stored state", pipeline_tools::run_reset},
     {"test", "Run the test cases of a pipeline", test_pipeline},
     {"plugins", "List connectors and their options", list_plugins, plugins_help},
     {"broker", "Run a broker without a pipeline", run_broker, broker_help},

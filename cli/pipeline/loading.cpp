@@ -80,22 +80,15 @@ connect::pipeline::reading_options reading_options_of(const connect::plugin::cat
             .real_path = sdk::resolved_path};
 }
 
-connect::pipeline::reading pipeline_loader::load(bool reach) {
-    connect::pipeline::reading failed;
-    const auto fail = [&failed](const std::string& file, std::string reason) {
-        failed.errors.push_back(
-            {.place = file, .key = "file", .reason = "cannot be read: " + std::move(reason)});
+std::vector<pipeline_file> read_pipeline_files(const std::string& path,
+                                               std::vector<weir::config::problem>& errors) {
+    const auto fail = [&errors](const std::string& file, const std::string& reason) {
+        errors.push_back({.place = file, .key = "file", .reason = "cannot be read: " + reason});
     };
-    const auto names = files_of(path_);
-    if (!names) {
-        fail(path_, names.error());
-        return failed;
-    }
-    std::error_code error;
-    files_ = {.files = {}, .directory = fs::is_directory(path_, error) ? whole_path(path_) : ""};
+    const auto names = files_of(path);
+    if (!names) fail(path, names.error());
     std::vector<pipeline_file> files;
-    for (const auto& each : *names) {
-        files_.files.push_back(whole_path(each));
+    for (const auto& each : names.value_or(std::vector<std::string>())) {
         auto text = read_bounded(each, file_size_max);
         if (text) {
             files.push_back({.name = each,
@@ -105,7 +98,36 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
             fail(each, text.error());
         }
     }
+    return files;
+}
+
+connect::pipeline::reading pipeline_loader::load(bool reach) {
+    connect::pipeline::reading failed;
+    const auto files = read_pipeline_files(path_, failed.errors);
     if (files.empty()) return failed;
+    auto out = read(files, reach);
+    out.errors.insert(out.errors.begin(), failed.errors.begin(), failed.errors.end());
+    sort_by_place(out.errors);
+    return out;
+}
+
+connect::pipeline::reading pipeline_loader::load(std::vector<pipeline_file> files) {
+    std::error_code error;
+    const auto directory =
+        fs::is_directory(path_, error) ? path_ : fs::path(path_).parent_path().string();
+    for (auto& each : files)
+        each.sources = secret_sources(directory);
+    auto out = read(files, false);
+    sort_by_place(out.errors);
+    return out;
+}
+
+connect::pipeline::reading pipeline_loader::read(const std::vector<pipeline_file>& files,
+                                                 bool reach) {
+    std::error_code error;
+    files_ = {.files = {}, .directory = fs::is_directory(path_, error) ? whole_path(path_) : ""};
+    for (const auto& each : files)
+        files_.files.push_back(whole_path(each.name));
     const auto document = connect::pipeline::read_files(files);
     auto plugin_directories = connect::plugin::search_path(
         std::getenv("WEIR_PLUGIN_PATH"), connect::pipeline::plugin_path(document));
@@ -122,9 +144,9 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
     out.files.merge({.keys = std::move(plugin_directories)});
     out.files.keys.push_back(path_);
     // A file that is added to the directory must not restart the connectors created by REST.
-    for (const auto& each : *names) {
-        if (fs::is_symlink(each, error) || fs::hard_link_count(each, error) != 1)
-            out.files.keys.push_back(each);
+    for (const auto& each : files) {
+        if (fs::is_symlink(each.name, error) || fs::hard_link_count(each.name, error) != 1)
+            out.files.keys.push_back(each.name);
     }
     for (auto& each : out.result.components)
         each.file = whole_path(weir::config::file_place::parse(each.place).file);
@@ -132,8 +154,6 @@ connect::pipeline::reading pipeline_loader::load(bool reach) {
         out.result.client_settings =
             weir::config::own_client_settings(weir::config::make_broker_config(*written));
     }
-    out.errors.insert(out.errors.begin(), failed.errors.begin(), failed.errors.end());
-    sort_by_place(out.errors);
     sort_by_place(out.warnings);
     return out;
 }

@@ -21,6 +21,9 @@ class pipeline_loader {
 
     // As often as it is asked to: files may have changed. What cannot be read is among the errors.
     connect::pipeline::reading load(bool reach);
+    // The same for these texts instead of the pipeline's files. Their references are resolved as if
+    // they were in its place.
+    connect::pipeline::reading load(std::vector<connect::pipeline::pipeline_file> files);
 
     // Loads the connectors created by REST, under the limits of `file`, the result of load().
     std::shared_ptr<const connect::configs::connector_loader> rest_loader(
@@ -33,10 +36,17 @@ class pipeline_loader {
     const connect::plugin::catalogue& connectors() const { return connectors_; }
 
   private:
+    connect::pipeline::reading read(const std::vector<connect::pipeline::pipeline_file>& files,
+                                    bool reach);
+
     std::string path_;
     connect::stores::pipeline_files files_;
     connect::plugin::catalogue connectors_;
 };
+
+// The texts of a file, or of a directory's *.toml. Adds an error for each that cannot be read.
+std::vector<connect::pipeline::pipeline_file> read_pipeline_files(
+    const std::string& path, std::vector<weir::config::problem>& errors);
 
 // This program's transforms, environment and files, for the reader.
 connect::pipeline::reading_options reading_options_of(const connect::plugin::catalogue& connectors,
@@ -51,6 +61,8 @@ std::string bootstrap_of(const connect::pipeline::pipeline& of);
 
 // Where the worker keeps its own files.
 std::filesystem::path worker_directory(const connect::pipeline::pipeline& pipeline);
+// The file in it that `weir plan` must be able to read.
+inline constexpr std::string_view plan_key_file = "plan.key";
 
 // What a verb without a file takes: weir.toml, if it is here; else empty.
 std::string default_pipeline();

@@ -70,13 +70,8 @@ void warn_of_previous_results(const connect::herder::component_table& before,
     for (const auto& now : pipeline.components) {
         const auto local = before.find(now.name);
         if (!local) continue;
-        const auto& was = *local->component;
-        if (was.kind != now.kind || was.stream.sql == now.stream.sql) continue;
-        if (was.stream.to != now.stream.to || (was.is_stateful && now.is_stateful)) continue;
-        base::log_warn(
-            "{}: results of the previous SQL stay in the output. To rebuild a view of a table, "
-            "give it a new output topic and a new group",
-            local->key());
+        if (const auto kept = connect::changes::previous_results(*local->component, now))
+            base::log_warn("{}: {}; {}", local->key(), kept->text, kept->remedy);
     }
 }
 
@@ -117,6 +112,8 @@ std::expected<void, std::string> pipeline_service::start(connect::pipeline::read
     if (!made) return std::unexpected(made.error());
     member_ = std::move(*made);
     requests_ = std::make_unique<connect::herder::requests>(*member_);
+    planner_ = std::make_unique<file_planner>(loader_.path(), *member_, *requests_);
+    planner_->set_current(current_);
     if (auto started = start_server(); !started) return started;
     if (auto started = registry_->listen([this] { return requests_->cluster_id(); }); !started)
         return started;
@@ -132,6 +129,7 @@ std::expected<void, std::string> pipeline_service::start_server() {
     options.gate = gate_ = std::make_shared<base::http::gate>(options.security);
     auto backend = backend_of(*requests_, *member_, node_);
     report_certificates(*gate_, backend);
+    backend.plan_files = [this](const auto& request) { return planner_->answer(request); };
     backend.registry_metrics = [this] { return registry_->metrics(); };
     backend.registry_problems = [this] {
         auto problems = registry_->problems();
@@ -181,7 +179,7 @@ std::expected<void, std::string> pipeline_service::replace_users(
 void pipeline_service::reload() {
     auto read = loader_.load(false);
     member_->secrets.add_of_file(read.secrets);
-    if (read.errors.empty()) read.errors = member_->components.conflicts(read.result.components);
+    const auto changes = review_file(current_, member_->components, read);
     for (const auto& each : read.warnings)
         base::log_warn("reload: {}", each.text());
     for (const auto& each : read.errors)
@@ -190,7 +188,6 @@ void pipeline_service::reload() {
         base::log_error("reload: refused, nothing has changed: {} has errors", loader_.path());
         return;
     }
-    const auto changes = connect::pipeline::difference_of(current_, read.result);
     if (!changes.needs_restart.empty()) {
         base::log_error("reload: refused, nothing has changed: {} needs a restart",
                         fmt::join(changes.needs_restart, ", "));
@@ -206,7 +203,9 @@ void pipeline_service::reload() {
     for (const auto& each : changes.components)
         base::log_info("reload: {}", each.text());
     warn_of_previous_results(member_->components, read.result);
-    member_->reload(adopt(std::move(read)));
+    auto file = adopt(std::move(read));
+    planner_->set_current(current_);
+    member_->reload(std::move(file));
     base::log_info("reload: done");
 }
 

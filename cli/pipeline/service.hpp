@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "cli/pipeline/file_planner.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline/node_link.hpp"
 #include "connect/herder/requests.hpp"
@@ -40,7 +41,8 @@ class pipeline_service {
     std::unique_ptr<node_link> link_;  // in an embedded cluster
     std::unique_ptr<connect::registry::service> registry_;
     std::unique_ptr<connect::herder::member> member_;
-    std::unique_ptr<connect::herder::herder> requests_;
+    std::unique_ptr<connect::herder::requests> requests_;
+    std::unique_ptr<file_planner> planner_;
     std::unique_ptr<console::context> console_;
     std::shared_ptr<base::http::gate> gate_;  // null without an HTTP port
     std::unique_ptr<connect::http::server> server_;

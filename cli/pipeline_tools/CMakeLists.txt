@@ -2,7 +2,7 @@
 weir_library(weir_pipeline_forms
   record_form.cpp query_rows.cpp text_form.cpp
   COLD dead_letter.cpp figures.cpp figures_table.cpp metrics_text.cpp replay_progress.cpp
-  cluster_figures.cpp figures_json.cpp topic_rights.cpp
+  cluster_figures.cpp figures_json.cpp plan_text.cpp topic_rights.cpp
   LINK weir_base weir_json weir_exposition weir_security_core weir_sql)
 
 weir_library(weir_pipeline_tools
@@ -12,7 +12,7 @@ weir_library(weir_pipeline_tools
   avro_text.cpp local_steps.cpp registry_search.cpp job_mode.cpp job_access.cpp replayed_letters.cpp
   typed_rows.cpp option_table.cpp
   query_printer.cpp http_port.cpp export.cpp stored_connectors.cpp
-  import.cpp running_connect.cpp
+  import.cpp plan.cpp running_connect.cpp
   LINK weir_pipeline_forms weir_config weir_help weir_http weir_kafka weir_loading
   weir_tool_support
        weir_regex weir_tools weir_worker weir_herder weir_migration)

@@ -51,9 +51,15 @@ bool http_port::read_file() {
         password_ = each.password;
     }
     if (password_.empty()) needed.insert(needed.end(), {"node.http_users", "node.http_viewers"});
-    options_.address = read.result.http;
+    if (!keeps_address_) options_.address = read.result.http;
     if (options_.tls_ca.empty()) options_.tls_server_cert = rules.tls.certificate.value;
     return has_valid(read, needed);
+}
+
+void http_port::use_file(std::string path, const arguments& given) {
+    keeps_address_ = std::ranges::any_of(
+        given, [](const auto& each) { return each == "--http" || each.starts_with("--http="); });
+    file_ = std::move(path);
 }
 
 bool http_port::prepare() {
@@ -68,7 +74,8 @@ bool http_port::prepare() {
     auto parsed = connect::http::client::parse_address(address);
     if (address.contains('@')) parsed = std::unexpected("give the login with --user");
     if (!parsed) {
-        fmt::print(stderr, "{}: {}\n", file_.empty() ? "--http" : "node.http", parsed.error());
+        fmt::print(stderr, "{}: {}\n", file_.empty() || keeps_address_ ? "--http" : "node.http",
+                   parsed.error());
         return false;
     }
     if (user_.empty()) return true;
@@ -99,6 +106,14 @@ std::expected<connect::http::client::got, std::string> http_port::call(
     return std::unexpected(fmt::format(
         "{}: {}{}", address(), error ? (*error)["message"].string() : base::trim(page->body),
         needs_tls ? "" : " Use --file, or --user with WEIR_HTTP_PASSWORD."));
+}
+
+std::string connector_path(std::string_view name) {
+    std::string path = "/connectors/";
+    for (const char letter : name)
+        path += base::is_alphanumeric(letter) ? std::string(1, letter)
+                                              : "%" + base::to_hex({&letter, 1});
+    return path;
 }
 
 }  // namespace weir::cli::pipeline_tools

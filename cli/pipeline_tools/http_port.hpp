@@ -16,6 +16,8 @@ class http_port {
     verb_option user_option();
     verb_option ca_option();
 
+    // As if --file had been given, but an address from --http wins. Call it before prepare().
+    void use_file(std::string path, const arguments& given);
     // Call it after parsing. Returns false after printing a usage error.
     bool prepare();
     // Sends `json` with POST unless it is empty. A refusal by the port is an error.
@@ -30,8 +32,12 @@ class http_port {
 
     connect::http::client::get_options options_ = {.address = default_http_address};
     std::string file_;
+    bool keeps_address_ = false;
     std::string user_;
     std::string password_;
 };
+
+// "/connectors/NAME"
+std::string connector_path(std::string_view name);
 
 }  // namespace weir::cli::pipeline_tools

@@ -6,7 +6,6 @@
 #include <thread>
 
 #include "base/json/value.hpp"
-#include "base/text/ascii.hpp"
 #include "base/time/backoff.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/http_port.hpp"
@@ -82,10 +81,7 @@ class snapshot_client {
 
     // Returns the HTTP status, or 0 if there is no answer.
     int call(std::string body) {
-        std::string path = "/connectors/";
-        for (const char letter : options_.source)
-            path += base::is_alphanumeric(letter) ? std::string(1, letter)
-                                                  : "%" + base::to_hex({&letter, 1});
+        const auto path = connector_path(options_.source);
         const auto page =
             options_.http.call(path + "/snapshot", std::move(body), std::chrono::seconds(30));
         if (!page) {

@@ -20,6 +20,12 @@ int run_dlq(const arguments& given);
 // weir snapshot SOURCE TABLE...: starts a back-fill and shows its progress.
 int run_snapshot(const arguments& given);
 
+// weir plan FILE: what a reload would do to each component of a running pipeline.
+int run_plan(const arguments& given);
+
+// weir reset COMPONENT: starts a component anew.
+int run_reset(const arguments& given);
+
 // weir export: prints a running pipeline and its REST connectors as one file.
 int run_export(const arguments& given);
 

@@ -174,7 +174,8 @@ class verify_host {
         client.settings.emplace_back("bootstrap.servers", self.cluster_.bootstrap);
         std::string name;
         for (const auto& each : self.components_) {
-            if (connect::plugin::plain_name(each.name) == sdk::view(source)) name = each.name;
+            if (connect::plugin::plain_name(each.state_name()) == sdk::view(source))
+                name = each.state_name();
         }
         auto found = connect::stores::read_positions({.client = std::move(client),
                                                       .component = std::move(name),

@@ -20,6 +20,7 @@ constexpr char reads_files = 'i';
 constexpr char writes_files = 'o';
 constexpr char uses_group = 'g';
 constexpr char uses_slot = 's';
+constexpr char owns_state = 'n';
 }  // namespace index_role
 
 // "host:port" of a Postgres source, as far as its text shows. The server itself refuses a second
@@ -78,6 +79,7 @@ std::vector<std::string> index_keys(const pipeline::component& of) {
         add(index_role::reads_files, each);
     for (const auto& each : of.output_files)
         add(index_role::writes_files, each);
+    add(index_role::owns_state, of.state_name());
     add(index_role::uses_group, of.group);
     add(index_role::uses_slot, slot_identity(of));
     return keys;
@@ -169,7 +171,7 @@ std::string slot_name(const pipeline::component& of) {
     if (of.kind != pipeline::component_kind::source || of.type != "postgres") return {};
     std::string slot(of.settings.text("slot.name"));
     if (slot.empty()) {
-        for (const char each : ("weir_" + plugin::plain_name(of.name)).substr(0, 63))
+        for (const char each : ("weir_" + plugin::plain_name(of.state_name())).substr(0, 63))
             slot += base::is_alphanumeric(each) ? base::lower(each) : '_';
     }
     return slot;
@@ -252,6 +254,7 @@ pipeline::pipeline component_graph::related(const pipeline::component& component
         if (!pipeline::has_wildcard(each))
             find_below(stem_of(index_role::writes_files, each), found);
     }
+    find_meeting(index_role::owns_state, component.state_name(), found);
     find_meeting(index_role::uses_group, component.group, found);
     find_meeting(index_role::uses_slot, slot_identity(component), found);
     found.erase(component.name);

@@ -151,6 +151,14 @@ result<void> requests::check_against_others(const pipeline::component& component
     return rejection(errc::conflict, "another request has just made a conflicting change");
 }
 
+result<configs::loaded_connector> requests::load_request(const std::string& name,
+                                                         const text_pairs& given) {
+    await_loads();
+    auto loaded = load_in_time(self_.components, name, given);
+    if (!loaded.errors.empty()) return invalid_config(loaded.errors);
+    return loaded;
+}
+
 result<put_response> requests::try_put(const put_request& request) {
     const auto& name = request.name;
     const auto stored = self_.core.lock().copy(name);
@@ -171,9 +179,9 @@ result<put_response> requests::try_put(const put_request& request) {
         return invalid_config(masks);
     if (stored && given != request.config) change.expected_revision = stored->revision;
     if (kafka::value_of(given, "name").empty()) given = patched(given, {{"name", name}}, {});
-    await_loads();
-    const auto loaded = load_in_time(self_.components, name, given);
-    if (!loaded.errors.empty()) return invalid_config(loaded.errors);
+    const auto checked = load_request(name, given);
+    if (!checked) return std::unexpected(checked.error());
+    const auto& loaded = *checked;
     change.connector = definition_of(loaded.component);
     change.connector.config = std::move(given);
     const auto replaced = self_.components.find(name);

@@ -183,18 +183,32 @@ std::shared_ptr<const pipeline::component> component_table::linked(
     return out;
 }
 
-std::vector<config::problem> component_table::conflicts(
+void component_table::put_all(const std::vector<pipeline::component>& file,
+                              configs::component_graph& into) const {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [name, entry] : entries_) {
+        if (entry->is_stored() && entry->failure.empty()) into.put(entry->component);
+    }
+    for (const auto& each : file)
+        into.put(std::make_shared<const pipeline::component>(each));
+}
+
+std::vector<pipeline::component> component_table::linked(
     const std::vector<pipeline::component>& components) const {
     configs::component_graph all;
-    {
-        const std::lock_guard lock(mutex_);
-        if (entries_.size() == of_file_.size()) return {};
-        for (const auto& [name, entry] : entries_) {
-            if (entry->is_stored() && entry->failure.empty()) all.put(entry->component);
-        }
-    }
+    put_all(components, all);
+    std::vector<pipeline::component> out;
+    out.reserve(components.size());
     for (const auto& each : components)
-        all.put(std::make_shared<const pipeline::component>(each));
+        out.push_back(all.linked(each));
+    return out;
+}
+
+std::vector<config::problem> component_table::conflicts(
+    const std::vector<pipeline::component>& components) const {
+    if (const std::lock_guard lock(mutex_); entries_.size() == of_file_.size()) return {};
+    configs::component_graph all;
+    put_all(components, all);
     pipeline::reading found;
     for (const auto& each : components)
         all.check(each, found);

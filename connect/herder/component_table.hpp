@@ -51,12 +51,17 @@ class component_table {
     // The errors that `components` would have as the file beside the stored connectors.
     std::vector<config::problem> conflicts(
         const std::vector<pipeline::component>& components) const;
+    // What linked() would return for each of them.
+    std::vector<pipeline::component> linked(
+        const std::vector<pipeline::component>& components) const;
     // Conflicts that no request could reject, because one of the connectors was not loaded.
     std::vector<std::string> problems() const;
 
   private:
     using loaded_list = std::vector<std::shared_ptr<local_component>>;
 
+    void put_all(const std::vector<pipeline::component>& file,
+                 configs::component_graph& into) const;
     void run();
     bool is_running(const definition_ptr& stored) const;
     void start_loads(std::unique_lock<std::mutex>& lock);

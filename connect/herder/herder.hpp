@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "base/metrics.hpp"
+#include "connect/changes/plan.hpp"
 #include "connect/herder/error.hpp"
 #include "connect/herder/views.hpp"
 #include "connect/pipeline/reader.hpp"
@@ -80,6 +81,12 @@ class herder {
                                               const std::optional<std::string>& body) = 0;
     virtual result<std::vector<std::string>> topics(const std::string& name) = 0;
     virtual result<void> reset_topics(const std::string& name) = 0;
+
+    // What put() would do, or remove() without `config`. Changes nothing.
+    virtual result<changes::plan> plan(const std::string& name,
+                                       const std::optional<text_pairs>& config) = 0;
+    // Stops the component, deletes all that it has stored, and starts it. Returns what that does.
+    virtual result<changes::plan> reset(const std::string& name, bool is_dry_run) = 0;
 
     // Starts the back-fill that `body` describes, unless it is empty. Returns the progress as JSON.
     virtual result<std::string> snapshot(const std::string& name, const std::string& body) = 0;

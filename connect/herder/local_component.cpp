@@ -19,6 +19,7 @@ text_pairs shown_config(const pipeline::component& component) {
         if (!value.empty()) out.emplace_back(key, value);
     };
     add("name", component.name);
+    add("was", component.was);
     add("type", component.type);
     if (component.kind == component_kind::source) add("topic", component.topic);
     add("sql", component.stream.sql);

@@ -258,7 +258,8 @@ void member::perform(core::effects effects) {
         base::set_logger({.name = name, .level = level, .modified_ms = base::wall_ms()});
     for (const auto& [name, kind, task] : effects.fences) {
         const auto local = components.find(name);
-        runner->fence({.kind = kind_of(kind), .name = name}, local ? local->component->group : "",
+        const auto& owner = local ? local->component->state_name() : name;
+        runner->fence({.kind = kind_of(kind), .name = owner}, local ? local->component->group : "",
                       task);
     }
     removals_->poll();

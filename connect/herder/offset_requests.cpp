@@ -16,6 +16,21 @@ std::unexpected<error> offsets_error(const offsets::failure& cause) {
 
 }  // namespace
 
+offsets::target requests::target_for(std::shared_ptr<const pipeline::component> component,
+                                     const weir_connector* connector,
+                                     std::vector<std::string> hidden,
+                                     std::shared_ptr<const void> keeper) {
+    auto options = std::make_shared<worker::worker_options>(self_.options.worker);
+    options->without_secrets = [this, hidden = std::move(hidden),
+                                keeper = std::move(keeper)](std::string text) {
+        return config::without_secrets(self_.secrets.remove_from(std::move(text)), hidden);
+    };
+    return {.options = std::move(options),
+            .component = std::move(component),
+            .connector = connector,
+            .deadline = deadline_after(offsets_time_max)};
+}
+
 result<offsets::target> requests::offsets_target(const std::string& name) {
     const auto found = find(name);
     if (!found) return std::unexpected(found.error());
@@ -28,14 +43,7 @@ result<offsets::target> requests::offsets_target(const std::string& name) {
     }
     if (!local) return rejection(errc::unavailable, "this worker has not loaded the connector");
     if (!local->failure.empty()) return rejection(errc::conflict, local->failure);
-    auto options = std::make_shared<worker::worker_options>(self_.options.worker);
-    options->without_secrets = [this, local](std::string text) {
-        return config::without_secrets(self_.secrets.remove_from(std::move(text)), local->hidden);
-    };
-    return offsets::target{.options = std::move(options),
-                           .component = self_.components.linked(*local),
-                           .connector = local->connector,
-                           .deadline = deadline_after(offsets_time_max)};
+    return target_for(self_.components.linked(*local), local->connector, local->hidden);
 }
 
 result<std::string> requests::offsets(const std::string& name) {
@@ -46,10 +54,8 @@ result<std::string> requests::offsets(const std::string& name) {
     return read->dump();
 }
 
-result<std::string> requests::write_offsets(const std::string& name,
-                                            const std::optional<std::string>& body) {
-    const auto request = base::json::value::parse(body.value_or("null"));
-    if (!request) return rejection(errc::invalid, "the body is not valid JSON");
+result<std::string> requests::change_settled(const std::string& name,
+                                             const stopped_change& change) {
     if (const auto read = self_.configs.catch_up(local_wait_max); !read)
         return std::unexpected(read.error());
     auto target = offsets_target(name);
@@ -67,9 +73,8 @@ result<std::string> requests::write_offsets(const std::string& name,
                                      name));
     }
     target->deadline = deadline_after(offsets_time_max);
-    const auto done = body ? offsets::alter(*target, *request) : offsets::reset(*target);
+    const auto done = change(*target);
     if (!done) return offsets_error(done.error());
-    base::log_info("the offsets of {} are {} by REST", name, body ? "changed" : "reset");
     (void)catch_up();
     if (is_stopped()) return *done;
     return rejection(errc::conflict,
@@ -77,8 +82,8 @@ result<std::string> requests::write_offsets(const std::string& name,
                      "changed; stop it and check them");
 }
 
-result<std::string> requests::alter_offsets(const std::string& name,
-                                            const std::optional<std::string>& body) {
+result<std::string> requests::change_stopped(const std::string& name,
+                                             const stopped_change& change) {
     std::unique_lock lock(mutex_);
     if (!altering_.insert(name).second)
         return rejection(errc::conflict, "its offsets are being changed; try again");
@@ -87,7 +92,19 @@ result<std::string> requests::alter_offsets(const std::string& name,
         lock.lock();
         altering_.erase(name);
     });
-    return write_offsets(name, body);
+    return change_settled(name, change);
+}
+
+result<std::string> requests::alter_offsets(const std::string& name,
+                                            const std::optional<std::string>& body) {
+    const auto request = base::json::value::parse(body.value_or("null"));
+    if (!request) return rejection(errc::invalid, "the body is not valid JSON");
+    return change_stopped(name, [&](const offsets::target& target) {
+        auto done = body ? offsets::alter(target, *request) : offsets::reset(target);
+        if (done)
+            base::log_info("the offsets of {} are {} by REST", name, body ? "changed" : "reset");
+        return done;
+    });
 }
 
 }  // namespace weir::connect::herder

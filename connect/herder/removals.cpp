@@ -40,6 +40,8 @@ void removals::find_absent(const file_content& file) {
     for (const auto& each : seen) {
         const auto key = key_of(each.id);
         added_.erase(key);
+        if (!now.contains(key) && add_rename({each.id.kind, each.id.name, each.was}, file))
+            continue;
         if (!each.file.starts_with(rest_origin)) {
             before[key] = each.file;
         } else if (!now.contains(key)) {
@@ -54,6 +56,19 @@ void removals::find_absent(const file_content& file) {
         const auto found = std::ranges::find(absent, key, &stores::absent_component::key);
         if (found != absent.end()) add_absent(each, *found, file);
     }
+}
+
+// Nothing is cleaned up, so this does not wait for other nodes.
+bool removals::add_rename(const pipeline::former_component& former, const file_content& file) {
+    const auto* successor = pipeline::find_successor(former, file.components);
+    if (successor == nullptr) return false;
+    const worker::component_id id{.kind = former.kind, .name = former.name};
+    pending_.push_back({.removal = {.id = id, .successor = successor->name},
+                        .type = successor->type,
+                        .has_begun = true});
+    added_.insert(stores::component_key(successor->kind, successor->name));
+    worker_.remove(pending_.back().removal);
+    return true;
 }
 
 void removals::add_absent(const worker::seen_id& seen, const stores::absent_component& absent,
@@ -101,7 +116,12 @@ void removals::compare(const std::vector<local_ptr>& before, const file_content&
         added_.insert(key);
     }
     for (auto& each : pending_) {
-        if (!each.has_begun && types.contains(key_of(each.removal.id))) each.is_done = true;
+        const auto& id = each.removal.id;
+        const auto& last = each.removal.component;
+        const auto was = last ? worker_.last_was(*last) : "";
+        const bool is_back = types.contains(key_of(id)) ||
+                             pipeline::find_successor({id.kind, id.name, was}, file.components);
+        if (!each.has_begun && is_back) each.is_done = true;
     }
     for (const auto& each : before) {
         const auto key = each->key();
@@ -109,6 +129,9 @@ void removals::compare(const std::vector<local_ptr>& before, const file_content&
         const auto now = types.find(key);
         const bool stays = now != types.end();
         if (stays && now->second == each->component->type) continue;
+        const auto& former = *each->component;
+        if (!stays && add_rename({former.kind, former.name, worker_.last_was(former)}, file))
+            continue;
         pending_.push_back({.removal = {.id = each->id(),
                                         .connector = each->connector,
                                         .component = each->component},

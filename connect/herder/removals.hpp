@@ -6,6 +6,7 @@
 
 #include "connect/herder/config_topic.hpp"
 #include "connect/herder/local_component.hpp"
+#include "connect/pipeline/difference.hpp"
 
 namespace weir::connect::herder {
 
@@ -36,6 +37,7 @@ class removals {
         std::int64_t due_ms = 0;  // if postponed
     };
 
+    bool add_rename(const pipeline::former_component& former, const file_content& file);
     void add_absent(const worker::seen_id& seen, const stores::absent_component& absent,
                     const file_content& file);
     static void postpone(pending& entry);

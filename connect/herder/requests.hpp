@@ -1,10 +1,10 @@
 // requests: serves the REST API's calls with the parts of a member, on the caller's thread.
-// Implemented in read_requests.cpp, change_requests.cpp and offset_requests.cpp.
+// Implemented in read_requests.cpp, change_requests.cpp, offset_requests.cpp and plan_requests.cpp.
 #pragma once
 
+#include "connect/changes/forecast.hpp"
 #include "connect/herder/herder.hpp"
 #include "connect/herder/member.hpp"
-#include "connect/offsets/offsets.hpp"
 
 namespace weir::connect::herder {
 
@@ -35,6 +35,12 @@ class requests final : public herder {
     result<std::string> alter_offsets(const std::string& name,
                                       const std::optional<std::string>& body) override;
 
+    result<changes::plan> plan(const std::string& name,
+                               const std::optional<text_pairs>& config) override;
+    result<changes::plan> reset(const std::string& name, bool is_dry_run) override;
+    // What a reload would do to the components.
+    std::vector<changes::component_plan> plan_file(const file_content& file);
+
   private:
     // How long a request waits for this member's own threads.
     static constexpr milliseconds local_wait_max{5000};
@@ -46,14 +52,25 @@ class requests final : public herder {
     std::optional<connector_view> view_of(const std::string& name);
     void await_loads();
 
+    result<configs::loaded_connector> load_request(const std::string& name,
+                                                   const text_pairs& given);
     result<put_response> try_put(const put_request& request);
     result<void> check_against_others(const pipeline::component& component);
     core::decision commit(const core::change& change,
                           const std::function<result<void>()>& check = {});
 
     result<offsets::target> offsets_target(const std::string& name);
-    result<std::string> write_offsets(const std::string& name,
-                                      const std::optional<std::string>& body);
+    // `keeper` owns the connector's code.
+    offsets::target target_for(std::shared_ptr<const pipeline::component> component,
+                               const weir_connector* connector, std::vector<std::string> hidden,
+                               std::shared_ptr<const void> keeper = {});
+    using stopped_change = std::function<offsets::result<std::string>(const offsets::target&)>;
+    result<std::string> change_stopped(const std::string& name, const stopped_change& change);
+    result<std::string> change_settled(const std::string& name, const stopped_change& change);
+
+    std::vector<changes::component_plan> plan_edit(const local_ptr& before,
+                                                   std::optional<offsets::target> now,
+                                                   deadline until);
 
     member& self_;
     std::mutex mutex_;

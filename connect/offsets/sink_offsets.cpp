@@ -162,7 +162,8 @@ result<std::string> change_sink(const access& to, offset_list wanted) {
     if (to.component().is_stateful) {
         return invalid(
             "The offsets of a stateful transform are part of its state. To start again with empty "
-            "state, give it another 'group' and another output topic");
+            "state, run `weir reset " +
+            to.component().name + "`");
     }
     if (const auto fenced = fence_tasks(to); !fenced)
         return cluster_failure("fence the connector's tasks", fenced.error());

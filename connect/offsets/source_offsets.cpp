@@ -16,8 +16,9 @@ result<position_map> read_stored(const access& to, kafka::producer& cluster) {
     const auto topic = cluster.topic(std::string(stores::positions_topic), to.time_left());
     if (!topic) return cluster_failure(action, topic.error());
     if (topic->error_code == unknown_topic_code) return position_map();
-    auto stored = stores::read_positions(
-        {.client = to.client(), .component = to.component().name, .timeout = to.time_left()});
+    auto stored = stores::read_positions({.client = to.client(),
+                                          .component = to.component().state_name(),
+                                          .timeout = to.time_left()});
     if (!stored) return cluster_failure(action, stored.error());
     stored->erase(worker::start_marker);
     return std::move(*stored);
@@ -44,7 +45,7 @@ result<position_map> ask_connector(const access& to, const position_map& stored,
 kafka::client_result<void> send_positions(const access& to, kafka::producer& producer,
                                           const position_map& changes) {
     for (const auto& [partition, offset] : changes) {
-        const auto key = stores::write_position_key(to.component().name, partition);
+        const auto key = stores::write_position_key(to.component().state_name(), partition);
         kafka::record record{.topic = stores::positions_topic, .key = base::as_bytes(key)};
         if (!offset.empty()) record.value = base::as_bytes(offset);
         auto sent = producer.send(record, 0);
@@ -62,10 +63,14 @@ kafka::client_result<void> send_positions(const access& to, kafka::producer& pro
 
 }  // namespace
 
-result<position_map> read_source(const access& to) {
+result<position_map> stored_positions(const access& to) {
     const auto cluster = to.make_producer({}, {});
     if (!cluster) return cluster_failure("connect", cluster.error());
-    const auto stored = read_stored(to, **cluster);
+    return read_stored(to, **cluster);
+}
+
+result<position_map> read_source(const access& to) {
+    const auto stored = stored_positions(to);
     return stored ? ask_connector(to, *stored, WEIR_OFFSETS_SHOW) : stored;
 }
 
@@ -75,9 +80,9 @@ result<void> change_source(const access& to, const position_map& wanted) {
     const bool is_fenced =
         options.is_clustered || to.component().delivery == pipeline::delivery_mode::exactly_once;
     std::optional<kafka::client_error> undelivered;
-    const auto made =
-        to.make_producer(is_fenced ? worker::source_transactional_id(to.component().name) : "",
-                         [&](const kafka::delivery& report) { undelivered = report.error; });
+    const auto made = to.make_producer(
+        is_fenced ? worker::source_transactional_id(to.component().state_name()) : "",
+        [&](const kafka::delivery& report) { undelivered = report.error; });
     if (!made) return cluster_failure("fence the source's task", made.error());
     auto& producer = **made;
     const auto action = wanted.empty() ? WEIR_OFFSETS_RESET : WEIR_OFFSETS_ALTER;

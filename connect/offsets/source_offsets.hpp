@@ -6,6 +6,8 @@
 
 namespace weir::connect::offsets {
 
+// As they are stored.
+result<position_map> stored_positions(const access& to);
 // In the form that the connector shows to users.
 result<position_map> read_source(const access& to);
 // Without `wanted`, resets all positions.

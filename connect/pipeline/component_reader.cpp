@@ -41,7 +41,6 @@ class component_reader {
         made_.kind = kind;
         made_.name = from.key;
         made_.place = from.place;
-        if (kind != component_kind::source) made_.group = "connect-" + from.key;
     }
 
     void read() {
@@ -66,6 +65,7 @@ class component_reader {
         apply_shared(shared_, made_, problems);
         for (auto& each : problems)
             error(each.place, each.key, std::move(each.reason));
+        if (!is_source() && made_.group.empty()) made_.group = "connect-" + made_.state_name();
         fit_partitions();
         read_converters();
         if (connector_ != nullptr) {
@@ -73,7 +73,8 @@ class component_reader {
             check_required();
             check_shared_file();
         }
-        made_.settings = plugin::component_settings(made_.name, directory(), std::move(settings_));
+        made_.settings =
+            plugin::component_settings(made_.state_name(), directory(), std::move(settings_));
         made_.settings.set_tolerant(made_.errors.tolerated == tolerance::all ||
                                     !made_.errors.dead_letter_topic.empty());
         made_.stream.is_tolerant = made_.errors.tolerated == tolerance::all;
@@ -388,7 +389,8 @@ class component_reader {
     }
 
     std::string directory() const {
-        return fmt::format("{}/connectors/{}", context_.data_dir, plugin::plain_name(made_.name));
+        return fmt::format("{}/connectors/{}", context_.data_dir,
+                           plugin::plain_name(made_.state_name()));
     }
 
     // With errors before, it is asked all the same about what has none; only a component without

@@ -28,6 +28,7 @@ class describer {
   public:
     description take(const component& of) {
         add("type", of.type);
+        if (!of.was.empty()) add("was", of.was);
         add("topic", of.topic);
         add("partitions", std::to_string(of.partitions));
         add("compact", fmt::to_string(of.compact));
@@ -144,31 +145,6 @@ std::string shown_of(const description& in, const std::string& name) {
     return found == in.end() || found->second.shown.empty() ? "-" : found->second.shown;
 }
 
-std::vector<std::string> changed_keys(const component& before, const component& now) {
-    const auto left = describe(before);
-    const auto right = describe(now);
-    std::map<std::string, bool> names;
-    for (const auto* each : {&left, &right}) {
-        for (const auto& [name, value] : *each)
-            names.emplace(name, true);
-    }
-    std::vector<std::string> out;
-    for (const auto& [name, is_there] : names) {
-        const auto was = left.find(name);
-        const auto is = right.find(name);
-        const bool same =
-            was != left.end() && is != right.end() && was->second.identity == is->second.identity;
-        if (same) continue;
-        const auto before_text = shown_of(left, name);
-        const auto now_text = shown_of(right, name);
-        // The same text over another value: a secret, or what a step has in it.
-        out.push_back(before_text == now_text
-                          ? fmt::format("{}: {} (changed)", name, now_text)
-                          : fmt::format("{}: {} -> {}", name, before_text, now_text));
-    }
-    return out;
-}
-
 const component* find(const pipeline& in, const component& like) {
     const auto found = std::ranges::find_if(in.components, [&](const auto& each) {
         return each.kind == like.kind && each.name == like.name;
@@ -215,6 +191,50 @@ void add_setting_changes(const pipeline& before, const pipeline& now, difference
 
 }  // namespace
 
+std::vector<std::string> changed_keys(const component& before, const component& now) {
+    const auto left = describe(before);
+    const auto right = describe(now);
+    std::map<std::string, bool> names;
+    for (const auto* each : {&left, &right}) {
+        for (const auto& [name, value] : *each)
+            names.emplace(name, true);
+    }
+    std::vector<std::string> out;
+    if (before.name != now.name)
+        out.push_back(fmt::format("name: {} -> {}", before.name, now.name));
+    for (const auto& [name, is_there] : names) {
+        const auto was = left.find(name);
+        const auto is = right.find(name);
+        const bool same =
+            was != left.end() && is != right.end() && was->second.identity == is->second.identity;
+        if (same) continue;
+        const auto before_text = shown_of(left, name);
+        const auto now_text = shown_of(right, name);
+        // The same text over another value: a secret, or what a step has in it.
+        out.push_back(before_text == now_text
+                          ? fmt::format("{}: {} (changed)", name, now_text)
+                          : fmt::format("{}: {} -> {}", name, before_text, now_text));
+    }
+    return out;
+}
+
+const component* find_successor(const former_component& former, const std::vector<component>& now) {
+    const auto found = std::ranges::find_if(now, [&](const component& each) {
+        if (each.kind != former.kind || each.name == former.name) return false;
+        return each.was == former.name || (!former.was.empty() && each.state_name() == former.was);
+    });
+    return found == now.end() ? nullptr : &*found;
+}
+
+std::string check_former_name(const former_component& former, const component& now) {
+    if (former.was.empty() || now.state_name() == former.was) return {};
+    if (!now.was.empty() && now.was != former.name) return {};
+    return fmt::format(
+        "its state is stored under its first name; set was = \"{}\" and keep that line. To start "
+        "anew without it, remove the component and add it again",
+        former.was);
+}
+
 bool component::same_as(const component& other) const {
     return kind == other.kind && name == other.name && changed_keys(*this, other).empty();
 }
@@ -249,14 +269,21 @@ difference difference_of(const pipeline& before, const pipeline& now) {
     difference out;
     out.needs_restart = node_changes(before, now);
     add_setting_changes(before, now, out);
+    std::map<const component*, const component*> predecessors;
     for (const auto& each : before.components) {
         if (find(now, each) != nullptr) continue;
+        const auto* successor = find_successor({each.kind, each.name, each.was}, now.components);
+        if (successor != nullptr && predecessors.emplace(successor, &each).second) continue;
         out.components.push_back(
             {.kind = change_kind::removed, .of = each.kind, .name = each.name});
     }
     for (const auto& each : now.components) {
         component_change change{.kind = change_kind::added, .of = each.kind, .name = each.name};
-        if (const auto* was = find(before, each)) {
+        if (const auto renamed = predecessors.find(&each); renamed != predecessors.end()) {
+            change.former_name = renamed->second->name;
+            change.keys = changed_keys(*renamed->second, each);
+            change.kind = change_kind::changed;
+        } else if (const auto* was = find(before, each)) {
             change.keys = changed_keys(*was, each);
             change.kind = change.keys.empty() ? change_kind::unchanged : change_kind::changed;
         }

@@ -15,6 +15,7 @@ struct component_change {
     component_kind of = component_kind::source;
     std::string name;
     std::vector<std::string> keys;  // changed: "rate: 1 -> 2"
+    std::string former_name = {};   // if it is renamed
     // "~ sink.hook: rate: 1 -> 2; dlq: - -> bad"
     std::string text() const;
 };
@@ -31,6 +32,20 @@ struct difference {
 };
 
 difference difference_of(const pipeline& before, const pipeline& now);
+
+// "rate: 1 -> 2" for each option that differs.
+std::vector<std::string> changed_keys(const component& before, const component& now);
+
+// A component as it was defined earlier.
+struct former_component {
+    component_kind kind = component_kind::source;
+    std::string name;
+    std::string was;
+};
+// The one of `now` that continues it under another name, or null.
+const component* find_successor(const former_component& former, const std::vector<component>& now);
+// Why `now` would lose the state that `former` had under a third name; empty if it would not.
+std::string check_former_name(const former_component& former, const component& now);
 
 // Equal on the nodes whose files define the component alike. It reveals nothing about `secrets`.
 std::string checksum_of(const component& of, const std::vector<std::string>& secrets);

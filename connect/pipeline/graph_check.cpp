@@ -30,7 +30,16 @@ void check_names(reading& of) {
                      .reason = fmt::format("{} at {} has the same name; rename one of them",
                                            key_of(other), other.place)});
             }
-            if (!each.group.empty() && other.group == each.group && other.name != each.name) {
+            if (other.name == each.name) continue;
+            if (other.state_name() == each.state_name()) {
+                of.errors.push_back(
+                    {.place = each.place,
+                     .key = key_of(each) + ".was",
+                     .reason = fmt::format(
+                         "{} also keeps its state under the name \"{}\"; remove one of them, or "
+                         "give the one that is new a name that no `was` mentions",
+                         key_of(other), each.state_name())});
+            } else if (!each.group.empty() && other.group == each.group) {
                 const auto* effect = each.is_stateful && other.is_stateful
                                          ? "overwrite the state of the other"
                                          : "get only part of the records";
@@ -213,7 +222,7 @@ void find_capturing_sources(const pipeline& of, component& reader) {
         if (each.kind != component_kind::source || each.type != reader.type) continue;
         const auto meets = [&](const auto& in) { return patterns_meet(written_by(each), in); };
         if (each.delivery == delivery_mode::exactly_once && std::ranges::any_of(reader.from, meets))
-            reader.captured_by.push_back(each.name);
+            reader.captured_by.push_back(each.state_name());
     }
 }
 

@@ -10,6 +10,7 @@
 #include "base/text/lists.hpp"
 #include "config/units.hpp"
 #include "connect/pipeline/connect_keys.hpp"
+#include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::connect::pipeline {
@@ -79,6 +80,7 @@ class applier {
     outcome take(const plugin::component_setting& value) {
         const auto& name = value.name;
         if (name == "topic") return topic(value.text);
+        if (name == "was") return former_name(value.text);
         if (name == "partitions") to_.partitions = static_cast<std::int32_t>(value.integer);
         if (name == "compact") to_.compact = value.integer != 0;
         if (name == "delivery" && value.text == "at_least_once") {
@@ -151,6 +153,12 @@ class applier {
         if (name == "log_records" || name == "errors.log.include.messages") {
             into.log_with_message = value.integer != 0;
         }
+        return {};
+    }
+
+    outcome former_name(const std::string& name) {
+        if (auto why = check_component_name(name); !why.empty()) return std::unexpected(why);
+        if (name != to_.name) to_.was = name;
         return {};
     }
 

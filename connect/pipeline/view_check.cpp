@@ -105,7 +105,7 @@ std::string pattern_of_source(const component& of) {
     const auto prefix = of.settings.text("topic.prefix");
     if (const auto at = topic.find(placeholder); at != topic.npos)
         topic.replace(at, placeholder.size(),
-                      prefix.empty() ? plugin::plain_name(of.name) : prefix);
+                      prefix.empty() ? plugin::plain_name(of.state_name()) : prefix);
     return pattern_of_template(topic);
 }
 
@@ -121,7 +121,7 @@ std::vector<std::string> capturing_sources(const pipeline& of, const component& 
     for (const auto& topic : view.from) {
         for (const auto* each : writers_of(of, topic)) {
             if (!is_capture(*each) || !each->smt.empty()) continue;
-            if (each->delivery == delivery_mode::exactly_once) names.push_back(each->name);
+            if (each->delivery == delivery_mode::exactly_once) names.push_back(each->state_name());
         }
     }
     return names;

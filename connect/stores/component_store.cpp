@@ -70,6 +70,8 @@ std::optional<seen_component> component_of(const json& from) {
     out.kind = kind == "source" ? pipeline::component_kind::source : pipeline::component_kind::sink;
     if (kind == "transform") out.kind = pipeline::component_kind::transform;
     out.group = from["group"].string();
+    out.former_name = from["former_name"].string();
+    out.was = from["was"].string();
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
     out.file = from["file"].string();
@@ -94,6 +96,8 @@ std::string line_of(const std::string& key, const seen_component& of) {
                                {"began_earlier", of.began_earlier},
                                {"settings", settings.is_array() ? settings : json::array()}});
     if (!of.group.empty()) entry.set("group", of.group);
+    if (!of.was.empty()) entry.set("was", of.was);
+    if (!of.former_name.empty()) entry.set("former_name", of.former_name);
     return json(key).dump() + ": " + entry.dump();
 }
 
@@ -129,7 +133,7 @@ plugin::component_settings from_text(const seen_component& of, const std::string
     for (const auto& each : parsed.items()) {
         if (auto setting = setting_of(each, resolve)) out.push_back(std::move(*setting));
     }
-    return {name, of.data_dir, std::move(out)};
+    return {of.was.empty() ? name : of.was, of.data_dir, std::move(out)};
 }
 
 seen_component seen_of(const pipeline::component& what) {
@@ -138,7 +142,8 @@ seen_component seen_of(const pipeline::component& what) {
             .settings = to_text(what.settings),
             .data_dir = what.settings.with_abi(
                 [](const weir_settings& abi) { return std::string(data::view(abi.data_dir)); }),
-            .file = what.file};
+            .file = what.file,
+            .was = what.was};
 }
 
 std::string write_components(const seen_components& all) {

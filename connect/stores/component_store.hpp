@@ -27,11 +27,13 @@ namespace weir::connect::stores {
 struct seen_component {
     pipeline::component_kind kind = pipeline::component_kind::source;
     std::string type;
-    std::string settings;        // a JSON array, for from_text()
-    std::string data_dir;        // the component's own
-    std::string file;            // the pipeline file that has it; empty: not known
-    bool began_earlier = false;  // a sink that an earlier release began
-    std::string group = {};      // of a stateful transform; other transforms are not stored
+    std::string settings;          // a JSON array, for from_text()
+    std::string data_dir;          // the component's own
+    std::string file;              // the pipeline file that has it; empty: not known
+    bool began_earlier = false;    // a sink that an earlier release began
+    std::string group = {};        // of a stateful transform; others are stored only with `was`
+    std::string was = {};          // the option
+    std::string former_name = {};  // until the first run after a rename
 
     // What its connector was told of.
     bool tells_same_as(const seen_component& other) const {

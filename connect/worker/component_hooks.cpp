@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/scope_exit.hpp"
+#include "connect/pipeline/difference.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/view_state.hpp"
 
@@ -14,11 +15,11 @@ call_end announce_removal(const task_setup& setup, const removal& removed,
                           const stores::seen_component& stored) {
     if (setup.connector == nullptr) return {WEIR_FATAL, "the connector is not installed"};
     const auto& name = removed.id.name;
-    auto end = removed.component
+    auto end = removed.component && removed.component->was == stored.was
                    ? call_deleted(setup, removed.component->settings)
                    : call_deleted(setup, stores::from_text(stored, name, setup.options->resolve));
     if (end.is_ok() && removed.id.kind == pipeline::component_kind::source)
-        delete_cut(setup, source_transactional_id(name));
+        delete_cut(setup, source_transactional_id(stored.was.empty() ? name : stored.was));
     return end;
 }
 
@@ -29,8 +30,17 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const auto key = stores::component_key(kind, setup.component->name);
     if (!begin_turn(setup, key)) return {};
     const base::scope_exit turn([&] { end_turn(setup, key); });
+    if (auto why = check_rename(*setup.component); !why.empty())
+        return {WEIR_FATAL, std::move(why)};
     const bool is_transform = kind == pipeline::component_kind::transform;
     return is_transform ? switch_state(setup, key) : announce(setup, key);
+}
+
+std::string component_hooks::check_rename(const pipeline::component& now) const {
+    const auto before = store_.find(stores::component_key(now.kind, now.name));
+    if (!before) return {};
+    const auto& name = before->former_name.empty() ? now.name : before->former_name;
+    return pipeline::check_former_name({now.kind, name, before->was}, now);
 }
 
 call_end component_hooks::announce(const task_setup& setup, const std::string& key) {
@@ -54,10 +64,11 @@ call_end component_hooks::switch_state(const task_setup& setup, const std::strin
     auto now = stores::seen_of(*setup.component);
     if (is_stateful) now.group = group_of(setup);
     const auto before = store_.find(key);
-    if (before ? *before == now : !is_stateful) return {};
-    if (before && before->group != now.group && !is_state_used(before->group))
+    const bool is_recorded = is_stateful || !now.was.empty();
+    if (before ? *before == now : !is_recorded) return {};
+    if (before && before->group != now.group && is_state_unused(before->group))
         release_state(setup, before->group);
-    return record(setup, key, is_stateful ? &now : nullptr);
+    return record(setup, key, is_recorded ? &now : nullptr);
 }
 
 call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
@@ -67,12 +78,25 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
     const base::scope_exit turn([&] { end_turn(setup, key); });
     setup.component = absent_component(removed.id.kind, removed.id.name, stored->group);
     call_end end;
-    if (removed.id.kind != pipeline::component_kind::transform) {
+    if (!removed.successor.empty()) {
+        end = hand_over(*stored, removed);
+    } else if (removed.id.kind != pipeline::component_kind::transform) {
         if (!removed.is_local) end = announce_removal(setup, removed, *stored);
-    } else if (!is_state_used(stored->group)) {
+    } else if (is_state_unused(stored->group)) {
         (removed.is_local ? delete_local_state : release_state)(setup, stored->group);
     }
     return end.is_ok() ? record(setup, key, nullptr) : end;
+}
+
+// The successor's first run then sees a changed component, not a new one.
+call_end component_hooks::hand_over(const stores::seen_component& stored, const removal& removed) {
+    const auto key = stores::component_key(removed.id.kind, removed.successor);
+    if (store_.find(key)) return {};
+    auto renamed = stored;
+    if (renamed.was.empty()) renamed.was = removed.id.name;
+    renamed.former_name = removed.id.name;
+    const auto kept = store_.put(key, std::move(renamed));
+    return kept ? call_end() : call_end{WEIR_RETRY, kept.error()};
 }
 
 void component_hooks::use_state(const component_id& user, std::string group) {
@@ -82,10 +106,11 @@ void component_hooks::use_state(const component_id& user, std::string group) {
     if (!group.empty()) state_groups_[key] = std::move(group);
 }
 
-bool component_hooks::is_state_used(const std::string& group) {
+bool component_hooks::is_state_unused(const std::string& group) {
     const std::lock_guard lock(mutex_);
-    return std::ranges::any_of(state_groups_,
-                               [&](const auto& each) { return each.second == group; });
+    return !group.empty() && std::ranges::none_of(state_groups_, [&](const auto& each) {
+        return each.second == group;
+    });
 }
 
 void component_hooks::close() {

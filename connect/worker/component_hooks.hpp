@@ -33,9 +33,11 @@ class component_hooks {
     stores::component_store& store() { return store_; }
 
   private:
+    std::string check_rename(const pipeline::component& now) const;
     call_end announce(const task_setup& setup, const std::string& key);
     call_end switch_state(const task_setup& setup, const std::string& key);
-    bool is_state_used(const std::string& group);
+    call_end hand_over(const stores::seen_component& stored, const removal& removed);
+    bool is_state_unused(const std::string& group);
     // False if the run has to end.
     bool begin_turn(const task_setup& setup, const std::string& key);
     void end_turn(const task_setup& setup, const std::string& key);

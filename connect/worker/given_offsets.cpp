@@ -11,13 +11,6 @@
 namespace weir::connect::worker {
 namespace {
 
-std::vector<weir_position> abi_positions(const stores::positions& positions) {
-    std::vector<weir_position> out;
-    for (const auto& [partition, offset] : positions)
-        out.push_back({data::text_of(partition), data::text_of(offset)});
-    return out;
-}
-
 struct hook_output {
     stores::positions positions;
     bool is_valid = true;

@@ -20,7 +20,7 @@ void take_id(const task_setup& setup, const std::string& id) {
 
 void fence_orphan(const task_setup& setup) {
     if (setup.component->kind == pipeline::component_kind::source)
-        return take_id(setup, source_transactional_id(setup.component->name));
+        return take_id(setup, source_transactional_id(setup.component->state_name()));
     // The dead worker's version of the transform may have had state or not.
     if (setup.task == 0) take_id(setup, view_transactional_id(group_of(setup)));
     take_id(setup, transform_transactional_id(setup));

@@ -162,9 +162,7 @@ source_plugin::source_plugin(const task_setup& setup)
     : plugin_task(setup, source_table(*setup.connector)) {}
 
 call_end source_plugin::create(const stores::positions& positions, std::int64_t record_bytes_max) {
-    std::vector<weir_position> given;
-    for (const auto& [partition, offset] : positions)
-        given.push_back({data::text_of(partition), data::text_of(offset)});
+    const auto given = abi_positions(positions);
     const watched_call watched(setup_);
     prepare(*error_);
     const auto status = setup_.component->settings.with_abi([&](weir_settings settings) {
@@ -363,6 +361,21 @@ call_end call_deleted(const task_setup& setup, const plugin::component_settings&
         status = hook(host.abi(), &settings, partitions.data(), partitions.size(), &error);
     });
     return end_of_call(status, error, "set_offsets");
+}
+
+[[gnu::cold]] call_end call_change_hook(const task_setup& setup, weir_plan_function hook,
+                                        const weir_change& change) {
+    const plugin_host host(setup);
+    weir_error error = {.size = sizeof(weir_error)};
+    const auto status = hook(host.abi(), &change, &error);
+    return end_of_call(status, error, "plan or reset");
+}
+
+std::vector<weir_position> abi_positions(const stores::positions& positions) {
+    std::vector<weir_position> out;
+    for (const auto& [partition, offset] : positions)
+        out.push_back({data::text_of(partition), data::text_of(offset)});
+    return out;
 }
 
 }  // namespace weir::connect::worker

@@ -115,5 +115,11 @@ call_end call_deleted(const task_setup& setup, const plugin::component_settings&
 // The source must have this hook.
 call_end call_offsets(const task_setup& setup, const weir_offsets_request& request);
 call_end call_set_offsets(const task_setup& setup, std::span<const weir_partition> partitions);
+// `hook` is plan or reset.
+call_end call_change_hook(const task_setup& setup, weir_plan_function hook,
+                          const weir_change& change);
+
+// The result points into `positions`.
+std::vector<weir_position> abi_positions(const stores::positions& positions);
 
 }  // namespace weir::connect::worker

@@ -35,7 +35,7 @@ class signal_topic::reader {
     reader(const task_setup& setup, std::string_view stored) : setup_(setup) {
         const auto& settings = setup.component->settings;
         key_ = settings.text("topic.prefix");
-        if (key_.empty()) key_ = setup.component->name;
+        if (key_.empty()) key_ = setup.component->state_name();
         log_.topic = settings.text("signal.kafka.topic");
         if (log_.topic.empty()) log_.topic = key_ + "-signal";
         log_.client = client_options_of(*setup.options, client_id_of(setup, "signals"));

@@ -59,7 +59,7 @@ class source_run {
         auto client = client_options_of(setup_, "positions");
         if (setup_.options->is_clustered) kafka::add_short_timeouts(client.settings);
         auto found = setup_.positions->read({.client = std::move(client),
-                                             .component = component_.name,
+                                             .component = component_.state_name(),
                                              .timeout = setup_.options->request_timeout,
                                              .stop = [this] { return control_.is_ending(); },
                                              .group = setup_.options->group});

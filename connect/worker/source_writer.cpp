@@ -29,7 +29,7 @@ void source_writer::on_delivered(const kafka::delivery& what) {
 }
 
 write_result source_writer::open() {
-    const auto id = source_transactional_id(setup_.component->name);
+    const auto id = source_transactional_id(setup_.component->state_name());
     const auto positions = stores::positions_topic_spec();
     auto opened = out_.open({.transactional_id = is_exactly_once() ? id : "",
                              .transaction_timeout = long_transaction_timeout,
@@ -86,7 +86,7 @@ std::optional<std::string> source_writer::position_key(const std::string& partit
         const auto compact = stores::compact_object(partition);
         if (!compact) return std::nullopt;
         last_position_key_ = {partition,
-                              stores::write_position_key(setup_.component->name, *compact)};
+                              stores::write_position_key(setup_.component->state_name(), *compact)};
     }
     return last_position_key_->second;
 }

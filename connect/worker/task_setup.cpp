@@ -28,7 +28,7 @@ std::string source_transactional_id(const std::string& source) {
 
 std::string transform_transactional_id(const task_setup& of) {
     const auto worker = of.options->is_clustered ? "" : of.options->worker_id;
-    return fmt::format("connect-transform-{}-{}{}{}", of.component->name, of.task,
+    return fmt::format("connect-transform-{}-{}{}{}", of.component->state_name(), of.task,
                        worker.empty() ? "" : "-", worker);
 }
 
@@ -45,7 +45,8 @@ void wait_while_paused(const task_setup& setup) {
 }
 
 std::string group_of(const task_setup& of) {
-    return of.component->group.empty() ? "connect-" + of.component->name : of.component->group;
+    return of.component->group.empty() ? "connect-" + of.component->state_name()
+                                       : of.component->group;
 }
 
 std::string client_id_of(const task_setup& of, const std::string& purpose) {

@@ -148,10 +148,18 @@ void worker::fence(const component_id& which, std::string group, std::int32_t ta
 std::vector<seen_id> worker::seen() const {
     std::vector<seen_id> out;
     for (const auto& [key, of] : supervisor_->hooks().store().all()) {
-        out.push_back(
-            {.id = {of.kind, key.substr(key.find('.') + 1)}, .type = of.type, .file = of.file});
+        out.push_back({.id = {of.kind, key.substr(key.find('.') + 1)},
+                       .type = of.type,
+                       .file = of.file,
+                       .was = of.was});
     }
     return out;
+}
+
+std::string worker::last_was(const pipeline::component& component) const {
+    const auto known =
+        supervisor_->hooks().store().find(stores::component_key(component.kind, component.name));
+    return known && !known->was.empty() ? known->was : component.was;
 }
 
 worker::outcome worker::assign(const component_id& which, std::string file) {

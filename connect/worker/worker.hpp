@@ -55,6 +55,8 @@ struct removal {
     std::shared_ptr<const pipeline::component> component = {};
     // Only this worker's memory and local state are removed: no hook runs, and the cut stays.
     bool is_local = false;
+    // The component's new name. Its state stays, and no hook runs.
+    std::string successor = {};
 };
 
 struct task_status {
@@ -85,6 +87,7 @@ struct seen_id {
     component_id id;
     std::string type;
     std::string file;  // the pipeline file that has it; empty: not known
+    std::string was;
 };
 
 class worker {
@@ -111,6 +114,8 @@ class worker {
     void fence(const component_id& which, std::string group = {}, std::int32_t task = 0);
     // Components that connectors were told of, started or not.
     std::vector<seen_id> seen() const;
+    // The option `was` with which the component last ran here; its own if that was none.
+    std::string last_was(const pipeline::component& component) const;
     // The component is of this pipeline file from now on.
     outcome assign(const component_id& which, std::string file);
 

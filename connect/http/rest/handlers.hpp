@@ -23,6 +23,9 @@ route_handler pause_connector, resume_connector, stop_connector, restart_connect
 route_handler get_topics, reset_topics, get_offsets, alter_offsets, reset_offsets;
 route_handler get_snapshot, start_snapshot;
 
+// plan_routes.cpp
+route_handler plan_change, reset_connector;
+
 // plugin_routes.cpp
 route_handler get_plugins, get_plugin_keys, validate_config;
 

@@ -38,6 +38,13 @@ constexpr auto schemas = std::to_array<typed_name>({
     {"Topics", "topics:[string]"},
     {"Offsets", "offsets:[Offset]"},
     {"Offset", "partition:object offset:object?"},
+    {"PlanRequest", "name?:string config?:object? files?:[object] key?:string"},
+    {"Plan",
+     "result:string components:[ComponentPlan] errors:[string] warnings:[string] "
+     "needs_restart:[string] settings:[string]"},
+    {"ComponentPlan",
+     "kind:string name:string action:string records:integer? changes:[string] effects:[Effect]"},
+    {"Effect", "kind:string text:string remedy:string"},
     {"Plugin", "class:string type:string version:string"},
     {"Validation",
      "name:string error_count:integer groups:[string] configs:[CheckedKey] warnings?:[string]"},

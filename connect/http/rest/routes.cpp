@@ -30,6 +30,9 @@ constexpr auto operations = std::to_array<operation>({
     // The export includes [node] and [broker], which viewers cannot see otherwise.
     {"GET", "/export", access::change, lane::read, get_export, "exportPipeline",
      "Get all components as one pipeline file", "200:text"},
+    {"POST", "/plan", access::change, lane::validate, plan_change, "planChange",
+     "Show what a connector's configuration, its deletion or a pipeline file would do", "200:Plan",
+     "PlanRequest"},
 
     {"GET", "/connectors", access::view, lane::read, list_connectors, "listConnectors",
      "List the connectors; expand is status or info", "200:[string]|{Expansion}", "",
@@ -81,6 +84,9 @@ constexpr auto operations = std::to_array<operation>({
      "Offsets"},
     {"DELETE", "/connectors/{connector}/offsets", access::change, lane::task, reset_offsets,
      "resetConnectorOffsets", "Reset the offsets of a stopped connector", "200:Message"},
+    {"POST", "/connectors/{connector}/reset", access::change, lane::task, reset_connector,
+     "resetConnector", "Delete all that a connector has stored, and start it anew", "200:Plan", "",
+     "dry_run:boolean"},
     {"GET", "/connectors/{connector}/snapshot", access::records, lane::task, get_snapshot,
      "getSnapshot", "Get the progress of a back-fill", "200:object"},
     {"POST", "/connectors/{connector}/snapshot", access::change, lane::task, start_snapshot,

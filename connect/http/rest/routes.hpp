@@ -25,6 +25,8 @@ struct backend {
     std::function<std::vector<base::metric_family>()> registry_metrics = {};
     std::function<std::vector<std::string>()> broker_problems = {};
     std::function<std::vector<std::string>()> registry_problems = {};
+    // Answers POST /plan for pipeline files, and may wait.
+    std::function<response(const base::json::value&)> plan_files = {};
     // Routes that the program adds, and the state of their handlers.
     std::span<const operation> (*further_operations)() = nullptr;
     void* extension = nullptr;

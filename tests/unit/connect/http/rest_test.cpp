@@ -78,6 +78,14 @@ struct fake_herder : herder::herder {
     result<std::vector<std::string>> topics(name_ref) override { return {}; }
     result<void> reset_topics(name_ref name) override { return exists(name); }
     result<std::string> snapshot(name_ref name, name_ref) override { return offsets(name); }
+    result<changes::plan> plan(name_ref name, const std::optional<text_pairs>& config) override {
+        orders += fmt::format("{}?{} ", name, config ? config->size() : 0);
+        return changes::plan();
+    }
+    result<changes::plan> reset(name_ref name, bool is_dry_run) override {
+        orders += fmt::format("{}{} ", name, is_dry_run ? "?" : "!");
+        return changes::plan();
+    }
     result<void> set_log_level(name_ref, name_ref) override { return exists("shop"); }
 };
 

@@ -38,6 +38,34 @@ TEST(difference, nothing_changes_when_only_places_and_spellings_do) {
     EXPECT_THAT(lines_of(found), ElementsAre("= source.a"));
 }
 
+std::string named(const std::string& name, const std::string& was = "") {
+    const auto option = was.empty() ? was : "was = '" + was + "'\n";
+    return "[sink." + name + "]\ntype = 'swallow'\nfrom = 't'\nurl = 'u'\n" + option;
+}
+
+TEST(difference, a_component_with_was_continues_the_one_of_that_name) {
+    EXPECT_THAT(lines_of(between(named("a"), named("b"))), ElementsAre("- sink.a", "+ sink.b"));
+    EXPECT_THAT(lines_of(between(named("a"), named("b", "a"))),
+                ElementsAre("~ sink.b: name: a -> b; was: - -> a"));
+    EXPECT_THAT(lines_of(between(named("b", "a"), named("c", "a"))),
+                ElementsAre("~ sink.c: name: b -> c"));
+    EXPECT_THAT(lines_of(between(named("b", "a"), named("a"))),
+                ElementsAre("~ sink.a: name: b -> a; was: a -> -"));
+    EXPECT_TRUE(between(named("a"), named("a", "a")).nothing());
+}
+
+TEST(difference, a_renamed_component_must_keep_its_first_name) {
+    const auto is_refused = [](const std::string& now) {
+        const former_component former{component_kind::sink, "b", "a"};
+        return !check_former_name(former, read_texts({now}).result.components.at(0)).empty();
+    };
+    EXPECT_TRUE(is_refused(named("b")));
+    EXPECT_TRUE(is_refused(named("c", "b")));
+    EXPECT_FALSE(is_refused(named("c", "a")));
+    EXPECT_FALSE(is_refused(named("a")));
+    EXPECT_FALSE(is_refused(named("b", "corrected")));
+}
+
 TEST(difference, lists_the_options_of_a_stateful_transform) {
     const std::string view = "[transform.v]\nsql = 'SELECT count(*) FROM t'\n";
     const std::string options =

@@ -1,0 +1,4 @@
+weir_library(weir_plan COLD plan.cpp LINK weir_json)
+weir_library(weir_changes
+  COLD connector_hooks.cpp forecast.cpp reset.cpp
+  LINK weir_offsets weir_plan)

@@ -1,0 +1,188 @@
+#include "connect/changes/forecast.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text/lists.hpp"
+#include "connect/changes/connector_hooks.hpp"
+#include "connect/kafka/offsets.hpp"
+#include "connect/offsets/source_offsets.hpp"
+#include "connect/pipeline/difference.hpp"
+#include "connect/state/durable_store.hpp"
+#include "connect/worker/group_offsets.hpp"
+
+namespace weir::connect::changes {
+namespace {
+
+using pipeline::component;
+using pipeline::component_kind;
+
+std::string reset_command(const component& of) {
+    return fmt::format("run `weir reset {}`", of.name);
+}
+
+bool writes_topic(const component& transform, const std::string& topic) {
+    return std::ranges::count(transform.routes, topic, &data::stream_route::to) > 0;
+}
+
+void add_abandoned_topics(const component& before, const component* now, component_plan& into) {
+    std::vector<std::string> topics;
+    for (const auto& route : before.routes) {
+        const bool stays = now != nullptr && writes_topic(*now, route.to);
+        if (!stays && std::ranges::count(topics, route.to) == 0) topics.push_back(route.to);
+    }
+    for (const auto& topic : topics) {
+        into.add({effect_kind::leftover,
+                  fmt::format("the topic {} keeps its records, and is no longer updated", topic),
+                  "delete it with kafka-topics.sh when nothing reads it"});
+    }
+}
+
+void add_abandoned_state(const component& before, const component* now, component_plan& into) {
+    const bool keeps_group = now != nullptr && now->group == before.group;
+    if (before.is_stateful && !(keeps_group && now->is_stateful)) {
+        into.add({effect_kind::leftover,
+                  fmt::format("the state topic {} stays", state::state_topic_name(before.group)),
+                  "delete it with kafka-topics.sh, unless the transform will return"});
+    } else if (!before.group.empty() && !keeps_group) {
+        into.add({effect_kind::leftover,
+                  fmt::format("the consumer group {} keeps its offsets", before.group),
+                  "delete it with kafka-consumer-groups.sh, unless the component will return"});
+    }
+}
+
+void add_unknown(const offsets::failure& cause, component_plan& into) {
+    into.add({effect_kind::unknown, cause.text});
+}
+
+struct input_size {
+    std::int64_t unread = 0;  // in the partitions without a committed offset
+    std::int64_t backlog = 0;
+    bool has_offsets = false;
+};
+
+offsets::result<input_size> measure_input(const offsets::access& to, bool ignores_offsets) {
+    constexpr std::string_view action = "read the offsets of its input";
+    const auto client = worker::make_offsets_client(to.setup());
+    if (!client) return offsets::cluster_failure(action, client.error());
+    const auto inputs = worker::input_offsets(**client, to.component(), to.time_left());
+    if (!inputs) return offsets::cluster_failure(action, inputs.error());
+    input_size out;
+    for (const auto& each : *inputs) {
+        const auto range =
+            kafka::offset_range_of(**client, each.topic, each.partition, to.time_left());
+        if (!range) return offsets::cluster_failure(action, range.error());
+        if (each.offset < 0 || ignores_offsets) {
+            out.unread += range->end - range->begin;
+        } else {
+            out.has_offsets = true;
+            out.backlog += range->end - std::clamp(each.offset, range->begin, range->end);
+        }
+    }
+    return out;
+}
+
+// For a sink or a stateless transform.
+void forecast_reader(const component_edit& edit, component_plan& into) {
+    const auto& now = *edit.now->component;
+    const auto* before = edit.before ? edit.before->component.get() : nullptr;
+    const bool has_same_input = before != nullptr && before->group == now.group &&
+                                before->from == now.from && before->from_regex == now.from_regex;
+    if (has_same_input && into.outcome == action::restarted) return;
+    const auto size = measure_input(offsets::access(*edit.now), edit.is_reset);
+    if (!size) return add_unknown(size.error(), into);
+    if (before == nullptr && size->has_offsets) {
+        into.add(
+            {effect_kind::leftover,
+             fmt::format("it continues at the offsets that the group {} already has", now.group),
+             "to read from the start instead, " + reset_command(now)});
+    }
+    if (!now.from_beginning && size->unread > 0) {
+        into.add({effect_kind::loss,
+                  fmt::format("it skips up to {} existing records, because start is \"end\"",
+                              size->unread)});
+    }
+    const auto unread = now.from_beginning ? size->unread : 0;
+    // Such a connector may keep its offsets in the destination, whatever the group is.
+    const bool decides_itself = before != nullptr && before->group != now.group && !edit.is_reset &&
+                                has_plan_hook(*edit.now);
+    if (into.outcome == action::restarted && (unread == 0 || decides_itself)) return;
+    if (into.outcome == action::restarted) into.outcome = action::reloaded;
+    into.records = unread + size->backlog;
+}
+
+void forecast_view(const component_edit& edit, component_plan& into) {
+    (void)edit;
+    (void)into;
+}
+
+// For a connector that says nothing itself.
+void forecast_source(const component_edit& edit, component_plan& into) {
+    if (edit.before) return;
+    const auto stored = offsets::stored_positions(offsets::access(*edit.now));
+    if (!stored) return add_unknown(stored.error(), into);
+    if (stored->empty()) return;
+    into.add({effect_kind::leftover, "it continues at the positions that are stored under its name",
+              "to read from the start instead, " + reset_command(*edit.now->component)});
+}
+
+}  // namespace
+
+// Only a view takes back what it has written.
+std::optional<effect> previous_results(const component& before, const component& now) {
+    if (before.stream.sql == now.stream.sql || (before.is_stateful && now.is_stateful)) return {};
+    const auto is_kept = [&](const auto& route) { return writes_topic(now, route.to); };
+    if (std::ranges::none_of(before.routes, is_kept)) return {};
+    return effect{
+        effect_kind::leftover, "results of the previous SQL stay in the output",
+        "to have only the new results, write them to another topic and " + reset_command(now)};
+}
+
+component_plan outline(const component_edit& edit) {
+    const auto& latest = *edit.latest().component;
+    component_plan out{.kind = std::string(table_of(latest.kind)), .name = latest.name};
+    if (!edit.before) {
+        out.outcome = action::added;
+        return out;
+    }
+    const auto& before = *edit.before->component;
+    const auto* now = edit.now ? &latest : nullptr;
+    if (now == nullptr) {
+        out.outcome = action::removed;
+    } else if (edit.is_reset) {
+        out.outcome = latest.is_stateful ? action::rebuilt : action::reloaded;
+    } else {
+        out.changes = pipeline::changed_keys(before, *now);
+        if (before.is_from_rest != now->is_from_rest)
+            out.changes.emplace_back(now->is_from_rest ? "moves to REST" : "moves to the file");
+        if (!out.changes.empty()) out.outcome = action::restarted;
+        if (auto kept = previous_results(before, *now)) out.add(std::move(*kept));
+    }
+    add_abandoned_state(before, now, out);
+    add_abandoned_topics(before, now, out);
+    return out;
+}
+
+component_plan forecast(const component_edit& edit) {
+    auto out = outline(edit);
+    if (out.outcome == action::kept) return out;
+    const auto effects = call_plan(edit);
+    if (!effects) add_unknown(effects.error(), out);
+    for (const auto& each : effects.value_or(std::vector<effect>()))
+        out.add(each);
+    if (!edit.now || out.outcome == action::refused) return out;
+    const auto& now = *edit.now->component;
+    if (now.is_stateful) {
+        forecast_view(edit, out);
+    } else if (now.kind != component_kind::source) {
+        forecast_reader(edit, out);
+    } else if (!has_plan_hook(*edit.now)) {
+        forecast_source(edit, out);
+    }
+    if (edit.is_reset && now.kind == component_kind::transform && !now.is_stateful)
+        out.add({effect_kind::leftover, "earlier results stay in the output, before the new ones"});
+    return out;
+}
+
+}  // namespace weir::connect::changes

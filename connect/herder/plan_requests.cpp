@@ -1,0 +1,209 @@
+#include <fmt/format.h>
+
+#include "base/log.hpp"
+#include "connect/changes/reset.hpp"
+#include "connect/herder/requests.hpp"
+#include "connect/limits/timed_call.hpp"
+#include "connect/pipeline/difference.hpp"
+
+namespace weir::connect::herder {
+namespace {
+
+using changes::action;
+using changes::component_plan;
+using changes::effect_kind;
+
+// The HTTP server gives a request 90 s.
+constexpr milliseconds plan_time_max{60'000};
+constexpr milliseconds forecast_time_max{15'000};
+constexpr milliseconds reset_time_max{45'000};
+
+pipeline::former_component former_of(const worker::worker& runner,
+                                     const pipeline::component& component) {
+    return {component.kind, component.name, runner.last_was(component)};
+}
+
+void hide_secrets(const changes::component_edit& edit, component_plan& plan) {
+    for (const auto* side : {&edit.before, &edit.now}) {
+        if (!*side) continue;
+        const auto& hide = (*side)->options->without_secrets;
+        for (auto& each : plan.changes)
+            each = hide(std::move(each));
+        for (auto& each : plan.effects)
+            each = {each.kind, hide(std::move(each.text)), hide(std::move(each.remedy))};
+    }
+}
+
+// A server that does not answer must not keep the request.
+component_plan forecast_in_time(changes::component_edit edit, deadline until) {
+    auto out = changes::outline(edit);
+    if (out.outcome == action::kept) return out;
+    const auto left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
+    const auto time_max = std::min(left, forecast_time_max);
+    (edit.now ? edit.now : edit.before)->deadline = deadline_after(time_max * 2 / 3);
+    std::expected<component_plan, std::string> whole =
+        std::unexpected("was skipped for lack of time");
+    if (left > milliseconds(0)) {
+        whole = limits::timed_call("plan " + out.name, time_max,
+                                   [edit] { return changes::forecast(edit); });
+    }
+    if (whole) out = std::move(*whole);
+    if (!whole) out.add({effect_kind::unknown, "the check of its stored state " + whole.error()});
+    hide_secrets(edit, out);
+    return out;
+}
+
+// A removed component and an added one that differ only in their names and what follows from them.
+void suggest_was(const std::vector<local_ptr>& removed, const pipeline::component& added,
+                 component_plan& into) {
+    for (const auto& each : removed) {
+        const auto& former = *each->component;
+        if (former.kind != added.kind || former.type != added.type) continue;
+        const auto is_name = [](const std::string& key) {
+            return key.starts_with("name:") || key.starts_with("group:") || key.starts_with("was:");
+        };
+        if (!std::ranges::all_of(pipeline::changed_keys(former, added), is_name)) continue;
+        into.add({effect_kind::loss,
+                  fmt::format("it has the options of {}, but not its state", each->key()),
+                  fmt::format("if it is renamed, set was = \"{}\"", former.state_name())});
+    }
+}
+
+}  // namespace
+
+// Two plans if the component gets another kind or type.
+std::vector<component_plan> requests::plan_edit(const local_ptr& before,
+                                                std::optional<offsets::target> now,
+                                                deadline until) {
+    std::vector<component_plan> out;
+    changes::component_edit edit{.now = std::move(now)};
+    if (before && (before->failure.empty() || !edit.now))
+        edit.before =
+            target_for(before->component, before->failure.empty() ? before->connector : nullptr,
+                       before->hidden);
+    if (edit.before && edit.now) {
+        const auto& former = *before->component;
+        if (former.kind != edit.now->component->kind || former.type != edit.now->component->type)
+            out.push_back(forecast_in_time({.before = std::exchange(edit.before, {})}, until));
+    }
+    std::string refusal;
+    if (edit.before && edit.now) {
+        const auto former = former_of(*self_.runner, *before->component);
+        refusal = pipeline::check_former_name(former, *edit.now->component);
+    }
+    if (refusal.empty()) {
+        out.push_back(forecast_in_time(std::move(edit), until));
+        return out;
+    }
+    auto& refused = out.emplace_back(changes::outline(edit));
+    refused.effects.clear();
+    refused.add({effect_kind::refusal, refusal});
+    hide_secrets(edit, refused);
+    return out;
+}
+
+std::vector<component_plan> requests::plan_file(const file_content& file) {
+    (void)catch_up();
+    await_loads();
+    const auto until = deadline_after(plan_time_max);
+    std::vector<component_plan> out;
+    const auto add = [&](const local_ptr& before, std::optional<offsets::target> now) {
+        std::ranges::move(plan_edit(before, std::move(now), until), std::back_inserter(out));
+    };
+    std::set<std::string_view> names;
+    for (const auto& each : file.components)
+        names.insert(each.name);
+    std::map<std::string, local_ptr> predecessors;
+    std::vector<local_ptr> removed;
+    for (const auto& each : self_.components.of_file()) {
+        const auto& former = *each->component;
+        if (names.contains(former.name)) continue;
+        const auto* successor =
+            pipeline::find_successor(former_of(*self_.runner, former), file.components);
+        if (successor != nullptr && predecessors.emplace(successor->name, each).second) continue;
+        removed.push_back(each);
+        add(each, std::nullopt);
+    }
+    const auto hidden = config::hidden_texts(file.secrets);
+    auto linked = self_.components.linked(file.components);
+    for (std::size_t index = 0; index < linked.size(); ++index) {
+        const auto& now = file.components[index];
+        auto before = predecessors[now.name];
+        if (!before) before = self_.components.find(now.name);
+        // A change of its links alone restarts nothing.
+        const bool is_same = before && before->component->same_as(now);
+        add(before, target_for(std::make_shared<const pipeline::component>(
+                                   is_same ? now : std::move(linked[index])),
+                               pipeline::connector_of(now, file.loader->options().connectors),
+                               hidden, file.loader));
+        if (!before) suggest_was(removed, now, out.back());
+    }
+    return out;
+}
+
+result<changes::plan> requests::plan(const std::string& name,
+                                     const std::optional<text_pairs>& config) {
+    const auto stored = find(name);
+    if (!stored && (!config || stored.error().code != errc::not_found))
+        return std::unexpected(stored.error());
+    const auto refused = [](const error& cause) {
+        return changes::plan{.errors = {cause.message}};
+    };
+    const core::change change{.kind = config ? core::change_kind::put : core::change_kind::remove,
+                              .name = name};
+    if (const auto early = self_.core.lock()->decide(change);
+        !early && early.error().code == errc::read_only)
+        return refused(early.error());
+    await_loads();
+    const auto before = self_.components.find(name);
+    const auto until = deadline_after(plan_time_max);
+    if (!config && !before)
+        return rejection(errc::unavailable, "this worker has not loaded the connector");
+    if (!config) return changes::plan{.components = plan_edit(before, std::nullopt, until)};
+
+    auto given = *config;
+    const auto masks =
+        self_.components.loader()->unmask(given, stored ? (*stored)->config : text_pairs());
+    if (!masks.empty()) return changes::plan{.errors = problem_lines(masks)};
+    auto loaded = load_request(name, given);
+    if (!loaded) return refused(loaded.error());
+    const bool is_same = before && before->component->same_as(loaded->component);
+    auto component =
+        is_same ? loaded->component : self_.components.graph()->linked(loaded->component);
+    auto now = target_for(std::make_shared<const pipeline::component>(std::move(component)),
+                          loaded->connector, loaded->hidden);
+    return changes::plan{.components = plan_edit(before, std::move(now), until),
+                         .warnings = problem_lines(loaded->warnings)};
+}
+
+result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) {
+    const auto target = offsets_target(name);
+    if (!target) return std::unexpected(target.error());
+    const changes::plan out{
+        .components = {forecast_in_time({.before = *target, .now = *target, .is_reset = true},
+                                        deadline_after(forecast_time_max))}};
+    if (is_dry_run || out.components.front().outcome == action::refused) return out;
+    if (const auto stopped = set_target(name, target_state::stopped); !stopped)
+        return std::unexpected(stopped.error());
+    auto done =
+        change_stopped(name, [](const offsets::target& stopped) -> offsets::result<std::string> {
+            const auto ended =
+                limits::timed_call("reset " + stopped.component->name, reset_time_max,
+                                   [stopped] { return changes::reset(stopped); });
+            if (!ended)
+                return std::unexpected(
+                    offsets::failure{offsets::errc::unavailable, "The reset " + ended.error()});
+            if (!*ended) return std::unexpected(ended->error());
+            return std::string();
+        });
+    if (!done) {
+        return rejection(done.error().code, fmt::format("{}. {} stays stopped; repeat the reset",
+                                                        done.error().message, name));
+    }
+    base::log_info("{}.{}: reset by REST", out.components.front().kind, name);
+    if (const auto resumed = set_target(name, target_state::running); !resumed)
+        return std::unexpected(resumed.error());
+    return out;
+}
+
+}  // namespace weir::connect::herder

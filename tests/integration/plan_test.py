@@ -1,0 +1,217 @@
+"""Goal: `weir plan` predicts a reload and changes nothing, `was` keeps a component's state, and
+`weir reset` starts one anew. Method: a captured table with a view, a copy and files; each plan is
+compared with what the change then does."""
+import json
+import os
+import urllib.error
+import urllib.request
+
+from node import read_text, write_text
+from pipeline_process import weir
+from postgres_capture import component
+from sync_pair import full_scenario, scenario
+from views_pipeline import main
+
+TOTALS = "select state, count(*) as n from orders group by state"
+
+
+def ask(site, path, body):
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{site.weir.http_port}{path}", json.dumps(body).encode(),
+        {"Content-Type": "application/json"})
+    try:
+        with urllib.request.urlopen(request, timeout=100) as answer:
+            return answer.status, json.load(answer)
+    except urllib.error.HTTPError as error:
+        return error.code, json.load(error)
+
+
+def plan(site, text, status, node=""):
+    """Edits the file in place. Returns the plan, with its components by name."""
+    site.weir.write(text, node)
+    done = weir("plan", "--json", site.weir.file)
+    assert done.returncode == status, done.stdout + done.stderr
+    found = json.loads(done.stdout)
+    found["components"] = {each["name"]: each for each in found["components"]}
+    return found
+
+
+def actions(found):
+    return {name: each["action"] for name, each in found["components"].items()}
+
+
+def effects(found, name, kind):
+    return " ".join(each["text"] + " " + each["remedy"]
+                    for each in found["components"][name]["effects"] if each["kind"] == kind)
+
+
+def reset(site, *arguments, status=0):
+    done = weir("reset", *arguments, "--file", site.weir.file)
+    assert done.returncode == status, done.stdout + done.stderr
+    return done.stdout + done.stderr
+
+
+def lines(site, name):
+    path = site.weir.path(name)
+    return read_text(path).splitlines() if os.path.exists(path) else []
+
+
+def log_copy(names=("tail", "filter", "archive"), was=(None,) * 3, **sink):
+    """in.log, through stateless SQL, to out.log."""
+    tables = (("source", {"paths": ["{directory}/in.log"], "topic": "raw"}, "file"),
+              ("transform", {"sql": "select n from raw", "to": "numbers"}, None),
+              ("sink", {"from": ["numbers"], "path": "{directory}/out.log", **sink}, "file"))
+    return "".join(component(role, name, {**options, **({"was": former} if former else {})}, kind)
+                   for (role, options, kind), name, former in zip(tables, names, was, strict=True))
+
+
+def append(site, *numbers):
+    with open(site.weir.path("in.log"), "a", encoding="ascii") as out:
+        out.writelines(f'{{"n":{each}}}\n' for each in numbers)
+
+
+def archives(site, *numbers):
+    site.until(lambda: len(lines(site, "out.log")) >= len(numbers), f"the lines {numbers}")
+    assert [json.loads(each)["n"] for each in lines(site, "out.log")] == list(numbers)
+
+
+def start_log_copy(site):
+    site.weir.write(log_copy())
+    append(site, 1, 2)
+    site.weir.start()
+    site.connect()
+    archives(site, 1, 2)
+
+
+@scenario
+def plans_a_file_without_changing_anything(site):
+    start_log_copy(site)
+    logged = len(site.weir.log())
+    assert set(actions(plan(site, log_copy(), 0)).values()) == {"kept"}
+    assert weir("plan", site.weir.file).stdout.endswith("sink.archive: kept\nno changes\n")
+
+    found = plan(site, log_copy(dlq="bad").replace("select n", "select n, 1 as one"), 3)
+    assert actions(found) == {"tail": "kept", "filter": "restarted", "archive": "restarted"}
+    assert "dlq: - -> bad" in found["components"]["archive"]["changes"]
+    assert "previous SQL" in effects(found, "filter", "leftover")
+
+    found = plan(site, log_copy(("tail", "numbers", "archive")), 3)
+    assert actions(found) == {"filter": "removed", "tail": "kept", "numbers": "added",
+                              "archive": "kept"}
+    assert 2 <= found["components"]["numbers"]["records"] <= 4
+    assert 'was = "filter"' in effects(found, "numbers", "loss")
+    assert "connect-filter" in effects(found, "filter", "leftover")
+
+    found = plan(site, log_copy().replace('"to" =', '"group" = "again"\n"to" ='), 3)
+    assert actions(found)["filter"] == "reloaded"
+
+    assert "did you mean" in plan(site, log_copy(pathh="x"), 2)["errors"][0]
+    assert plan(site, log_copy() + "[", 2)["errors"]
+    found = plan(site, log_copy(), 2, node='memory_budget = "1GiB"\n')
+    assert found["needs_restart"] == ["node.memory_budget"]
+    assert "started" not in site.weir.log()[logged:]
+    assert "reload: refused" in site.weir.reload()
+
+
+@scenario
+def a_file_needs_the_key_and_a_connector_does_not(site):
+    start_log_copy(site)
+    text = '[sink.x]\ntype = "${file:%s}"\n' % site.weir.file
+    for key in ({}, {"key": ""}, {"key": "0" * 64}):
+        status, answer = ask(site, "/plan", {"files": [{"name": "x.toml", "text": text}], **key})
+        assert status == 403 and "errors" not in answer, answer
+    assert os.stat(answer["key_file"]).st_mode & 0o077 == 0
+
+    drain = {"name": "drain", "config": {"connector.class": "blackhole", "topics": "raw"}}
+    status, answer = ask(site, "/plan", drain)
+    assert (status, answer["components"][0]["action"]) == (200, "added"), answer
+    assert ask(site, "/plan", {"name": "drain", "config": None})[0] == 404
+    assert ask(site, "/connectors", drain)[0] == 201
+    assert ask(site, "/plan", drain)[1]["result"] == "unchanged"
+    assert ask(site, "/plan", {**drain, "config": None})[1]["components"][0]["action"] == "removed"
+    assert ask(site, "/plan", {**drain, "name": "archive"})[1]["result"] == "refused"
+    assert ask(site, "/connectors/drain/reset?dryrun=true", {})[0] == 400
+
+
+@scenario
+def renamed_components_continue(site):
+    start_log_copy(site)
+    first, second, third = (("tail", "filter", "archive"), ("t2", "f2", "a2"), ("t3", "f3", "a3"))
+    assert actions(plan(site, log_copy(second, first), 3)) == dict.fromkeys(second, "restarted")
+    site.weir.reload()
+    append(site, 3)
+    archives(site, 1, 2, 3)
+
+    site.may_fail = {*second, *third}
+    for text, names in ((log_copy(second), second), (log_copy(third, second), third)):
+        found = plan(site, text, 2)
+        site.weir.reload()
+        for name, former in zip(names, first, strict=True):
+            assert f'was = "{former}"' in effects(found, name, "refusal")
+            site.until(lambda name=name: site.weir.state(name) == "FAILED", f"{name} fails")
+            assert effects(found, name, "refusal").strip() in site.weir.trace(name)
+    site.weir.stop()
+    site.weir.write(log_copy(first))
+    site.weir.start()
+    append(site, 4)
+    archives(site, 1, 2, 3, 4)
+    twice = log_copy(second, first) + component("sink", "tail", {"from": ["raw"]}, "blackhole")
+    assert "also keeps its state" in plan(site, twice, 2)["errors"][0]
+
+
+@scenario
+def resets_a_reader(site):
+    start_log_copy(site)
+    assert "transform.filter: loaded again" in reset(site, "transform.filter", status=3)
+    append(site, 3)
+    archives(site, 1, 2, 3)
+    reset(site, "filter", "--yes")
+    archives(site, 1, 2, 3, 1, 2, 3)
+    assert "not found" in reset(site, "sink.filter", "--yes", status=2)
+
+
+def start_shop(site):
+    site.source("create table orders(id int primary key, state text);"
+                "insert into orders values (1, 'open'), (2, 'paid')")
+    site.capture = {"format": "exact", "compact": True, "slot.drop_on_delete": True}
+    view = site.add("totals", "state", TOTALS)
+    site.more = site.sink("copy", {"from": ["orders"]})
+    site.run()
+    site.agree()
+    site.equal("orders")
+    return view
+
+
+@scenario
+def a_renamed_capture_keeps_its_slot_view_and_copy(site):
+    start_shop(site)
+    text = site.text()
+    for role, name in (("source", "shop"), ("transform", "totals"), ("sink", "copy")):
+        text = text.replace(f"[{role}.{name}]\n", f'[{role}.{name}2]\nwas = "{name}"\n')
+    assert set(actions(plan(site, text, 3)).values()) == {"restarted"}
+    site.weir.stop()
+    site.source("delete from orders where id = 1")
+    site.weir.start()
+    site.agree()
+    site.equal("orders")
+    assert weir("verify", "copy2", "--file", site.weir.file).returncode == 0
+    assert "dropped" not in site.weir.log()
+
+
+@full_scenario
+def a_plan_uses_the_variables_and_files_of_the_node(site):
+    site.weir.environment["DRAINED"] = "raw"
+    write_text(site.weir.path("group"), "drains")
+    text = component("sink", "drain", {"from": ["${env:DRAINED}"], "group": "${file:group}"},
+                     "blackhole")
+    site.weir.write(text)
+    site.weir.start()
+    os.mkdir(site.weir.path("next"))
+    write_text(site.weir.path("next/weir.toml"), read_text(site.weir.file))
+    assert weir("plan", site.weir.path("next")).returncode == 0
+    site.weir.stop()
+    assert weir("plan", site.weir.file).returncode == 1
+
+
+if __name__ == "__main__":
+    main()
