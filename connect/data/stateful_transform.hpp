@@ -22,6 +22,15 @@ enum class input_role : std::uint8_t {
     stream    // only while the tables are loaded and stand at a cut
 };
 
+// An entry with this key makes the next open() start anew.
+inline constexpr std::string_view reset_key{"\0\0r", 3};
+// These entries of a store are all that forecast() needs.
+inline constexpr std::string_view summary_keys[] = {
+    {"\0\0d", 3}, {"\0\0o", 3}, {"\0\0p", 3}, {"\0\0x", 3}, reset_key};
+
+// Whether records without an operation are the rows of a captured table.
+enum class unwrapping : std::uint8_t { never, if_header_says, always };
+
 struct partition_facts {
     std::string topic;
     std::int32_t partition = 0;
@@ -29,6 +38,10 @@ struct partition_facts {
     std::int64_t start_offset = 0;  // a stream that is read for the first time begins here
     std::int64_t topic_id = 0;      // 0: not known
     bool is_table = false;          // the topic is compacted, or known to hold a captured table
+    unwrapping is_unwrapped = unwrapping::never;
+    std::int64_t end_offset = 0;            // the high watermark
+    std::int64_t asked_at_ms = 0;           // for these facts, by the wall clock
+    std::int64_t delete_retention_ms = -1;  // below 0: compaction removes no tombstones
 };
 
 // Lives as long as the transform.
@@ -37,6 +50,7 @@ struct input_partition {
     std::int32_t partition = 0;
     input_role role = input_role::unknown;
     std::int64_t next_offset = 0;    // to read; at least the first offset
+    bool is_captured = false;        // its records come from a database's table
     bool is_timed = false;           // it takes part in the watermark
     std::int64_t time_us = no_time;  // the largest event time so far
     // Set by assign() to the stored offset if retention has removed it. The driver reports and
@@ -56,6 +70,37 @@ struct result_topic {
     std::string name;
     result_kind kind = result_kind::table;
     bool is_certain = false;  // false: the kind depends on an input that has no records yet
+};
+
+struct output_facts {
+    // Returning false ends the read.
+    using visitor = std::function<bool(const topic_record&)>;
+
+    std::string topic;
+    bool is_shared = false;               // another component writes it too
+    std::vector<std::int64_t> ends = {};  // the high watermark of each partition
+    // Visits the committed records from an offset on. False: it has not reached the end.
+    std::function<bool(std::int32_t partition, std::int64_t from, const visitor&)> read = {};
+};
+
+struct state_owner {
+    std::string name = "NAME";    // for messages
+    std::string state_name = {};  // empty: any state fits
+    bool has_own_group = false;   // the user has chosen its `group`
+};
+
+struct change_loss {
+    std::string what;
+    std::string remedy;
+};
+
+struct change_forecast {
+    enum class action : std::uint8_t { resumes, builds, rebuilds };
+
+    action does = action::resumes;
+    std::string reason = {};   // of a rebuild
+    std::int64_t records = 0;  // offsets and stored rows to read; transaction markers count too
+    std::vector<change_loss> losses = {};
 };
 
 // A row that cannot be computed.
@@ -89,6 +134,10 @@ struct transform_status {
     std::optional<stream_problem> blocked = {};
     // Why the SQL does not fit the types that are known so far.
     std::optional<stream_problem> misfit = {};
+    // A change may still be refused. A commit now would give up the state that an undo needs.
+    bool is_undecided = false;
+    // Why the published results may be wrong, and the remedy.
+    std::string problem = {};
 };
 
 // take() replaces apply(), which it refuses.
@@ -97,6 +146,8 @@ class stateful_transform : public stream_transform {
     using outcome = std::expected<void, stream_error>;
     stateful_transform* stateful() final { return this; }
 
+    // Before open().
+    virtual void set_owner(state_owner owner) = 0;
     // Both arguments outlive the transform's last call.
     virtual outcome open(state_store& store, result_listener& listener) = 0;
     // All partitions of all inputs: after open(), and again when a fact changes. The result has
@@ -105,6 +156,17 @@ class stateful_transform : public stream_transform {
         std::span<const partition_facts> partitions) = 0;
     // If the topic had another id before, its rows are published again. Not within a callback.
     virtual outcome set_result_id(std::string_view topic, std::int64_t topic_id) = 0;
+    // Looks for the records of other writers. Call it for each output that exists: after
+    // set_result_id(), before the first publish() and whenever `is_shared` changes.
+    virtual void check_output(const output_facts& output) = 0;
+    // The published results end at this offset. Changes the store.
+    virtual void set_output_end(std::string_view topic, std::int32_t partition,
+                                std::int64_t offset) = 0;
+    // Instead of take(), on a copy of the `summary_keys`: makes the decisions that a run would
+    // make. `samples` are the first and the last unread records; `usage` is of the whole store.
+    virtual std::expected<change_forecast, stream_error> forecast(
+        std::span<const topic_record> samples,
+        const std::map<std::uint16_t, state_usage>& usage) = 0;
 
     // Learns the role and the types of an input from its next record, without consuming it.
     virtual outcome inspect(input_partition& from, const topic_record& record) = 0;

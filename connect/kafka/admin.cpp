@@ -7,6 +7,7 @@
 
 #include "connect/kafka/handle.hpp"
 #include "connect/kafka/native_messages.hpp"
+#include "connect/kafka/topic_deletion.hpp"
 
 namespace weir::connect::kafka {
 namespace {
@@ -114,6 +115,26 @@ client_result<void> handle::create_topic(const topic_spec& topic, milliseconds t
     const event_owner event(rd_kafka_queue_poll(queue.get(), timeout_ms + 1000));
     if (!event) return std::unexpected(error_of(RD_KAFKA_RESP_ERR__TIMED_OUT));
     return created(event.get());
+}
+
+client_result<void> delete_topic(consumer& with, const std::string& topic, milliseconds timeout) {
+    const std::unique_ptr<rd_kafka_DeleteTopic_t, destroyer<rd_kafka_DeleteTopic_destroy>> request(
+        rd_kafka_DeleteTopic_new(topic.c_str()));
+    const queue_owner queue(rd_kafka_queue_new(with.native()));
+    auto* raw = request.get();
+    rd_kafka_DeleteTopics(with.native(), &raw, 1, nullptr, queue.get());
+    const event_owner event(rd_kafka_queue_poll(queue.get(), static_cast<int>(timeout.count())));
+    if (!event) return std::unexpected(error_of(RD_KAFKA_RESP_ERR__TIMED_OUT));
+    auto error = rd_kafka_event_error(event.get());
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        std::size_t count = 0;
+        const auto* const* topics = rd_kafka_DeleteTopics_result_topics(
+            rd_kafka_event_DeleteTopics_result(event.get()), &count);
+        if (count > 0) error = rd_kafka_topic_result_error(topics[0]);
+    }
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        return {};
+    return std::unexpected(error_of(error));
 }
 
 client_result<topic_rules> handle::rules_of(const std::string& topic, milliseconds timeout) const {

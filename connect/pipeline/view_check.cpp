@@ -70,7 +70,7 @@ bool is_unwrapping(const data::transform_step& step) {
                                       step.type.ends_with("UnwrapFromEnvelope"));
 }
 
-// A rewritten delete is a row that the SQL can filter by __deleted.
+// A rewritten delete is a row that the SQL can filter by __deleted, or a change with __op.
 bool drops_deletes(const data::transform_step& unwrap, const component& view) {
     const auto option = [&](std::string_view name) {
         const auto found = std::ranges::find(
@@ -84,7 +84,9 @@ bool drops_deletes(const data::transform_step& unwrap, const component& view) {
         mode = option("delete.handling.mode");
         if (mode.empty() && !drops_tombstones.empty()) mode = "drop";
     }
-    return mode == "drop" || (mode == "rewrite" && !view.stream.sql.contains("__deleted"));
+    const bool is_marked =
+        view.stream.sql.contains("__deleted") || option("add.fields").contains("op");
+    return mode == "drop" || (mode == "rewrite" && !is_marked);
 }
 
 bool lists_table(const component& source, const std::string& table) {

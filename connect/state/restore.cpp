@@ -81,8 +81,7 @@ store_failure explain_mismatch(changelog_reader& changelog, const std::string& t
         return {store_errc::unavailable, "another run wrote to " + topic + " during the restore"};
     return {store_errc::refused,
             fmt::format("the state topic {} has lost records or was changed by another program "
-                        "(its first offset is {}). To compute the result again, delete this topic "
-                        "and the output topic, or choose another `group` and output",
+                        "(its first offset is {})",
                         topic, read.begin)};
 }
 

@@ -6,6 +6,7 @@
 #include "base/time/clock.hpp"
 #include "connect/kafka/group_consumer.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::connect::state {
 namespace {
@@ -18,10 +19,8 @@ constexpr std::int64_t batch_bytes_min = 8192;
 
 class topic_reader final : public changelog_reader {
   public:
-    topic_reader(const store_options& options, topic_access access)
-        : topic_(state_topic_name(options.group)),
-          is_stopping_(options.is_stopping),
-          access_(std::move(access)) {
+    topic_reader(partition_scan scan, topic_access access)
+        : scan_(std::move(scan)), access_(std::move(access)) {
         auto& settings = access_.reader.settings;
         settings.insert(settings.end(), {{"isolation.level", "read_committed"},
                                          {"enable.partition.eof", "true"},
@@ -38,37 +37,48 @@ class topic_reader final : public changelog_reader {
             const auto end = begin < 0 ? begin : query(kafka::from_end);
             if (end >= 0) return changelog_range{begin, end};
             access_.cluster.poll(poll_wait, 1, [](const auto&) {});
-            (void)access_.cluster.topic(topic_, query_timeout);  // finds the leader
+            (void)access_.cluster.topic(scan_.topic, query_timeout);  // finds the leader
         }
         return failure();
     }
 
     store_result<void> read(changelog_range range, const visitor& visit) override {
-        if (range.begin >= range.end) return {};
+        const auto take = [&](const kafka::message& record) {
+            const auto key = base::as_text(record.key.value_or(base::bytes_view()));
+            return visit(record.offset, key, record.value.transform(base::as_text));
+        };
+        if (const auto done = read_messages(range, take); !done)
+            return std::unexpected(done.error());
+        return {};
+    }
+
+    store_result<bool> read_messages(changelog_range range,
+                                     const std::function<bool(const kafka::message&)>& visit) {
+        if (range.begin >= range.end) return true;
         const auto consumer = open_at(range.begin);
         kafka::message_batch batch;
         for (int empty_polls = 0; position_ < range.end; batch.clear()) {
             if (!may_wait()) return failure();
+            if (base::steady_ms() >= end_early_at_ms_) return false;
             const auto count = consumer->poll({.wait = poll_wait}, 4096, batch);
             empty_polls = count == 0 ? empty_polls + 1 : 0;
             if (empty_polls == 1) consumer->wake_fetchers(query_timeout);
             for (std::size_t index = 0; index < count; ++index) {
                 const auto& record = batch.at(index);
-                if (record.offset >= range.end) return {};
-                const auto key = base::as_text(record.key.value_or(base::bytes_view()));
-                if (!visit(record.offset, key, record.value.transform(base::as_text))) return {};
+                if (record.offset >= range.end) return true;
+                if (!visit(record)) return false;
                 position_ = std::max(position_, record.offset + 1);
             }
             if (count > 0) note_progress();
         }
-        return {};
+        return true;
     }
 
   private:
     // Below 0 if there is no answer.
     std::int64_t query(std::int64_t bound) {
-        const auto found =
-            kafka::offsets_at_times(access_.cluster, {{topic_, 0, bound}}, query_timeout);
+        const auto found = kafka::offsets_at_times(
+            access_.cluster, {{scan_.topic, scan_.partition, bound}}, query_timeout);
         if (!found) problem_ = found.error().text;
         return found ? found->front().offset : -1;
     }
@@ -86,7 +96,8 @@ class topic_reader final : public changelog_reader {
             give_up(made.error().text);
             return nullptr;
         }
-        if (const auto assigned = (*made)->assign({{topic_, 0, offset}}); !assigned)
+        if (const auto assigned = (*made)->assign({{scan_.topic, scan_.partition, offset}});
+            !assigned)
             give_up(assigned.error().text);
         return std::move(*made);
     }
@@ -94,6 +105,10 @@ class topic_reader final : public changelog_reader {
     void on_problem(const kafka::consumer::problem& problem) {
         if (problem.error.kind == kafka::client_errc::end_of_partition) {
             position_ = std::max(position_, problem.offset);
+            if (scan_.open_wait_ms >= 0) end_early_at_ms_ = base::steady_ms() + scan_.open_wait_ms;
+        } else if (problem.error.code == kafka::topic_denied && !is_state()) {
+            is_denied_ = true;
+            give_up(problem.error.text);
         } else if (problem.error.kind == kafka::client_errc::fatal) {
             give_up(problem.error.text);
         } else {
@@ -101,26 +116,30 @@ class topic_reader final : public changelog_reader {
         }
     }
 
+    bool is_state() const { return scan_.topic.starts_with(pipeline::state_topic_prefix); }
     void note_progress() { deadline_ms_ = base::steady_ms() + silence_ms_max; }
     void give_up(std::string_view reason) {
         problem_ = reason;
         has_given_up_ = true;
     }
     bool may_wait() const {
-        return !has_given_up_ && base::steady_ms() < deadline_ms_ && !is_stopping_();
+        return !has_given_up_ && base::steady_ms() < deadline_ms_ && !scan_.is_stopping();
     }
     std::unexpected<store_failure> failure() const {
+        const auto kind = is_denied_ ? store_errc::refused : store_errc::unavailable;
         return std::unexpected(
-            store_failure{is_stopping_() ? store_errc::stopped : store_errc::unavailable,
-                          fmt::format("cannot read the state topic {}: {}", topic_, problem_)});
+            store_failure{scan_.is_stopping() ? store_errc::stopped : kind,
+                          fmt::format("cannot read the {}topic {}: {}", is_state() ? "state " : "",
+                                      scan_.topic, problem_)});
     }
 
-    std::string topic_;
-    std::function<bool()> is_stopping_;
+    partition_scan scan_;
     topic_access access_;
     std::int64_t position_ = 0;
     std::int64_t deadline_ms_ = 0;
+    std::int64_t end_early_at_ms_ = INT64_MAX;
     bool has_given_up_ = false;
+    bool is_denied_ = false;
     std::string problem_ = "its leader does not respond, or a transaction is still open";
 };
 
@@ -132,6 +151,13 @@ std::string_view unsuitable_setting(const kafka::topic_rules& rules) {
     if (rules.batch_bytes_max > 0 && rules.batch_bytes_max < batch_bytes_min)
         return "rejects the state's records; raise its max.message.bytes to 1048588";
     return {};
+}
+
+store_result<void> check_settings(const std::string& topic, const topic_access& access) {
+    const auto reason = access.rules ? unsuitable_setting(*access.rules) : "";
+    if (reason.empty()) return {};
+    return std::unexpected(
+        store_failure{store_errc::refused, fmt::format("the state topic {} {}", topic, reason)});
 }
 
 }  // namespace
@@ -149,16 +175,29 @@ kafka::topic_spec state_topic_spec(std::string_view group) {
 
 store_result<std::unique_ptr<durable_store>> restore_store(store_options options,
                                                            topic_access access) {
-    if (const auto reason = access.rules ? unsuitable_setting(*access.rules) : "";
-        !reason.empty()) {
-        return std::unexpected(store_failure{
-            store_errc::refused,
-            fmt::format("the state topic {} {}", state_topic_name(options.group), reason)});
-    }
-    topic_reader reader(options, std::move(access));
+    const auto topic = state_topic_name(options.group);
+    if (const auto fits = check_settings(topic, access); !fits)
+        return std::unexpected(fits.error());
+    topic_reader reader({.topic = topic, .is_stopping = options.is_stopping}, std::move(access));
     auto store = durable_store::open(std::move(options), reader);
     base::give_back_freed_memory();
     return store;
+}
+
+store_result<peeked_state> peek_store(const store_options& options, topic_access access,
+                                      std::span<const std::string_view> keys) {
+    const auto topic = state_topic_name(options.group);
+    if (const auto fits = check_settings(topic, access); !fits)
+        return std::unexpected(fits.error());
+    topic_reader reader({.topic = topic, .is_stopping = options.is_stopping, .open_wait_ms = 200},
+                        std::move(access));
+    return peek_entries(reader, topic, keys);
+}
+
+store_result<bool> scan_partition(partition_scan scan, topic_access access,
+                                  const std::function<bool(const kafka::message&)>& visit) {
+    const auto range = scan.range;
+    return topic_reader(std::move(scan), std::move(access)).read_messages(range, visit);
 }
 
 }  // namespace weir::connect::state

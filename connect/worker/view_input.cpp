@@ -7,6 +7,7 @@
 #include "connect/data/value.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/sink_origin.hpp"
+#include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -21,8 +22,9 @@ constexpr std::int64_t probe_backoff_ms = 2000;
 view_input::view_input(const task_setup& setup, record_feed& feed, view_output& output)
     : setup_(setup),
       transform_(feed.transform()),
+      output_(output),
       client_(setup, [this](auto partitions) { return resume(partitions); }),
-      topics_(setup, transform_, client_, output),
+      topics_(setup, transform_, client_),
       tables_(setup, client_, feed),
       streams_(client_, feed) {}
 
@@ -43,7 +45,8 @@ void view_input::wait_for(const std::string& awaited) {
         waiting_since_ms_ = now_ms;
         base::log_info("{}: {}", task_name(setup_), awaited);
     }
-    if (now_ms - *waiting_since_ms_ >= topic_wait_ms_max) setup_.control->set_trouble(awaited);
+    if (now_ms - *waiting_since_ms_ >= topic_wait_ms_max)
+        setup_.control->set_trouble(awaited + topics_.advice());
     setup_.control->wait(idle_poll);
 }
 
@@ -56,8 +59,8 @@ void view_input::warn_of_foreign_offsets() {
     if (!offsets || std::ranges::none_of(*offsets, is_foreign)) return;
     base::log_warn(
         "{}: ignoring the changed offsets of the group {}: the offsets are part of the state; to "
-        "start again, set another `group`",
-        task_name(setup_), group_of(setup_));
+        "start anew, run {}",
+        task_name(setup_), group_of(setup_), reset_command(setup_));
 }
 
 // One fetch of every partition must fit into the queues, or its records would be fetched again.
@@ -109,6 +112,20 @@ read_result view_input::read(milliseconds wait_max) {
     return done ? tables_.find_roles() : done;
 }
 
+// Its records then wait in the database or the file, and are a backlog.
+bool view_input::is_source_halted(const data::input_partition& of) const {
+    const auto& activity_of = setup_.options->activity_of;
+    return activity_of &&
+           std::ranges::any_of(setup_.component->input_sources, [&](const auto& each) {
+               if (each.topic != of.topic ||
+                   !(each.is_certain || (each.is_capture && of.is_captured)))
+                   return false;
+               const auto activity = activity_of(each.source);
+               return activity == source_activity::halted ||
+                      (activity == source_activity::troubled && each.is_capture);
+           });
+}
+
 void view_input::measure_silence(bool precedes_publish) {
     const auto idle_us = setup_.component->stream.idle_us;
     if (idle_us == 0) return;
@@ -126,7 +143,7 @@ void view_input::measure_silence(bool precedes_publish) {
     for (std::size_t index = 0; index < partitions.size(); ++index) {
         auto& each = *partitions[index];
         core::silence::probe result{.position = each.next_offset, .asked_at_ms = now_ms};
-        if (marks && each.is_timed)
+        if (marks && each.is_timed && !is_source_halted(each))
             result.high_watermark = core::offset_in(*marks, {each.topic, each.partition});
         silences_[index].on_probe(result);
         each.silent_us = silences_[index].length_us();
@@ -144,8 +161,9 @@ void view_input::publish_offsets() {
 }
 
 read_result view_input::watch() {
-    setup_.control->set_trouble(tables_.problem(base::steady_ms()));
-    const auto has_grown = topics_.watch();
+    const auto stall = tables_.problem(base::steady_ms());
+    setup_.control->set_trouble(stall.empty() ? topics_.problem() : stall);
+    const auto has_grown = topics_.watch(output_);
     if (!has_grown) return std::unexpected(has_grown.error());
     if (*has_grown) request_start();
     return {};

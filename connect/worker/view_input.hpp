@@ -35,12 +35,14 @@ class view_input {
 
   private:
     void wait_for(const std::string& awaited);
+    bool is_source_halted(const data::input_partition& of) const;
     void warn_of_foreign_offsets();
     read_result open_consumer();
     read_result resume(std::span<weir_partition> partitions);
 
     const task_setup& setup_;
     data::stateful_transform& transform_;
+    view_output& output_;
     cut_input client_;
     view_topics topics_;
     table_reader tables_;

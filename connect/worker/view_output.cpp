@@ -10,6 +10,7 @@
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/state/state_topic.hpp"
 #include "connect/worker/sink_reader.hpp"
+#include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -39,7 +40,9 @@ view_output::view_output(const task_setup& setup, data::stateful_transform& tran
 write_result view_output::open() {
     const auto group = group_of(setup_);
     const auto on_delivered = [this](const kafka::delivery& what) {
-        if (find(what.topic) != nullptr) cuts_.on_delivered(what);
+        if (find(what.topic) == nullptr) return;
+        cuts_.on_delivered(what);
+        core::raise_offset(ends_, {std::string(what.topic), what.partition}, what.offset + 1);
     };
     auto done = writer_.open({.transactional_id = view_transactional_id(group),
                               .transaction_timeout = long_transaction_timeout,
@@ -50,7 +53,7 @@ write_result view_output::open() {
     return done ? cuts_.open() : done;
 }
 
-write_result view_output::begin(const std::vector<kafka::topic_info>& topics) {
+void view_output::begin(const std::vector<kafka::topic_info>& topics) {
     core::topic_list loading;
     for (const auto& each : setup_.component->routes) {
         if (find(each.to) != nullptr) continue;
@@ -59,7 +62,6 @@ write_result view_output::begin(const std::vector<kafka::topic_info>& topics) {
         if (is_missing || !transform_.status().has_published) core::add_topic(loading, each.to);
     }
     cuts_.set_loading(std::move(loading));
-    return commit();
 }
 
 view_output::target* view_output::find(std::string_view topic) {
@@ -125,10 +127,12 @@ write_result view_output::check_ids() {
     // ones. A restart cannot help, because only the lost state lists the published rows.
     if (const auto id = ids.back().topic_id; id != 0 && id != state_topic_id_) {
         if (std::exchange(state_topic_id_, id) != 0)
-            return std::unexpected(cannot_heal(
-                "the state topic " + state_topic_ +
-                " was deleted and created again without the state. To compute the result again, "
-                "delete this topic and the output topic, then restart the task"));
+            return std::unexpected(
+                cannot_heal("the state topic " + state_topic_ +
+                            " was deleted and created again without the state. To compute the "
+                            "result again, run " +
+                            reset_command(setup_) +
+                            ", or delete this topic and the output topic and restart the task"));
     }
     const bool has_ids = kafka::builtin::supports_admin(setup_.options->client_settings);
     for (std::size_t index = 0; index < targets_.size(); ++index) {
@@ -151,7 +155,8 @@ write_result view_output::publish() {
     if (!published) return std::unexpected(statement_failure(setup_, published.error()));
     if (*published) cuts_.set_loading({});
     std::string problem;
-    if (const auto status = transform_.status(); status.blocked) {
+    const auto status = transform_.status();
+    if (status.blocked) {
         problem = setup_.component->describe(*status.blocked);
         if (!status.misfit)
             problem +=
@@ -161,7 +166,9 @@ write_result view_output::publish() {
         if (!is_blocked_) base::log_warn("{}: {}", task_name(setup_), problem);
     }
     is_blocked_ = !problem.empty();
-    setup_.control->set_partial_trouble(std::move(problem));
+    if (!status.problem.empty() && std::exchange(logged_problem_, status.problem).empty())
+        base::log_warn("{}: {}", task_name(setup_), status.problem);
+    setup_.control->set_partial_trouble(is_blocked_ ? problem : status.problem);
     return outcome_;
 }
 
@@ -180,6 +187,7 @@ bool view_output::on_result(const data::topic_record& result) {
         }
     }
     if (!outcome_) return true;
+    has_results_ = true;
     auto record =
         records_.copy(result, topic->is_partitioned ? cuts_.next_order() : core::record_order());
     auto refusal = records_.add_result(record, now_ms_);
@@ -269,6 +277,19 @@ void view_output::on_safe_point() {
     if (outcome_) outcome_ = on_safe_point_();
 }
 
+write_result view_output::end_results() {
+    if (!outcome_ || !std::exchange(has_results_, false)) return outcome_;
+    outcome_ = records_.send();
+    if (outcome_ && writer_.in_transaction()) outcome_ = writer_.await_deliveries();
+    if (!outcome_ || ends_.empty()) return outcome_;
+    outcome_ = cuts_.collect_ends();
+    has_ends_ = true;
+    for (const auto& [name, end] : std::exchange(ends_, {})) {
+        if (end > 0) transform_.set_output_end(name.first, name.second, end);
+    }
+    return outcome_;
+}
+
 write_result view_output::commit() {
     if (!outcome_) return outcome_;
     warn_of_late_records();
@@ -276,7 +297,7 @@ write_result view_output::commit() {
     now_ms_ = base::wall_ms();
     outcome_ = records_.send();
     if (!writer_.in_transaction() && !cuts_.is_due()) return outcome_;
-    if (outcome_) outcome_ = cuts_.collect_ends();
+    if (outcome_ && !std::exchange(has_ends_, false)) outcome_ = cuts_.collect_ends();
     if (outcome_) outcome_ = cuts_.commit();
     auto& metrics = *setup_.metrics;
     add(outcome_ ? metrics.commits : metrics.commit_failures);

@@ -18,8 +18,8 @@ class view_output final : public data::result_listener {
 
     // Fences the earlier writers of the state.
     write_result open();
-    // After the restore: commits a cut, so that readers know which results are incomplete.
-    write_result begin(const std::vector<kafka::topic_info>& topics);
+    // After the restore: the next commit has a cut that lists the incomplete results.
+    void begin(const std::vector<kafka::topic_info>& topics);
     // Creates the result topics whose kind is known, and passes their ids to the transform.
     write_result create_topics();
     // Both end the run if a result topic was deleted, so that the next run fills it again.
@@ -30,6 +30,9 @@ class view_output final : public data::result_listener {
     write_result publish();
     bool add_state(std::string_view key, std::optional<std::string_view> value);
     write_result reject(const data::topic_record& record, const data::stream_problem& problem);
+    // Waits for the offsets of the results, and passes them to the transform. Only changes of the
+    // state may follow before commit().
+    write_result end_results();
     // Does nothing if there is nothing to write.
     write_result commit();
     // Of a callback or a commit.
@@ -76,7 +79,11 @@ class view_output final : public data::result_listener {
     std::uint32_t state_topic_id_ = 0;
     std::vector<target> targets_;
     write_result outcome_;
-    std::int64_t now_ms_ = 0;  // wall clock, as of the last send or publish
+    std::int64_t now_ms_ = 0;       // wall clock, as of the last send or publish
+    core::partition_offsets ends_;  // of the results in this transaction
+    bool has_results_ = false;
+    bool has_ends_ = false;
+    std::string logged_problem_;
     bool is_blocked_ = false;
     late_records late_;
     std::int64_t warn_at_ms_ = 0;

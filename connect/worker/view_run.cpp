@@ -4,6 +4,7 @@
 // Invariant: a transaction holds the state, with its input offsets, and everything that those
 // records caused to be written. After a failure, the next run restores the last commit.
 #include "base/time/clock.hpp"
+#include "connect/worker/output_survey.hpp"
 #include "connect/worker/transform_warnings.hpp"
 #include "connect/worker/view_input.hpp"
 #include "connect/worker/view_state.hpp"
@@ -14,6 +15,8 @@ namespace {
 constexpr milliseconds quiet_read{50};
 constexpr milliseconds brief_read{1};
 constexpr std::int64_t watch_interval_ms = 1000;
+// Well below the timeout of a transaction.
+constexpr std::int64_t hold_ms_max = long_transaction_timeout.count() / 3;
 
 class view_run {
   public:
@@ -26,6 +29,7 @@ class view_run {
           owned_(std::move(transform)),
           feed_(setup, transform_, output_),
           input_(setup, feed_, output_),
+          survey_(setup, transform_, input_.client()),
           warnings_(setup, transform_),
           schedule_(setup.component->commit_interval.count(), base::steady_ms()) {}
 
@@ -59,11 +63,14 @@ class view_run {
         store_ = std::move(*store);
         const auto topics = client.list_topics();
         if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+        transform_.set_owner(owner_of(setup_));
         if (auto opened = checked(result_of(transform_.open(*store_, output_))); !opened)
             return opened;
         is_open_ = true;
         report();
-        return output_.begin(*topics);
+        output_.begin(*topics);
+        // A reset has changed the store already.
+        return store_->has_changes() ? save() : output_.commit();
     }
 
     // A step may finish after a request to end; a restore may not.
@@ -163,6 +170,10 @@ class view_run {
 
     write_result publish() {
         auto done = output_.create_topics();
+        if (done && survey_.is_due(base::steady_ms())) {
+            done = output_.check_ids();
+            if (done) done = survey_.run();
+        }
         if (!done || input_.needs_start()) return done;
         done = output_.publish();
         if (done) done = commit();
@@ -175,7 +186,23 @@ class view_run {
         return schedule_.is_save_due(base::steady_ms()) ? commit() : write_result();
     }
 
+    // While a change may still be refused, the last commit must stay the last one.
+    bool holds_commit() {
+        if (!transform_.status().is_undecided) {
+            held_since_ms_.reset();
+            return false;
+        }
+        const auto now_ms = base::steady_ms();
+        if (!held_since_ms_ || !output_.writer().in_transaction()) held_since_ms_ = now_ms;
+        return now_ms - *held_since_ms_ < hold_ms_max;
+    }
+
     write_result commit() {
+        if (holds_commit()) {
+            schedule_.on_saved(base::steady_ms());
+            return {};
+        }
+        if (auto ended = output_.end_results(); !ended) return ended;
         const bool has_changes = store_->has_changes();
         if (!store_->send_changes() || store_->has_failed()) return checked({});
         if (auto done = output_.commit(); !done) return done;
@@ -188,7 +215,7 @@ class view_run {
         return {};
     }
 
-    // Leaves no transaction open.
+    // Leaves no transaction open, unless its commit is held back.
     write_result finish_step() {
         if (input_.needs_start())
             return output_.writer().in_transaction() ? save() : write_result();
@@ -200,6 +227,9 @@ class view_run {
     // Afterwards the tables catch up before the next event, and silence counts from zero.
     write_result rest() {
         if (auto done = checked(finish_step()); !done) return done;
+        // A commit that is held back would time out.
+        if (output_.writer().in_transaction())
+            return std::unexpected(run_end{.reason = {}, .backoff_ms = idle_poll.count()});
         report();
         control_.set_trouble({});
         wait_while_paused(setup_);
@@ -222,11 +252,13 @@ class view_run {
     std::unique_ptr<data::stream_transform> owned_;  // destroyed before its store
     record_feed feed_;
     view_input input_;
+    output_survey survey_;
     transform_warnings warnings_;
     core::step_schedule schedule_;
     bool is_open_ = false;
     bool is_at_cut_ = false;
     std::int64_t watch_at_ms_ = 0;
+    std::optional<std::int64_t> held_since_ms_;
 };
 
 }  // namespace

@@ -5,18 +5,30 @@
 #include <algorithm>
 
 #include "base/log.hpp"
-#include "connect/state/state_topic.hpp"
 #include "connect/worker/group_reader.hpp"
 
 namespace weir::connect::worker {
+
+data::state_owner owner_of(const task_setup& setup) {
+    const auto& name = setup.component->state_name();
+    return {setup.component->name, name, group_of(setup) != "connect-" + name};
+}
+
+std::string reset_command(const task_setup& setup) {
+    return fmt::format("`weir reset {}`", setup.component->name);
+}
+
+state::topic_access topic_access_of(const task_setup& setup, kafka::consumer& cluster) {
+    return {.cluster = cluster,
+            .reader = reader_options_of(setup, {}),
+            .client = setup.options->consumer};
+}
 
 std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
     const task_setup& setup, view_output& output, kafka::consumer& cluster,
     std::function<bool()> is_stopping) {
     const auto group = group_of(setup);
-    state::topic_access access{.cluster = cluster,
-                               .reader = reader_options_of(setup, {}),
-                               .client = setup.options->consumer};
+    auto access = topic_access_of(setup, cluster);
     if (const auto rules = output.writer().describe(state::state_topic_name(group)))
         access.rules = *rules;
     auto store = state::restore_store(
@@ -53,7 +65,10 @@ view_gauges gauges_of(const data::stateful_transform& transform, const data::sta
 run_end store_failure_end(const task_setup& setup, const state::store_failure& failure,
                           const view_gauges& gauges) {
     if (failure.kind == state::store_errc::stopped) return asked();
-    if (failure.kind == state::store_errc::refused) return cannot_heal(failure.text);
+    if (failure.kind == state::store_errc::refused) {
+        return cannot_heal(fmt::format("{}. To compute the result again, run {}", failure.text,
+                                       reset_command(setup)));
+    }
     if (failure.kind != state::store_errc::too_large) return may_heal(failure.text);
     auto reason = fmt::format("the state has grown beyond state_max ({} bytes)",
                               setup.component->state_bytes_max);

@@ -1,10 +1,15 @@
 // view_state: opens the store of a stateful transform, describes it, and releases it.
 #pragma once
 
-#include "connect/state/durable_store.hpp"
+#include "connect/state/state_topic.hpp"
 #include "connect/worker/view_output.hpp"
 
 namespace weir::connect::worker {
+
+data::state_owner owner_of(const task_setup& setup);
+// "`weir reset NAME`"
+std::string reset_command(const task_setup& setup);
+state::topic_access topic_access_of(const task_setup& setup, kafka::consumer& cluster);
 
 // `output` is open, so earlier writers have been fenced.
 std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(

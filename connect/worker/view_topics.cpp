@@ -5,14 +5,26 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/worker/core/lost_input.hpp"
 #include "connect/worker/sink_reader.hpp"
+#include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
 
 // Requesting topic ids opens a separate connection, so only every third watch() does it.
 constexpr std::int64_t watches_per_id_check = 3;
+// A running task is always a little behind, also where tombstones are kept for less than this.
+constexpr std::int64_t watched_retention_ms_min = 60'000;
+constexpr const char* unanswered = "waiting for the cluster to describe the input topics";
+
+data::unwrapping unwrapping_of(const pipeline::component& view, const std::string& topic) {
+    const bool is_known = std::ranges::any_of(view.input_sources, [&](const auto& each) {
+        return each.topic == topic && each.is_certain && each.unwraps;
+    });
+    return is_known ? data::unwrapping::always : data::unwrapping::if_header_says;
+}
 
 // The cluster's list also leaves out the topics that the user may not describe.
 std::string explain_missing(cut_input& input, const char* otherwise, const std::string& names) {
@@ -81,43 +93,107 @@ bool view_topics::add_starts(fact_list& facts) {
 
 // Without an answer it waits, because a table that is read as a stream gives wrong results.
 std::string view_topics::add_kinds(fact_list& facts) {
-    bool is_table = false;
+    kafka::topic_rules rules;
     for (auto& each : facts) {
         if (each.partition == 0) {
-            const auto rules = output_.writer().describe(each.topic);
-            if (!rules) {
+            const auto found =
+                cluster_.cluster().rules_of(each.topic, setup_.options->request_timeout);
+            if (!found) {
                 return fmt::format(
                     "cannot find out whether {} is compacted (this needs DescribeConfigs): {}",
-                    each.topic, rules.error().text);
+                    each.topic, found.error().text);
             }
-            is_table = rules->is_compacted ||
-                       std::ranges::binary_search(cluster_.known_tables(), each.topic);
+            rules = *found;
         }
-        each.is_table = is_table;
+        each.is_table =
+            rules.is_compacted || std::ranges::binary_search(cluster_.known_tables(), each.topic);
+        each.is_unwrapped = unwrapping_of(*setup_.component, each.topic);
+        if (rules.is_compacted) each.delete_retention_ms = rules.delete_retention_ms;
     }
     return {};
 }
 
+bool view_topics::add_ends(fact_list& facts) {
+    const auto now_ms = base::wall_ms();
+    const auto marks = query(facts, cut_input::bound::high);
+    if (!marks) return false;
+    for (auto& each : facts) {
+        each.end_offset = core::offset_in(*marks, {each.topic, each.partition});
+        each.asked_at_ms = now_ms;
+    }
+    return true;
+}
+
 std::expected<std::string, run_end> view_topics::assign() {
-    constexpr const char* unanswered = "waiting for the cluster to describe the input topics";
+    missing_.clear();
     const auto topics = cluster_.list_topics();
     if (!topics) return unanswered;
-    std::string missing;
-    auto facts = inputs_in(*topics, missing);
+    auto facts = inputs_in(*topics, missing_);
     const bool needs_starts = !setup_.component->from_beginning && !setup_.history->first_ends;
-    if (missing.empty() || needs_starts) {
+    if (missing_.empty() || needs_starts) {
         if (!add_ids_and_offsets(facts) || !add_starts(facts)) return unanswered;
     }
-    if (!missing.empty())
-        return explain_missing(cluster_, "waiting for input topics that do not exist: ", missing);
-    const auto marks = query(facts, cut_input::bound::high);
-    if (!marks) return unanswered;
+    if (!missing_.empty())
+        return explain_missing(cluster_, "waiting for input topics that do not exist: ", missing_);
+    auto awaited = assign(std::move(facts));
+    if (awaited && awaited->empty()) report_lost_records();
+    return awaited;
+}
+
+std::expected<std::string, run_end> view_topics::assign_existing() {
+    const auto topics = cluster_.list_topics();
+    auto facts = topics ? inputs_in(*topics, missing_) : fact_list();
+    if (!topics || !add_ids_and_offsets(facts) || !add_starts(facts))
+        return std::unexpected(may_heal("the cluster does not describe the input topics"));
+    const auto awaited = assign(std::move(facts));
+    if (!awaited || !awaited->empty())
+        return std::unexpected(awaited ? may_heal(*awaited) : awaited.error());
+    return missing_;
+}
+
+std::expected<std::string, run_end> view_topics::assign(fact_list facts) {
+    if (!add_ends(facts)) return unanswered;
     if (auto problem = add_kinds(facts); !problem.empty()) return problem;
     facts_ = std::move(facts);
-    auto done = pass_facts();
-    if (done) done = check_offsets(*marks);
-    if (!done) return std::unexpected(done.error());
+    if (const auto passed = pass_facts(); !passed) return std::unexpected(passed.error());
+    for (std::size_t index = 0; index < facts_.size(); ++index) {
+        const auto& each = *partitions_[index];
+        if (each.next_offset <= facts_[index].end_offset) continue;
+        return std::unexpected(cannot_heal(fmt::format(
+            "{}-{} ends at offset {}, but the state includes it up to offset {}: the topic was "
+            "recreated or has lost records; to start anew, run {}",
+            each.topic, each.partition, facts_[index].end_offset, each.next_offset,
+            reset_command(setup_))));
+    }
     return std::string();
+}
+
+std::string view_topics::advice() const {
+    const auto names = ", " + missing_ + ',';
+    for (const auto& each : setup_.component->input_sources) {
+        if (!each.is_capture || !names.contains(' ' + each.topic + ',')) continue;
+        return fmt::format(
+            "; if {} is a partitioned table, each partition has its own topic unless source.{} "
+            "sets "
+            "\"publish.via.partition.root\" = true",
+            each.topic, each.source);
+    }
+    return {};
+}
+
+std::string view_topics::problem() const {
+    for (const auto& source : setup_.component->input_sources) {
+        const auto is_its_table = [&](const data::input_partition* each) {
+            return each->is_captured && each->role == data::input_role::table &&
+                   each->topic == source.topic;
+        };
+        if (!source.drops_deletes || std::ranges::none_of(partitions_, is_its_table)) continue;
+        return fmt::format(
+            "source.{} writes no tombstones to {}, so deleted rows stay in the result; set "
+            "\"delete.tombstone.handling.mode\" = \"tombstone\" in its ExtractNewRecordState",
+            source.source, source.topic);
+    }
+    return {};
 }
 
 read_result view_topics::pass_facts() {
@@ -127,15 +203,9 @@ read_result view_topics::pass_facts() {
     return {};
 }
 
-read_result view_topics::check_offsets(const core::partition_offsets& marks) {
+void view_topics::report_lost_records() {
     for (auto* each : partitions_) {
         const core::partition_name name(each->topic, each->partition);
-        if (const auto mark = core::offset_in(marks, name); each->next_offset > mark) {
-            return std::unexpected(cannot_heal(fmt::format(
-                "{}-{} ends at offset {}, but the state includes it up to offset {}: the topic was "
-                "recreated or has lost records; to start again, set another `group` and `to`",
-                name.first, name.second, mark, each->next_offset)));
-        }
         const auto lost_from = std::exchange(each->lost_from, -1);
         if (lost_from < 0 || lost_from >= each->next_offset) continue;
         if (const auto lost = core::describe_reset(name, lost_from, each->next_offset)) {
@@ -143,7 +213,6 @@ read_result view_topics::check_offsets(const core::partition_offsets& marks) {
             setup_.metrics->count_lost_input(lost->count, lost->text);
         }
     }
-    return {};
 }
 
 std::uint32_t view_topics::id_of(std::string_view topic) const {
@@ -151,7 +220,7 @@ std::uint32_t view_topics::id_of(std::string_view topic) const {
     return found == facts_.end() ? 0 : static_cast<std::uint32_t>(found->topic_id);
 }
 
-std::expected<bool, run_end> view_topics::watch() {
+std::expected<bool, run_end> view_topics::watch(view_output& output) {
     const auto topics = cluster_.list_topics();
     if (!topics) return false;
     std::string missing;
@@ -159,12 +228,13 @@ std::expected<bool, run_end> view_topics::watch() {
     if (!missing.empty())
         return std::unexpected(
             may_heal(explain_missing(cluster_, "an input topic was deleted: ", missing)));
-    if (auto listed = output_.check_listed(*topics); !listed)
-        return std::unexpected(listed.error());
+    if (auto listed = output.check_listed(*topics); !listed) return std::unexpected(listed.error());
     const auto topic = &data::partition_facts::topic;
     if (!std::ranges::equal(facts, facts_, {}, topic, topic)) return true;
     if (++watched_count_ % watches_per_id_check != 0 || !add_ids_and_offsets(facts)) return false;
-    bool has_changed = false;
+    const auto is_compacted = [](const auto& each) { return each.delete_retention_ms >= 0; };
+    const bool has_ends = std::ranges::any_of(facts_, is_compacted) && add_ends(facts);
+    bool has_changed = has_ends;
     for (std::size_t index = 0; index < facts.size(); ++index) {
         auto& known = facts_[index];
         const auto& now = facts[index];
@@ -174,8 +244,12 @@ std::expected<bool, run_end> view_topics::watch() {
         // not, the fetch fails.
         const auto first = std::min(now.first_offset, partitions_[index]->next_offset);
         if (std::exchange(known.first_offset, first) != first) has_changed = true;
+        if (!has_ends || !is_compacted(known)) continue;
+        known.end_offset = now.end_offset;
+        known.asked_at_ms = now.asked_at_ms;
+        known.delete_retention_ms = std::max(known.delete_retention_ms, watched_retention_ms_min);
     }
-    auto done = output_.check_ids();
+    auto done = output.check_ids();
     if (done && has_changed) done = pass_facts();
     if (!done) return std::unexpected(done.error());
     return false;

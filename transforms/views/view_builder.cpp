@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/operators/row_errors.hpp"
 #include "transforms/views/plan/planner.hpp"
 
@@ -21,13 +22,19 @@ view_builder::~view_builder() = default;
 result<void> view_builder::forget_recreated(std::size_t input) {
     auto& of = state_.inputs[input];
     if (of.has_rows && !definition_.options.definition.accepts_gaps)
-        return refuse(-1,
-                      fmt::format("the topic \"{}\" was deleted and created again; set on_gap = "
-                                  "\"accept\" to continue with the records that it has now",
-                                  state_.topics[input]));
+        return refuse(
+            -1,
+            fmt::format(
+                "the topic \"{}\" was deleted and created again; set on_gap = "
+                "\"accept\" to continue with the records that it has now, or run {} to start anew",
+                state_.topics[input], definition_.reset_command()));
     state_.progress.forget(input);
+    state_.is_described = false;
+    of.has_former_events = of.is_stream && of.has_rows;
     if (of.is_stream) return {};
-    discard_flow();
+    discard_flow({fmt::format("\"{}\" was created again", state_.topics[input])});
+    cancel_delete_check(state_, input);
+    of.is_unwrapped = false;
     of.rows->remove_all(nullptr);
     of.has_rows = false;
     of.tracker = {};
@@ -47,23 +54,34 @@ result<std::vector<data::input_partition*>> view_builder::assign(
         if (state_.progress.is_recreated(each)) {
             if (auto done = forget_recreated(input); !done) return std::unexpected(done.error());
         }
-        auto& shape = state_.inputs[input].tracker.shape;
+        auto& into = state_.inputs[input];
+        auto& shape = into.tracker.shape;
         if (each.is_table && !std::exchange(shape.is_declared_table, true)) is_planned_ = false;
-        out.push_back(&state_.progress.assign(each, input));
+        into.unwrapping = each.is_unwrapped;
+        into.is_unwrapped |= each.is_unwrapped == data::unwrapping::always && into.has_rows &&
+                             shape.kind == input_kind::stream;
+        out.push_back(&state_.progress.assign(each, input, state_.ledger.is_reset));
     }
+    watch_deletes(state_, facts, out);
     if (is_planned_) set_roles();
-    if (auto done = is_planned_ ? check_gaps(false) : replan(); !done)
+    if (auto done = is_planned_ ? check_gaps(false) : replan(std::nullopt); !done)
         return std::unexpected(done.error());
     return out;
 }
 
-void view_builder::set_result_id(std::string_view topic, std::int64_t topic_id) {
-    auto& table = state_.results.table(topic);
-    if (topic_id == 0 || table.topic_id == topic_id) return;
-    state_.is_described = false;
-    if (std::exchange(table.topic_id, topic_id) == 0) return;
+bool view_builder::has_stored_events() const {
+    for (std::size_t index = 0; plan_ && index < state_.inputs.size(); ++index) {
+        const auto& input = state_.inputs[index];
+        if (input.is_stream && input.has_rows && plan_->inputs[index].feeds_state) return true;
+    }
+    return false;
+}
+
+// A rebuild also restores the times of rows that an earlier release has published.
+void view_builder::refill(result_table& table) {
     if (!first_with(state_.context.store, space_prefix(table.space))) return;
-    discard_flow();
+    if (has_stored_events()) return table.publish_again([](auto) { return true; }, true);
+    discard_flow({fmt::format("\"{}\" was created again", table.topic)});
     table.erase();
 }
 
@@ -87,7 +105,7 @@ result<bool> view_builder::follow_key(view_input& input, const input_record& rec
         state_.warn(text);
     }
     if (is_former) return false;
-    discard_flow();
+    discard_flow({fmt::format("the key of \"{}\" has changed", tracker.shape.topic), loses_rows});
     input.rows->remove_all(nullptr);
     return true;
 }
@@ -105,7 +123,8 @@ result<void> view_builder::truncate(const partition_state& from) {
                                   "if Weir's own source has written the topic");
         state_.warn(text);
     }
-    state_.inputs[from.input].rows->remove_all(flow_.get());
+    auto& input = state_.inputs[from.input];
+    input.rows->remove_all(flow_of(input));
     return {};
 }
 
@@ -125,7 +144,11 @@ std::string view_builder::layout_of(const plan& of) const {
     return out;
 }
 
-void view_builder::discard_flow() {
+// Keeps the first cause, unless the user has asked for a later one.
+void view_builder::discard_flow(rebuild_cause cause) {
+    const bool is_built = !state_.built_layout.empty();
+    if (is_built || (cause.is_asked && !cause_.is_asked)) cause_ = std::move(cause);
+    may_be_refused_ |= is_built;
     flow_.reset();
     state_.built_layout.clear();
     state_.is_described = false;
@@ -138,6 +161,7 @@ void view_builder::set_roles() {
         const auto& input = state_.inputs[each.input];
         const auto* use = plan_ ? &plan_->inputs[each.input] : nullptr;
         each.is_stream = input.is_stream;
+        each.is_captured = input.tracker.is_captured || input.is_unwrapped;
         each.is_timed = use != nullptr && use->is_timed;
         const bool is_loaded_first = use != nullptr && use->is_looked_up && !use->is_timed;
         using enum data::input_role;
@@ -150,38 +174,91 @@ void view_builder::set_roles() {
     progress.count_behind();
 }
 
-result<void> view_builder::replan() {
-    std::vector<input_shape> shapes;
-    shapes.reserve(state_.inputs.size());
+std::vector<input_shape> view_builder::shapes() const {
+    std::vector<input_shape> out;
+    out.reserve(state_.inputs.size());
     for (const auto& each : state_.inputs)
-        shapes.push_back(each.tracker.shape);
-    auto made = make_plan(definition_.statements, definition_.options, shapes);
-    const bool fits = made && state_.built_statements == definition_.statements_text &&
-                      state_.built_layout == layout_of(**made);
-    if (!fits) discard_flow();
-    if (flow_) flow_->flush();
+        out.push_back(each.tracker.shape);
+    return out;
+}
+
+// Some SQL needs a stream, such as a session over a table that only gets inserts.
+void view_builder::prefer_table(std::size_t input, const input_record& first) {
+    auto& of = state_.inputs[input];
+    if (of.is_log || of.tracker.is_keyless || of.tracker.shape.kind != input_kind::stream) return;
+    auto tried = shapes();
+    const auto fits = [&] {
+        return make_plan(definition_.statements, definition_.options, tried).has_value();
+    };
+    const bool fits_stream = fits();
+    tried[input] = of.tracker.as_table(first);
+    of.needs_stream = fits_stream && !fits();
+    if (!of.needs_stream) {
+        of.tracker.shape = std::move(tried[input]);
+        return;
+    }
+    state_.warn(fmt::format(
+        "\"{}\" holds a captured table, but the SQL needs a stream, so each update counts as "
+        "another row and deletes are ignored",
+        state_.topics[input]));
+}
+
+// Events cannot always be read again with the same result, so their state is kept if it fits. The
+// rows of a changed table are taken back here; replan() adds them with their new types.
+bool view_builder::keep_state(const plan& next, std::size_t changed_input) {
+    if (!flow_ || !has_stored_events() || state_.built_layout != layout_of(*plan_)) return false;
+    auto& input = state_.inputs[changed_input];
+    const bool is_table = input.has_rows && !input.is_stream;
+    if (is_table && input.reader.lacks_any(next.inputs[changed_input].columns)) return false;
+    auto labels = fit_state({*plan_, next, changed_input}, state_.ledger.key_labels);
+    if (!labels) return false;
+    flow_->flush();
+    // The new types may not repeat an error, which could then never be taken back.
+    if (row_errors(state_.context).first() && input.has_rows) return false;
+    if (is_table && !input.is_deferred) input.rows->take_all_from(*flow_);
+    flow_->flush();
     flow_.reset();
-    if (!made) misfit_ = made.error();
-    plan_ = std::move(made).value_or(nullptr);
-    state_.context.running = plan_.get();
-    state_.is_described = false;
-    is_planned_ = true;
+    state_.ledger.key_labels = std::move(*labels);
+    state_.built_layout = layout_of(next);
+    return true;
+}
+
+void view_builder::discard_for(std::optional<std::size_t> changed_input) {
+    if (!changed_input || !plan_) {
+        const bool is_edit = state_.built_statements != definition_.statements_text;
+        if (changed_input && !is_edit) return;
+        return discard_flow(
+            {is_edit ? "the SQL has changed" : "`to`, `emit` or the key's format has changed"});
+    }
+    auto& input = state_.inputs[*changed_input];
+    const auto& before = plan_->inputs[*changed_input];
+    // The earlier events found no rows in it, so they must not find any when they are read again.
+    input.is_deferred |= (flow_ || !cause_.is_asked) && has_stored_events() &&
+                         before.is_looked_up && before.shape.kind == input_kind::empty &&
+                         input.tracker.shape.kind == input_kind::table;
+    discard_flow({describe_change(before, input.tracker.shape), false});
+}
+
+result<void> view_builder::prepare_inputs() {
     std::vector<std::size_t> incomplete;
-    for (std::size_t index = 0; index < shapes.size(); ++index) {
+    for (std::size_t index = 0; index < state_.inputs.size(); ++index) {
         auto& input = state_.inputs[index];
+        const auto& shape = input.tracker.shape;
         const auto* use = plan_ ? &plan_->inputs[index] : nullptr;
         if (use != nullptr) input.is_log = use->is_log;
-        const bool was_stream = std::exchange(
-            input.is_stream, input.is_log || shapes[index].kind == input_kind::stream);
+        const bool was_stream =
+            std::exchange(input.is_stream, input.is_log || shape.kind == input_kind::stream);
         if (!input.is_stream && input.tracker.is_keyless)
             return refuse(-1,
                           fmt::format("the table in \"{}\" has no key; give it a primary key, or "
                                       "read _op to use its changes as a stream",
-                                      shapes[index].topic));
+                                      shape.topic));
         const bool lacks_rows =
             input.has_rows && !input.is_stream &&
             (was_stream || (use != nullptr && input.reader.lacks_any(use->columns)));
         if (lacks_rows) incomplete.push_back(index);
+        if (lacks_rows || (input.is_stream && input.is_being_checked))
+            cancel_delete_check(state_, index);
         if (lacks_rows || input.is_stream || !input.has_rows) input.reader.forget_rows();
         input.reader.prepare(use, definition_.options.definition.input);
     }
@@ -190,11 +267,86 @@ result<void> view_builder::replan() {
         state_.progress.read_again(each, true);
     if (auto complete = check_gaps(false); !complete) return complete;
     for (const auto each : incomplete) {
-        discard_flow();
+        discard_flow({fmt::format("a column of \"{}\" is not stored", state_.topics[each]), false});
         state_.inputs[each].rows->remove_all(nullptr);
     }
-    if (!state_.built_layout.empty())
-        flow_ = std::make_unique<dataflow>(state_.context, state_.results, definition_.query);
+    return {};
+}
+
+void view_builder::make_flow() {
+    auto& context = state_.context;
+    flow_ = std::make_unique<dataflow>(context, state_.results, definition_.query);
+    context.key_types = context.types;
+    for (auto& each : context.key_types) {
+        if (each.labels == nullptr) continue;
+        const auto stored = state_.ledger.key_labels.find(*each.labels);
+        if (stored != state_.ledger.key_labels.end()) each.labels = &stored->second;
+    }
+}
+
+// The events in the former windows that were still open have not been published yet.
+void view_builder::reopen_windows() {
+    auto& context = state_.context;
+    const auto& before = state_.ledger.windows;
+    windows_ = plan_ ? windows_of(*plan_) : window_list();
+    context.reopened_us = std::min(state_.ledger.open_us, context.closed_us);
+    context.reopened.clear();
+    if (context.reopened_us == context.closed_us) return;
+    for (const auto* list : {&windows_.fixed, &windows_.moving}) {
+        for (const auto& each : *list) {
+            if (!has_name(before.fixed, each) && !has_name(before.moving, each))
+                context.reopened.push_back(each);
+        }
+    }
+}
+
+void view_builder::note_published() {
+    auto& ledger = state_.ledger;
+    const auto open_us =
+        windows_.fixed.empty() ? INT64_MAX : earliest_open_time(*plan_, state_.context.closed_us);
+    state_.context.reopened.clear();
+    if (ledger.open_us == open_us && ledger.windows == windows_) return;
+    ledger.open_us = open_us;
+    ledger.windows = windows_;
+    state_.is_described = false;
+}
+
+// An edit is judged only by the real types, which an input without records does not show yet.
+bool view_builder::is_undecided() const {
+    if (!may_be_refused_) return false;
+    return !plan_ || (cause_.is_asked && std::ranges::any_of(state_.inputs, &view_input::is_empty));
+}
+
+result<loss_list> view_builder::judge() {
+    const dataflow flow(state_.context, state_.results, definition_.query);
+    return judge_rebuild(state_, flow, cause_);
+}
+
+result<void> view_builder::replan(std::optional<std::size_t> changed_input) {
+    auto made = make_plan(definition_.statements, definition_.options, shapes());
+    const bool is_same_sql = made && state_.built_statements == definition_.statements_text;
+    const bool fits = is_same_sql && state_.built_layout == layout_of(**made);
+    const bool is_kept =
+        !fits && is_same_sql && changed_input && keep_state(**made, *changed_input);
+    if (!fits && !is_kept) discard_for(changed_input);
+    if (flow_) flow_->flush();
+    flow_.reset();
+    if (!made) misfit_ = made.error();
+    plan_ = std::move(made).value_or(nullptr);
+    state_.context.running = plan_.get();
+    state_.is_described = false;
+    is_planned_ = true;
+    reopen_windows();
+    if (auto prepared = prepare_inputs(); !prepared) return prepared;
+    if (!state_.built_layout.empty()) {
+        make_flow();
+        auto* input = is_kept ? &state_.inputs[*changed_input] : nullptr;
+        if (input != nullptr && !input->is_stream && !input->is_deferred)
+            input->rows->add_all_to(*flow_, nullptr);
+    } else if (may_be_refused_ && !is_undecided()) {
+        if (const auto allowed = judge(); !allowed) return std::unexpected(allowed.error());
+        may_be_refused_ = false;
+    }
     return {};
 }
 
@@ -207,14 +359,11 @@ result<void> view_builder::check_gaps(bool is_at_cut) {
         const bool may_start_late = each.is_stream || is_empty;
         const bool is_needed = plan_->inputs[each.input].needs_history &&
                                !(may_start_late && each.start_offset >= each.first_offset);
-        if (is_needed && !definition_.options.definition.accepts_gaps)
-            return refuse(
-                -1,
-                fmt::format("the result needs the records of \"{}\" from offset {} of partition "
-                            "{}, but retention has removed those before {}; set on_gap = "
-                            "\"accept\" to build it without them. compact = true on the source "
-                            "keeps all rows of a table, and `weir snapshot` writes them again",
-                            each.topic, each.gap_offset, each.partition, each.first_offset));
+        if (is_needed) {
+            auto loss = judge_gap(state_, each, each.gap_offset);
+            if (!loss) return std::unexpected(loss.error());
+            if (!is_empty) losses_.push_back(std::move(*loss));
+        }
         if (!is_empty) each.gap_offset = -1;
     }
     return {};
@@ -238,20 +387,25 @@ void view_builder::erase_operator_state() {
 // Until the end the store says that a rebuild is due, so it can be committed at any point.
 result<void> view_builder::rebuild() {
     auto& context = state_.context;
+    auto losses = judge();
+    if (!losses) return std::unexpected(losses.error());
+    std::ranges::move(*losses, std::back_inserter(losses_));
+    may_be_refused_ = false;
     for (std::size_t index = 0; index < state_.inputs.size(); ++index) {
-        const auto& input = state_.inputs[index];
-        if (input.is_stream && input.has_rows)
-            state_.progress.read_again(index, plan_->inputs[index].feeds_state);
+        auto& input = state_.inputs[index];
+        if (!input.is_stream || !input.has_rows) continue;
+        state_.progress.read_again(index, plan_->inputs[index].feeds_state);
+        input.has_former_events = false;
+        for (auto& each : state_.progress.partitions) {
+            if (each.input == index) each.gap_offset = -1;  // judged above
+        }
     }
     if (auto complete = check_gaps(false); !complete) return complete;
-    if (state_.has_published)
-        listener_.on_rebuild(state_.built_statements != definition_.statements_text
-                                 ? "the SQL has changed"
-                                 : "an input has its first record or other types, or the output "
-                                   "has changed");
+    if (state_.has_published) listener_.on_rebuild(cause_.text);
     context.is_replaying = state_.progress.has_stream_behind();
     context.watermark_us = context.is_replaying ? data::no_time : context.closed_us;
-    flow_ = std::make_unique<dataflow>(context, state_.results, definition_.query);
+    state_.ledger.key_labels.clear();
+    make_flow();
     state_.is_described = false;
     state_.store();
     erase_operator_state();
@@ -259,12 +413,21 @@ result<void> view_builder::rebuild() {
     state_.results.retract_all(listener_);
     flow_->start();
     // An outer join has less to take back if the tables on its right come first.
-    for (auto each = state_.inputs.rbegin(); each != state_.inputs.rend(); ++each)
-        each->rows->add_all_to(*flow_, listener_);
+    for (auto each = state_.inputs.rbegin(); each != state_.inputs.rend(); ++each) {
+        if (!each->is_deferred) each->rows->add_all_to(*flow_, &listener_);
+    }
     state_.built_statements = definition_.statements_text;
     state_.built_layout = layout_of(*plan_);
     state_.is_described = false;
     return {};
+}
+
+void view_builder::add_deferred_rows() {
+    for (auto& each : state_.inputs) {
+        if (!std::exchange(each.is_deferred, false)) continue;
+        each.rows->add_all_to(*flow_, nullptr);
+        state_.is_described = false;
+    }
 }
 
 }  // namespace weir::transforms::views

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "transforms/views/input/watermark.hpp"
+#include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/operators/row_errors.hpp"
 
 namespace weir::transforms::views {
@@ -18,6 +19,12 @@ bool is_change(const sql::decoded_record& of, char letter) {
     return of.change.starts_with(letter);
 }
 
+bool is_unwrapped_row(const sql::decoded_record& of, data::unwrapping known) {
+    if (!of.change.empty() || known == data::unwrapping::never) return false;
+    return known == data::unwrapping::always ||
+           (of.has_types_header && of.schema->role == data::record_role::captured);
+}
+
 }  // namespace
 
 [[gnu::cold]] std::unexpected<data::stream_error> fatal(const sql::problem& why) {
@@ -26,13 +33,14 @@ bool is_change(const sql::decoded_record& of, char letter) {
 
 view_run::view_run(const view_definition& definition, data::state_store& store,
                    data::result_listener& listener)
-    : state(store, definition.topics),
+    : state(store, definition),
       builder(definition, state, listener),
+      foreign(state, listener),
       definition_(definition),
       options_(definition.options.definition),
       listener_(listener) {
     decoder_.set_input(options_.input, options_.registries);
-    if (options_.writer != nullptr) avro_.emplace(options_, listener);
+    if (options_.writer != nullptr) avro_.emplace(options_, foreign);
     state.context.query_time_us = definition.query.now_us;
 }
 
@@ -50,14 +58,15 @@ input_record view_run::decode(const partition_state& from, const data::topic_rec
 }
 
 // False: the record is to be skipped.
-std::expected<bool, data::stream_error> view_run::learn(view_input& input,
+std::expected<bool, data::stream_error> view_run::learn(std::size_t index,
                                                         const input_record& record) {
+    auto& input = state.inputs[index];
     const auto& value = record.value;
     if (!value.error.empty()) return std::unexpected(value.failure());
     auto& tracker = input.tracker;
     if (is_change(value, 's') && value.event != nullptr) {
         const bool has_changed = tracker.history.take_definition(*value.event);
-        if (const auto planned = has_changed ? builder.replan() : result<void>(); !planned)
+        if (const auto planned = has_changed ? builder.replan(index) : result<void>(); !planned)
             return fatal(planned.error());
         return false;
     }
@@ -69,18 +78,23 @@ std::expected<bool, data::stream_error> view_run::learn(view_input& input,
     const auto is_current = builder.follow_key(input, record);
     if (!is_current) return fatal(is_current.error());
     if (!*is_current) return false;
+    const bool is_first = input.is_empty();
     const auto has_changed = tracker.learn(record, !input.is_stream);
     if (!has_changed) return bad_record(has_changed.error());
-    if (const auto planned = *has_changed ? builder.replan() : result<void>(); !planned)
+    if (!input.is_unwrapped && is_unwrapped_row(value, input.unwrapping)) {
+        input.is_unwrapped = true;
+        state.is_described = false;
+        if (is_first) builder.prefer_table(index, record);
+    }
+    if (const auto planned = *has_changed ? builder.replan(index) : result<void>(); !planned)
         return fatal(planned.error());
     return true;
 }
 
 outcome view_run::inspect(partition_state& from, const data::topic_record& record) {
     const data::arena::scope temporary(state.context.memory);
-    auto& input = state.inputs[from.input];
-    if (!input.is_empty()) return {};
-    const auto learnt = learn(input, decode(from, record));
+    if (!state.inputs[from.input].is_empty()) return {};
+    const auto learnt = learn(from.input, decode(from, record));
     return learnt ? outcome() : std::unexpected(learnt.error());
 }
 
@@ -98,7 +112,8 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     const data::arena::scope temporary(state.context.memory);
     auto& input = state.inputs[from.input];
     const auto decoded = decode(from, record);
-    const auto counts = learn(input, decoded);
+    if (record.offset < from.deletes.check_offset) return mark_found(from, decoded);
+    const auto counts = learn(from.input, decoded);
     auto done = counts ? outcome() : std::unexpected(counts.error());
     if (counts.value_or(false) && !progress.needs_rewind) {
         done = from.is_stream ? take_event(from, decoded, now_us) : take_change(from, decoded);
@@ -115,17 +130,29 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     return {};
 }
 
+// The record has been taken before, so it only shows that its key is still in the topic.
+[[gnu::cold]] outcome view_run::mark_found(partition_state& from, const input_record& record) {
+    const auto& value = record.value;
+    if (!value.error.empty() && value.failure().is_of_statement)
+        return std::unexpected(value.failure());
+    if (value.record->key) state.inputs[from.input].rows->mark_found(record);
+    state.progress.advance(from, value.record->offset + 1);
+    return {};
+}
+
 outcome view_run::take_change(const partition_state& from, const input_record& record) {
-    auto& rows = *state.inputs[from.input].rows;
+    auto& input = state.inputs[from.input];
+    auto& rows = *input.rows;
     const auto& value = record.value;
     if (value.is_tombstone() || is_change(value, 'd')) {
         if (!value.record->key) return bad_record({-1, "the delete has no key"});
-        rows.remove(record, builder.flow());
+        rows.remove(record, builder.flow_of(input));
     } else if (is_change(value, 't')) {
         if (const auto done = builder.truncate(from); !done) return fatal(done.error());
     } else if (value.row != nullptr) {
-        if (const auto done = rows.upsert(record, builder.flow()); !done)
+        if (const auto done = rows.upsert(record, builder.flow_of(input)); !done)
             return bad_record(done.error());
+        if (input.is_being_checked) rows.mark_found(record);
     }
     return {};
 }
@@ -133,6 +160,12 @@ outcome view_run::take_change(const partition_state& from, const input_record& r
 // Rebuilds if that is due. At the end of a replay, windows that had closed are closed in silence.
 outcome view_run::prepare_flow() {
     auto& context = state.context;
+    for (std::size_t index = 0; index < state.inputs.size(); ++index) {
+        const auto& input = state.inputs[index];
+        if (input.is_being_checked && !state.progress.has_table_behind())
+            finish_delete_check(state, index, builder.flow_of(input));
+    }
+    state.is_checking_deletes = state.is_checking_deletes && state.progress.has_table_behind();
     if (builder.flow() == nullptr) {
         if (const auto built = builder.rebuild(); !built) return fatal(built.error());
         slowest_ = nullptr;
@@ -143,6 +176,7 @@ outcome view_run::prepare_flow() {
         context.is_replaying = false;
         slowest_ = nullptr;
     }
+    if (!context.is_replaying) builder.add_deferred_rows();
     return {};
 }
 
@@ -153,7 +187,8 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
     const auto& value = record.value;
     const bool is_row = value.row != nullptr || (input.is_log && !value.is_tombstone());
     if (!is_row || value.record->offset < from.start_offset) return {};
-    if (builder.flow() == nullptr || context.is_replaying) [[unlikely]] {
+    if (builder.flow() == nullptr || context.is_replaying || state.is_checking_deletes)
+        [[unlikely]] {
         if (auto ready = builder.current() == nullptr ? outcome() : prepare_flow(); !ready)
             return ready;
         state.progress.needs_rewind |= !may_take(from, value.record->offset);
@@ -171,12 +206,19 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
         const auto why = *std::exchange(event.error, std::nullopt);
         return value.is_blank ? outcome() : bad_record(why);
     }
-    if (event.late_time_us != data::no_time && !record.is_read_again) {
+    const bool was_judged =
+        record.is_read_again && (context.is_replaying || context.reopened.empty());
+    if (event.late_time_us != data::no_time && !was_judged) {
         const auto closed_us = std::max(context.watermark_us, context.closed_us);
         listener_.on_late(*value.stored, std::min(closed_us, time_us_max) + options_.grace_us -
                                              event.late_time_us);
     }
     if (event.time_us <= from.time_us) return {};
+    if (event.time_us >= from.mark_at_us) [[unlikely]] {
+        from.marks.add({value.record->offset, from.time_us});
+        from.mark_at_us = builder.flow()->closing_time(event.time_us);
+        state.is_described = false;
+    }
     from.time_us = event.time_us;
     if (slowest_ != nullptr && slowest_ != &from) return {};
     // Between cuts no partition counts as idle: its records may be waiting to be taken.
@@ -191,7 +233,9 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
 
 void view_run::move_watermark(std::int64_t time_us) {
     auto& context = state.context;
-    if (context.is_replaying) time_us = std::min(time_us, context.closed_us);
+    if (context.is_replaying)
+        time_us =
+            std::min(time_us, context.reopened.empty() ? context.closed_us : context.reopened_us);
     context.watermark_us = std::max(context.watermark_us, time_us);
 }
 
@@ -215,7 +259,8 @@ void view_run::move_watermark_at_cut(std::int64_t now_us) {
 
 outcome view_run::check_state() const {
     if (!state.context.is_damaged) return {};
-    return fatal({-1, "the state is inconsistent; set another `group` to build it again"});
+    return fatal({-1, fmt::format("the state is inconsistent; run {} to build it again",
+                                  definition_.reset_command())});
 }
 
 outcome view_run::save() {
@@ -242,14 +287,26 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     if (!options_.is_tolerant) blocked_ = errors.first();
     if (blocked_ && is_query) return fatal({blocked_->at, blocked_->reason});
     if (blocked_) return false;
+    if (const auto allowed = has_published_ ? loss_list() : foreign.judge(); !allowed)
+        return fatal(allowed.error());
     errors.report(listener_);
-    if (const auto written = state.results.publish(avro_ ? *avro_ : listener_); !written)
-        return fatal(written.error());
+    auto& to = avro_ ? static_cast<data::result_listener&>(*avro_) : foreign;
+    if (const auto written = state.results.publish(to); !written) return fatal(written.error());
     if (avro_ && !avro_->outcome()) return std::unexpected(avro_->outcome().error());
+    foreign.finish_step();
+    has_published_ = true;
     context.closed_us = context.watermark_us;
+    builder.note_published();
     state.progress.mark_published();
     if (!std::exchange(state.has_published, true)) state.is_described = false;
     return true;
+}
+
+// The input whose first record may still make the SQL fit; null if there is none.
+const view_input* view_run::awaited_input() const {
+    const auto empty = std::ranges::find_if(state.inputs, &view_input::is_empty);
+    const bool may_fit = builder.misfit().depends_on_columns && !has_ended_;
+    return may_fit && empty != state.inputs.end() ? &*empty : nullptr;
 }
 
 std::expected<bool, data::stream_error> view_run::publish(std::int64_t now_us) {
@@ -257,8 +314,8 @@ std::expected<bool, data::stream_error> view_run::publish(std::int64_t now_us) {
     std::expected<bool, data::stream_error> out = false;
     if (builder.current() == nullptr) {
         const auto& why = builder.misfit();
-        const auto empty = std::ranges::find_if(state.inputs, &view_input::is_empty);
-        if (!why.depends_on_columns || empty == state.inputs.end() || has_ended_) return fatal(why);
+        const auto* empty = awaited_input();
+        if (empty == nullptr) return fatal(why);
         blocked_ = {why.at,
                     fmt::format("waits for the first record of \"{}\" to learn its types: {}",
                                 empty->tracker.shape.topic, why.text)};
@@ -277,7 +334,71 @@ data::transform_status view_run::status() const {
             .holder = holder_,
             .has_published = state.has_published,
             .blocked = blocked_,
-            .misfit = std::move(misfit)};
+            .misfit = std::move(misfit),
+            .is_undecided = builder.is_undecided(),
+            .problem = problem()};
+}
+
+std::string view_run::problem() const {
+    const auto* current = builder.current();
+    for (std::size_t index = 0; current != nullptr && index < state.inputs.size(); ++index) {
+        const auto& input = state.inputs[index];
+        if (input.may_lack_deletes)
+            return fmt::format(
+                "\"{}\" was not read for longer than its delete.retention.ms, so deleted rows may "
+                "still be in the result; run {} to start anew, or set on_gap = \"accept\"",
+                state.topics[index], definition_.reset_command());
+        const bool could_be_table =
+            input.is_unwrapped && !input.is_log && !input.needs_stream && !input.tracker.is_keyless;
+        if (could_be_table && input.is_stream && current->inputs[index].needs_history)
+            return fmt::format(
+                "\"{}\" holds a captured table, but the state has counted its changes as rows; run "
+                "{} to read it as a table",
+                state.topics[index], definition_.reset_command());
+    }
+    return foreign.problem();
+}
+
+[[gnu::cold]] std::expected<data::change_forecast, data::stream_error> view_run::forecast(
+    std::span<const data::topic_record> samples,
+    const std::map<std::uint16_t, data::state_usage>& usage) {
+    auto& partitions = state.progress.partitions;
+    for (const auto& record : samples) {
+        const data::arena::scope temporary(state.context.memory);
+        const auto from = std::ranges::find_if(partitions, [&](const partition_state& each) {
+            return each.partition == record.partition && each.topic == record.topic;
+        });
+        const auto learnt = learn(from->input, decode(*from, record));
+        if (!learnt && learnt.error().is_of_statement) return std::unexpected(learnt.error());
+    }
+    using enum data::change_forecast::action;
+    data::change_forecast out;
+    if (builder.flow() == nullptr) out.does = state.has_published ? rebuilds : builds;
+    if (out.does == rebuilds) out.reason = builder.cause().text;
+    if (builder.current() == nullptr) {
+        if (awaited_input() == nullptr) return fatal(builder.misfit());
+        return out;
+    }
+    auto allowed = builder.check_gaps(true);
+    if (allowed && builder.flow() == nullptr) allowed = builder.rebuild();
+    const auto of_outputs = allowed ? foreign.judge() : std::unexpected(allowed.error());
+    if (!of_outputs) return fatal(of_outputs.error());
+    out.losses = builder.take_losses();
+    std::ranges::copy(*of_outputs, std::back_inserter(out.losses));
+    std::vector<bool> is_read_again(state.inputs.size());
+    for (const auto& each : partitions) {
+        if (each.input >= state.inputs.size()) continue;
+        const auto start = std::max(each.next_offset, each.is_stream ? each.start_offset : 0);
+        out.records += std::max<std::int64_t>(each.end_offset - start, 0);
+        if (each.is_stream || each.is_behind()) is_read_again[each.input] = true;
+    }
+    for (std::size_t index = 0; out.does == rebuilds && index < state.inputs.size(); ++index) {
+        const auto& input = state.inputs[index];
+        const auto rows = usage.find(input.space);
+        if (input.has_rows && !is_read_again[index] && rows != usage.end())
+            out.records += rows->second.keys;
+    }
+    return out;
 }
 
 }  // namespace weir::transforms::views

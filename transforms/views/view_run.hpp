@@ -2,6 +2,7 @@
 // connect/data/stateful_transform.hpp describes the calls. Pure.
 #pragma once
 
+#include "transforms/views/foreign_rows.hpp"
 #include "transforms/views/results/avro_listener.hpp"
 #include "transforms/views/view_builder.hpp"
 
@@ -26,16 +27,23 @@ class view_run {
     void end_input() { has_ended_ = true; }
     data::transform_status status() const;
     outcome check_state() const;
+    std::expected<data::change_forecast, data::stream_error> forecast(
+        std::span<const data::topic_record> samples,
+        const std::map<std::uint16_t, data::state_usage>& usage);
 
     view_state state;
     view_builder builder;
+    foreign_rows foreign;
 
   private:
     input_record decode(const partition_state& from, const data::topic_record& record);
-    std::expected<bool, data::stream_error> learn(view_input& input, const input_record& record);
+    std::expected<bool, data::stream_error> learn(std::size_t index, const input_record& record);
     outcome take_change(const partition_state& from, const input_record& record);
     outcome take_event(partition_state& from, const input_record& record, std::int64_t now_us);
+    outcome mark_found(partition_state& from, const input_record& record);
     outcome prepare_flow();
+    const view_input* awaited_input() const;
+    std::string problem() const;
     void move_watermark(std::int64_t time_us);
     void move_watermark_at_cut(std::int64_t now_us);
     std::expected<bool, data::stream_error> publish_results(std::int64_t now_us);
@@ -49,7 +57,8 @@ class view_run {
     const partition_state* holder_ = nullptr;
     std::optional<data::stream_problem> blocked_;
     bool has_ended_ = false;
-    bool has_skipped_ = false;  // a bad record that was read again
+    bool has_published_ = false;  // in this run
+    bool has_skipped_ = false;    // a bad record that was read again
 };
 
 }  // namespace weir::transforms::views

@@ -10,12 +10,17 @@ namespace {
 constexpr std::int64_t state_version = 1;
 constexpr std::string_view description_key = "d";
 constexpr std::string_view progress_key = "p";
+constexpr std::string_view ledger_key = "x";
+
+constexpr bool view_input::* ledger_flags[] = {
+    &view_input::is_unwrapped,     &view_input::needs_stream,     &view_input::is_deferred,
+    &view_input::is_being_checked, &view_input::may_lack_deletes, &view_input::has_former_events};
 
 }  // namespace
 
-view_state::view_state(data::state_store& store, name_list topics)
-    : topics(std::move(topics)), context(store), results(context) {
-    for (const auto& each : this->topics)
+view_state::view_state(data::state_store& store, const view_definition& definition)
+    : definition(definition), topics(definition.topics), context(store), results(context) {
+    for (const auto& each : topics)
         inputs.emplace_back().tracker.shape.topic = each;
 }
 
@@ -37,14 +42,16 @@ void view_state::describe(std::string& to) const {
     }
 }
 
-void view_state::read_description(value_reader& from) {
+bool view_state::read_description(value_reader& from) {
     built_statements = from.bytes();
     built_layout = from.bytes();
     has_published = from.number() != 0;
     results.read(from);
+    bool shares_input = false;
     for (const auto& topic : read_names(from)) {
         view_input unused;
         const auto found = std::ranges::find(topics, topic);
+        shares_input |= found != topics.end();
         auto& into = found == topics.end() ? unused : inputs.begin()[found - topics.begin()];
         into.space = static_cast<std::uint16_t>(from.number());
         into.is_stream = from.number() != 0;
@@ -52,24 +59,116 @@ void view_state::read_description(value_reader& from) {
         into.tracker.read(from);
         into.reader.read(from);
     }
+    return shares_input;
+}
+
+void view_state::write_ledger(std::string& to) const {
+    append_bytes(ledger.owner, to);
+    append_number(ledger.is_reset ? 1 : 0, to);
+    append_names(ledger.windows.fixed, to);
+    append_names(ledger.windows.moving, to);
+    append_number(ledger.open_us, to);
+    append_number(std::ssize(ledger.key_labels), to);
+    for (const auto& [labels, stored] : ledger.key_labels) {
+        append_bytes(labels, to);
+        append_bytes(stored, to);
+    }
+    append_names(topics, to);
+    for (const auto& each : inputs) {
+        for (const auto flag : ledger_flags)
+            append_number(each.*flag ? 1 : 0, to);
+    }
+    progress.write_ledger(to);
+}
+
+void view_state::read_ledger(value_reader& from) {
+    ledger.owner = from.bytes();
+    ledger.is_reset = from.number() != 0;
+    ledger.windows = {read_names(from), read_names(from)};
+    ledger.open_us = from.number();
+    for (auto count = from.count(); count > 0; --count) {
+        const std::string labels(from.bytes());
+        ledger.key_labels[labels] = from.bytes();
+    }
+    for (const auto& topic : read_names(from)) {
+        const auto found = std::ranges::find(topics, topic);
+        for (const auto flag : ledger_flags) {
+            const bool is_set = from.number() != 0;
+            if (found != topics.end()) inputs.begin()[found - topics.begin()].*flag = is_set;
+        }
+    }
+    progress.read_ledger(from);
+}
+
+result<void> view_state::read_stored(std::string_view description) {
+    value_reader from(description, context.is_damaged);
+    if (const auto version = from.number(); version != state_version)
+        return refuse(-1, fmt::format("the state has format version {}, but this release reads "
+                                      "version {}; run a newer release, or {}",
+                                      version, state_version, definition.reset_command()));
+    const bool shares_input = read_description(from);
+    results.load_history();
+    stored_progress_ =
+        context.store.get(space_prefix(space::description, progress_key)).value_or("");
+    value_reader positions(stored_progress_, context.is_damaged);
+    context.watermark_us = positions.number();
+    context.closed_us = positions.number();
+    context.is_replaying = positions.number() != 0;
+    progress.read(positions, topics);
+    if (const auto bytes = context.store.get(space_prefix(space::description, ledger_key))) {
+        value_reader entries(*bytes, context.is_damaged);
+        read_ledger(entries);
+    }
+    const auto& owner = definition.owner.state_name;
+    const bool is_foreign = !owner.empty() && !ledger.owner.empty() && ledger.owner != owner;
+    if (is_foreign && has_published && built_statements != definition.statements_text)
+        return refuse(-1,
+                      fmt::format("the state of this `group` belongs to the transform {0}, "
+                                  "which has other SQL; if it was renamed, set was = \"{0}\"; "
+                                  "otherwise set another `group`, or run {1} to replace the state",
+                                  ledger.owner, definition.reset_command()));
+    const auto is_written = [this](const result_table& each) {
+        return std::ranges::count(definition.statements, each.topic, &sql::select_statement::into) >
+               0;
+    };
+    // The name is used again for something else, whose windows are all open.
+    if (!shares_input && std::ranges::none_of(results.tables(), is_written)) {
+        context.watermark_us = context.closed_us = data::no_time;
+        has_published = false;
+        ledger = {};
+    }
+    return {};
+}
+
+// Only the published rows stay, so that the next step can delete those that no longer exist.
+void view_state::start_anew(std::string_view description) {
+    value_reader from(description, context.is_damaged);
+    if (!description.empty() && from.number() == state_version) {
+        (void)from.bytes();
+        (void)from.bytes();
+        (void)from.number();
+        results.read(from);
+        results.load_history();
+    }
+    if (std::exchange(context.is_damaged, false)) results.tables().clear();
+    for (const auto& [number, usage] : context.store.usage()) {
+        const bool is_kept =
+            std::ranges::count(results.tables(), number, &result_table::space) > 0 ||
+            (number == space::foreign_rows && !results.tables().empty());
+        if (!is_kept) erase_range(context.store, {space_prefix(number)});
+    }
+    ledger.is_reset = true;
 }
 
 result<void> view_state::load() {
-    if (const auto bytes = context.store.get(space_prefix(space::description, description_key))) {
-        value_reader from(*bytes, context.is_damaged);
-        if (const auto version = from.number(); version != state_version)
-            return refuse(-1, fmt::format("the state has format version {}, but this release reads "
-                                          "version {}; run a newer release, or set another `group`",
-                                          version, state_version));
-        read_description(from);
-        stored_progress_ =
-            context.store.get(space_prefix(space::description, progress_key)).value_or("");
-        value_reader positions(stored_progress_, context.is_damaged);
-        context.watermark_us = positions.number();
-        context.closed_us = positions.number();
-        context.is_replaying = positions.number() != 0;
-        progress.read(positions, topics);
+    const std::string description(
+        context.store.get(space_prefix(space::description, description_key)).value_or(""));
+    if (context.store.get(data::reset_key)) {
+        start_anew(description);
+    } else if (!description.empty()) {
+        if (auto done = read_stored(description); !done) return done;
     }
+    ledger.owner = definition.owner.state_name;
     // The rows of a topic that is no longer read stay until the rebuild.
     auto free = space::first_table;
     for (std::size_t index = 0; index < inputs.size(); ++index) {
@@ -92,6 +191,10 @@ void view_state::store() {
         describe(bytes);
         context.store.put(space_prefix(space::description, description_key), bytes);
         bytes.clear();
+        write_ledger(bytes);
+        context.store.put(space_prefix(space::description, ledger_key), bytes);
+        bytes.clear();
+        results.store_history();
     }
     append_number(context.watermark_us, bytes);
     append_number(context.closed_us, bytes);
@@ -103,7 +206,8 @@ void view_state::store() {
 }
 
 std::string view_state::space_name(std::uint16_t space) const {
-    constexpr const char* fixed[] = {"offsets", "errors", "waiting events"};
+    constexpr const char* fixed[] = {"offsets", "errors", "waiting events", "foreign rows",
+                                     "found rows"};
     if (space < std::size(fixed)) return fixed[space];
     const auto table = std::ranges::find(inputs, space, &view_input::space);
     if (table != inputs.end()) return "table " + table->tracker.shape.topic;

@@ -4,8 +4,23 @@
 
 #include "transforms/views/input/read_progress.hpp"
 #include "transforms/views/input/table_rows.hpp"
+#include "transforms/views/plan/state_fit.hpp"
+#include "transforms/views/plan/window_history.hpp"
 
 namespace weir::transforms::views {
+
+struct view_definition {
+    plan_options options;
+    std::vector<sql::select_statement> statements = {};
+    std::string statements_text = {};  // equal for equal parse trees
+    name_list topics = {};
+    name_list logs = {};  // the topics whose _op is read
+    query_output query = {};
+    data::state_owner owner = {};
+
+    bool accepts_gaps() const { return options.definition.accepts_gaps; }
+    std::string reset_command() const { return "`weir reset " + owner.name + '`'; }
+};
 
 struct view_input {
     shape_tracker tracker;
@@ -15,12 +30,31 @@ struct view_input {
     bool is_log = false;
     bool is_stream = false;  // as its rows so far were read
     bool has_rows = false;   // any row was read
+    data::unwrapping unwrapping = data::unwrapping::never;
+
+    // The ledger has these.
+    bool is_unwrapped = false;       // its records are a captured table's rows, without operations
+    bool needs_stream = false;       // although it is unwrapped, because the SQL fits no table
+    bool is_deferred = false;        // its rows reach the operators when the replay has ended
+    bool is_being_checked = false;   // for missed deletes
+    bool may_lack_deletes = false;   // and no check was possible
+    bool has_former_events = false;  // the state includes a deleted topic of this name
 
     bool is_empty() const { return tracker.shape.kind == input_kind::empty; }
 };
 
+// What the state belongs to, and what its results were computed for.
+struct view_ledger {
+    std::string owner;
+    bool is_reset = false;             // until the first step after a reset
+    window_list windows;               // of the last published step
+    std::int64_t open_us = INT64_MAX;  // the start of the earliest one that was still open
+    key_label_map key_labels;
+};
+
 struct view_state {
-    view_state(data::state_store& store, name_list topics);
+    // `definition` outlives it.
+    view_state(data::state_store& store, const view_definition& definition);
     ~view_state();
 
     result<void> load();
@@ -29,21 +63,29 @@ struct view_state {
     void warn(const std::string& text) { add_name(warnings, text); }
     std::string space_name(std::uint16_t space) const;
 
-    const name_list topics;
+    const view_definition& definition;
+    const name_list& topics;
     run_context context;
     std::deque<view_input> inputs;
     read_progress progress;
     result_topics results;
     name_list warnings;
 
+    view_ledger ledger;
     std::string built_statements;  // that the last rebuild ran
     std::string built_layout;      // of the operators' state; empty: a rebuild is due
     bool has_published = false;
-    bool is_described = false;  // the store has all of the above but the progress
+    bool is_described = false;        // the store has all of the above but the progress
+    bool is_checking_deletes = true;  // false: no input is being checked
 
   private:
-    void read_description(value_reader& from);
+    result<void> read_stored(std::string_view description);
+    // Returns whether any input of the stored state is still read.
+    bool read_description(value_reader& from);
     void describe(std::string& to) const;
+    void read_ledger(value_reader& from);
+    void write_ledger(std::string& to) const;
+    void start_anew(std::string_view description);
 
     std::string stored_progress_;
 };

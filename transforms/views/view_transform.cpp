@@ -27,6 +27,7 @@ class view_transform final : public data::stateful_transform {
         return fatal({-1, "this SQL keeps state, so it cannot run on one record"});
     }
 
+    void set_owner(data::state_owner owner) override { definition_.owner = std::move(owner); }
     outcome open(data::state_store& store, data::result_listener& listener) override {
         const auto loaded = run_.emplace(definition_, store, listener).state.load();
         return loaded ? run_->check_state() : fatal(loaded.error());
@@ -40,8 +41,37 @@ class view_transform final : public data::stateful_transform {
     }
 
     outcome set_result_id(std::string_view topic, std::int64_t topic_id) override {
-        run_->builder.set_result_id(topic, topic_id);
+        auto& table = run_->state.results.table(topic);
+        if (topic_id == 0 || table.topic_id == topic_id) return {};
+        run_->state.is_described = false;
+        if (std::exchange(table.topic_id, topic_id) == 0) return {};
+        run_->foreign.forget(table);
+        run_->builder.refill(table);
         return run_->check_state();
+    }
+
+    void check_output(const data::output_facts& output) override {
+        const auto topics = result_topics();
+        const auto found = std::ranges::find(topics, output.topic, &data::result_topic::name);
+        if (found == topics.end()) return;
+        run_->foreign.check(output, found->is_certain ? std::optional(found->kind) : std::nullopt);
+    }
+
+    void set_output_end(std::string_view topic, std::int32_t partition,
+                        std::int64_t offset) override {
+        auto& results = run_->state.results;
+        auto& history = results.table(topic).history;
+        if (history.is_shared) return;
+        const auto index = static_cast<std::size_t>(partition);
+        history.ends.resize(std::max(history.ends.size(), index + 1));
+        history.ends[index] = offset;
+        results.store_history();
+    }
+
+    std::expected<data::change_forecast, data::stream_error> forecast(
+        std::span<const data::topic_record> samples,
+        const std::map<std::uint16_t, data::state_usage>& usage) override {
+        return run_->forecast(samples, usage);
     }
 
     void start_batch() override { run_->start_batch(); }
@@ -102,6 +132,8 @@ class view_transform final : public data::stateful_transform {
         std::vector<sql::problem> all;
         for (auto& each : std::exchange(run_->state.warnings, {}))
             all.push_back({-1, std::move(each)});
+        for (const auto& each : run_->builder.take_losses())
+            all.push_back({-1, each.what + "; " + each.remedy});
         if (const auto* current = run_->builder.current())
             std::ranges::copy(current->state.row.warnings(), std::back_inserter(all));
         for (const auto& each : run_->state.inputs)

@@ -40,6 +40,34 @@ void read_progress::read(value_reader& from, std::span<const std::string> topics
     }
 }
 
+void read_progress::write_ledger(std::string& to) const {
+    append_number(std::ssize(partitions), to);
+    for (const auto& each : partitions) {
+        append_bytes(each.topic, to);
+        append_number(each.partition, to);
+        append_number(each.reset_offset, to);
+        append_number(each.deletes.stored_ms, to);
+        append_number(each.deletes.check_offset, to);
+        each.marks.write(to);
+    }
+}
+
+void read_progress::read_ledger(value_reader& from) {
+    partition_state unused;
+    for (auto count = from.count(); count > 0; --count) {
+        const auto topic = from.bytes();
+        const auto number = from.number();
+        const auto found = std::ranges::find_if(partitions, [&](const partition_state& each) {
+            return each.partition == number && each.topic == topic;
+        });
+        auto& into = found == partitions.end() ? unused : *found;
+        into.reset_offset = from.number();
+        into.deletes.current_ms = into.deletes.stored_ms = from.number();
+        into.deletes.check_offset = from.number();
+        into.marks.read(from);
+    }
+}
+
 bool read_progress::is_recreated(const data::partition_facts& facts) const {
     return facts.topic_id != 0 && std::ranges::any_of(partitions, [&](const partition_state& each) {
                return each.topic_id != 0 && each.topic_id != facts.topic_id &&
@@ -58,7 +86,8 @@ void read_progress::forget(std::size_t input) {
     needs_rewind = true;
 }
 
-partition_state& read_progress::assign(const data::partition_facts& facts, std::size_t input) {
+partition_state& read_progress::assign(const data::partition_facts& facts, std::size_t input,
+                                       bool is_reset) {
     partition_state* out = nullptr;
     bool is_read = false;
     for (auto& each : partitions) {
@@ -73,7 +102,10 @@ partition_state& read_progress::assign(const data::partition_facts& facts, std::
         out->partition = facts.partition;
         out->input = input;
         out->start_offset = is_read ? 0 : facts.start_offset;
+        if (is_reset) out->next_offset = out->reset_offset = facts.first_offset;
     }
+    if (out->marks.is_empty()) out->marks.start_at(facts.first_offset);
+    out->end_offset = facts.end_offset;
     if (facts.topic_id != 0) out->topic_id = facts.topic_id;
     out->first_offset = facts.first_offset;
     if (is_known && out->next_offset < facts.first_offset) out->lost_from = out->next_offset;
@@ -98,9 +130,11 @@ void read_progress::read_again(std::size_t input, bool from_start) {
         if (each.input != input) continue;
         each.seen_offset = std::max(each.seen_offset, each.next_offset);
         each.replay_offset = each.is_stream ? each.published_offset : each.seen_offset;
-        const auto start = each.is_stream ? std::min(each.start_offset, each.next_offset) : 0;
+        const auto start = each.origin();
         seek(each, from_start ? start : std::max(start, each.published_offset));
-        if (from_start) each.time_us = data::no_time;
+        if (!from_start) continue;
+        each.time_us = each.mark_at_us = data::no_time;
+        each.marks.start_at(each.next_offset);
     }
     count_behind();
 }

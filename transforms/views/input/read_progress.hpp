@@ -1,12 +1,23 @@
 // read_progress: how far each input partition is read, and what a rebuild must read again. Pure.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 
 #include "connect/data/stateful_transform.hpp"
-#include "transforms/views/state/value_codec.hpp"
+#include "transforms/views/input/time_marks.hpp"
 
 namespace weir::transforms::views {
+
+// When a partition of a compacted table was last read to its end; see missed_deletes.hpp.
+struct delete_watch {
+    std::int64_t current_ms = 0;      // all records from before this time were read
+    std::int64_t stored_ms = 0;       // the value that the store has
+    std::int64_t read_offset = -1;    // the next offset at the last look
+    std::int64_t pending_offset = 0;  // the end at `pending_ms`
+    std::int64_t pending_ms = 0;
+    std::int64_t check_offset = 0;  // the records below it are read again only for their keys
+};
 
 struct partition_state : connect::data::input_partition {
     std::size_t input = 0;
@@ -18,7 +29,16 @@ struct partition_state : connect::data::input_partition {
     std::int64_t seen_offset = 0;       // the records below it were read before a rebuild
     std::int64_t replay_offset = 0;     // nothing is published before it is reached
     std::int64_t gap_offset = -1;       // from here to the first offset, records were skipped
+    std::int64_t end_offset = 0;
+    std::int64_t reset_offset = 0;  // the records below it were gone at the last reset
+    time_marks marks;
+    std::int64_t mark_at_us = connect::data::no_time;  // an event from this time on adds a mark
+    delete_watch deletes;
 
+    // Where a rebuild begins to read it again.
+    std::int64_t origin() const {
+        return std::max(is_stream ? std::min(start_offset, next_offset) : 0, reset_offset);
+    }
     bool is_behind() const { return next_offset < replay_offset; }
 };
 
@@ -28,11 +48,17 @@ class read_progress {
     // Keeps the partitions of these topics, which are the inputs in their order.
     void read(value_reader& from, std::span<const std::string> topics);
 
+    // The numbers that the ledger has.
+    void write_ledger(std::string& to) const;
+    void read_ledger(value_reader& from);
+
     // Whether the topic was deleted and created again since it was read.
     bool is_recreated(const connect::data::partition_facts& facts) const;
     // Its offsets start again.
     void forget(std::size_t input);
-    partition_state& assign(const connect::data::partition_facts& facts, std::size_t input);
+    // After a reset, a new partition begins at its first offset without a gap.
+    partition_state& assign(const connect::data::partition_facts& facts, std::size_t input,
+                            bool is_reset);
 
     void advance(partition_state& of, std::int64_t offset) {
         if (offset <= of.next_offset) return;

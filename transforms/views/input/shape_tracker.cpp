@@ -86,6 +86,13 @@ void shape_tracker::learn_first(const input_record& record) {
     seen_ = {checksum_of(record, is_table)};
 }
 
+input_shape shape_tracker::as_table(const input_record& first) const {
+    auto out = shape;
+    out.kind = input_kind::table;
+    out.key = key_names(first);
+    return out;
+}
+
 // Only views and captured tables may change their key columns: a view deletes its rows first, and
 // view_builder::follow_key() removes those of a captured table.
 result<void> shape_tracker::check_key(const input_record& record) const {

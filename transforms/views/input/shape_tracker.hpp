@@ -30,6 +30,8 @@ class shape_tracker {
     }
     // True if the shape has changed. The error makes the record a bad one.
     result<bool> learn(const input_record& record, bool is_table);
+    // The shape if that first record, which was taken for an event, were a table's row.
+    input_shape as_table(const input_record& first) const;
     bool has_key_of(const input_record& record) const {
         if (record.key == nullptr)
             return record.value.record->key && shape.key.size() == 1 && shape.key[0] == "_key";

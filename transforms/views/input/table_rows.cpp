@@ -150,14 +150,45 @@ void table_rows::remove_all(dataflow* flow) {
     }
 }
 
-void table_rows::add_all_to(dataflow& flow, data::result_listener& progress) {
+void table_rows::add_all_to(dataflow& flow, data::result_listener* progress) {
     range_scan rows(in_.store, {prefix_});
     while (const auto* each = rows.next()) {
         const data::arena::scope temporary(in_.memory);
         reader_.forget_errors();
         flow.push_change(input_, {.added = cells_of(each->value)});
-        if (!in_.is_damaged) progress.on_safe_point();
+        if (!in_.is_damaged && progress != nullptr) progress->on_safe_point();
     }
+}
+
+void table_rows::take_all_from(dataflow& flow) {
+    range_scan rows(in_.store, {prefix_});
+    while (const auto* each = rows.next()) {
+        const data::arena::scope temporary(in_.memory);
+        reader_.forget_errors();
+        flow.push_change(input_, {.removed = cells_of(each->value)});
+    }
+}
+
+void table_rows::mark_found(const input_record& record) {
+    if (find(record)) in_.store.put(space_prefix(space::found_rows, key_), "");
+}
+
+std::int64_t table_rows::remove_unmarked(dataflow* flow) {
+    std::int64_t count = 0;
+    range_scan rows(in_.store, {prefix_});
+    while (const auto* each = rows.next()) {
+        if (in_.store.get(space_prefix(space::found_rows, each->key))) continue;
+        const data::arena::scope temporary(in_.memory);
+        ++count;
+        in_.store.erase(each->key);
+        reader_.forget_errors();
+        if (flow != nullptr) flow->push_change(input_, {.removed = cells_of(each->value)});
+    }
+    return count;
+}
+
+void table_rows::erase_marks() {
+    erase_range(in_.store, {space_prefix(space::found_rows, prefix_)});
 }
 
 }  // namespace weir::transforms::views

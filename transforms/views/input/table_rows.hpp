@@ -22,7 +22,14 @@ class table_rows {
     result<void> upsert(const input_record& record, dataflow* flow);
     void remove(const input_record& record, dataflow* flow);
     void remove_all(dataflow* flow);
-    void add_all_to(dataflow& flow, data::result_listener& progress);
+    // Both leave the stored rows as they are. `progress` may be null.
+    void add_all_to(dataflow& flow, data::result_listener* progress);
+    void take_all_from(dataflow& flow);
+
+    // To find rows whose records are no longer in the topic.
+    void mark_found(const input_record& record);
+    std::int64_t remove_unmarked(dataflow* flow);
+    void erase_marks();
 
   private:
     // Sets `key_`, and returns a copy of its row.

@@ -53,7 +53,7 @@ void run_context::read_row(const slots& columns, std::string_view bytes) {
 
 void run_context::append_key(const slots& columns, std::string& to) {
     for (const auto each : columns)
-        append_ordered(row[each], types[each], {}, memory, to);
+        append_ordered(row[each], key_types[each], {}, memory, to);
 }
 
 void run_context::append_order(std::span<const ordered_slot> order, std::string& to) {
@@ -74,6 +74,10 @@ const datum* run_context::first_failed(const slots& columns) const {
     const auto found =
         std::ranges::find_if(columns, [&](slot each) { return is_failed(row[each]); });
     return found == columns.end() ? nullptr : &row[*found];
+}
+
+bool run_context::is_reopened(const relation& rows) const {
+    return rows.window && std::ranges::count(reopened, rows.window->definition) > 0;
 }
 
 void run_context::append_json_key(std::span<const named_slot> columns, std::string& to) {

@@ -32,6 +32,7 @@ struct run_context {
     bool has_null(const slots& columns) const;
     // The first deferred error in these slots; null if there is none.
     const datum* first_failed(const slots& columns) const;
+    bool is_reopened(const relation& rows) const;
     // A JSON object. Equal keys have equal bytes.
     void append_json_key(std::span<const named_slot> columns, std::string& to);
 
@@ -39,6 +40,7 @@ struct run_context {
     plan* running = nullptr;
     std::vector<datum> row;
     std::vector<value_type> types;
+    std::vector<value_type> key_types;  // the same, with the labels of enums in their stored order
     // A deferred error if it is not known whether the row exists, because a condition has failed.
     datum doubt;
     bool has_deferred = false;  // a row may have a deferred error
@@ -56,6 +58,10 @@ struct run_context {
     // rebuild reads streams again; their results and errors are then not reported a second time.
     std::int64_t closed_us = data::no_time;
     bool is_replaying = false;
+    // Windows of these definitions have never been published, so those that end after
+    // `reopened_us` are computed although the watermark has passed them.
+    std::vector<std::string> reopened;
+    std::int64_t reopened_us = data::no_time;
 };
 
 class saved_doubt {

@@ -58,8 +58,9 @@ class window_operator final : public timed_operator {
         const auto time = in_.row[window.time];
         if (time.is_null) return;
         if (!is_valid_time(time)) return fail({node_.at, time_out_of_range}, weight);
-        const auto closed_us =
+        auto closed_us =
             node_.rejects_late ? std::max(in_.watermark_us, in_.closed_us) : data::no_time;
+        if (in_.is_replaying && in_.is_reopened(node_.yields)) closed_us = in_.reopened_us;
         const auto every_us = window.spec.every_us;
         const auto last = window.spec.last_window(time.integer);
         if (last.end_us <= time.integer && !window.spec.zone) return;

@@ -12,6 +12,7 @@ struct row_fate {
     bool is_looked_up = false;
     bool is_stored = false;
     bool is_kept = false;  // for ever
+    bool stores_lookup = false;
 };
 
 void add_order(slots& to, std::span<const ordered_slot> order) {
@@ -101,6 +102,7 @@ void use_input(plan& in, plan_node& node, const slots& used, row_fate fate) {
     input.is_timed |= fate.is_timed;
     input.is_looked_up &= fate.is_looked_up;
     input.feeds_state |= fate.is_stored;
+    input.stores_lookups |= fate.stores_lookup;
     input.needs_history |= fate.is_kept || !input.is_stream;
 }
 
@@ -108,14 +110,16 @@ row_fate fate_below(const plan_node& node, std::size_t side, row_fate fate) {
     fate.is_timed |= node.kind == plan_kind::event_time;
     if (node.kind == plan_kind::output)
         fate.is_stored = node.output->kind != data::result_kind::stream;
-    if (!node.stores(side)) return fate;
     const bool is_join = node.kind == plan_kind::join;
+    fate.stores_lookup |= is_join && !node.stores(side) && fate.is_stored;
+    if (!node.stores(side)) return fate;
     const bool expires = node.inputs[side]->yields.window || node.kind == plan_kind::session ||
                          (is_join && node.join.method == join_method::interval);
     return {
         .is_looked_up = fate.is_looked_up || (is_join && node.join.method == join_method::lookup),
         .is_stored = true,
-        .is_kept = fate.is_kept || !expires};
+        .is_kept = fate.is_kept || !expires,
+        .stores_lookup = fate.stores_lookup};
 }
 
 result<void> pass_needs_down(plan& in, plan_node& node, row_fate fate) {

@@ -54,9 +54,10 @@ struct input_use {
     bool is_log = false;                                     // a statement reads _op or _before
     bool is_stream = false;
     bool is_timed = false;
-    bool is_looked_up = true;    // its rows only fill the tables of lookups
-    bool feeds_state = false;    // a rebuild must read it again
-    bool needs_history = false;  // the result depends on all its records
+    bool is_looked_up = true;     // its rows only fill the tables of lookups
+    bool feeds_state = false;     // a rebuild must read it again
+    bool needs_history = false;   // the result depends on all its records
+    bool stores_lookups = false;  // state depends on what its rows found in a table at their time
 };
 
 struct ordered_slot {

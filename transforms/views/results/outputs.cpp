@@ -81,7 +81,7 @@ class stream_output final : public row_operator {
     stream_output(const operator_setup& setup, result_topics& to) : row_operator(setup), to_(to) {}
 
     void push(std::int64_t weight, std::size_t) override {
-        if (in_.is_replaying) return;
+        if (in_.is_replaying && is_published()) return;
         const auto& [key, value, timestamp] = node_.encoded;
         data::topic_record record{.timestamp_ms = in_.row[timestamp].integer,
                                   .value = in_.row[value].text()};
@@ -91,6 +91,12 @@ class stream_output final : public row_operator {
     }
 
   private:
+    bool is_published() const {
+        const auto& rows = node_.input();
+        if (!rows.is_in_order || !in_.is_reopened(rows)) return true;
+        return in_.row[rows.window->end].integer <= in_.reopened_us;
+    }
+
     result_topics& to_;
     std::string key_;
 };

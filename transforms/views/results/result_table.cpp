@@ -12,6 +12,14 @@ namespace {
 constexpr char plain_result = 't';
 constexpr char windowed_result = 'w';
 
+// Stands for a published value that another writer has replaced.
+constexpr std::string_view replaced_value = "?";
+
+std::string_view record_key_of(std::string_view key) {
+    const std::size_t head = key.starts_with(windowed_result) ? 1 + sizeof(std::int64_t) : 1;
+    return key.substr(std::min(head, key.size()));
+}
+
 void merge_change(result_change& into, const result_change& later) {
     const auto weight = into.weight + later.weight;
     // A row may pass from one statement to another, which can be the first to report it.
@@ -83,12 +91,9 @@ result<void> result_table::publish_key(std::string_view key, result_change chang
     const auto stored = in_.store.get(key_.assign(published_).append(key));
     const auto before = stored ? read(*stored) : result_change();
     const bool has_row = !change.value.empty();
-    const std::size_t head = key.starts_with(windowed_result) ? 1 + sizeof(std::int64_t) : 1;
     data::record_header header{data::types_header, {}};
-    data::topic_record record{.topic = topic,
-                              .timestamp_ms = -1,
-                              .key = key.substr(std::min(head, key.size())),
-                              .headers = {&header, 1}};
+    data::topic_record record{
+        .topic = topic, .timestamp_ms = -1, .key = record_key_of(key), .headers = {&header, 1}};
     const auto& statements = in_.running->results;
     if ((stored ? 1 : 0) + change.weight != (has_row ? 1 : 0) ||
         std::cmp_greater_equal(change.statement, statements.size()))
@@ -108,7 +113,8 @@ result<void> result_table::publish_key(std::string_view key, result_change chang
         to.on_result(record);
     }
     if (has_row && !is_closed(key, change, in_.watermark_us)) {
-        put(key_, {.value = change.value, .window_end_us = change.window_end_us});
+        change.weight = 0;
+        put(key_, change);
     } else if (stored) {
         in_.store.erase(key_);
     }
@@ -166,6 +172,36 @@ void result_table::retract_all(data::result_listener& progress) {
 void result_table::erase() {
     clear();
     erase_range(in_.store, {published_, waiting_});
+}
+
+void result_table::erase_windows() {
+    erase_range(in_.store, {published_ + windowed_result});
+}
+
+void result_table::publish_again(const std::function<bool(std::string_view)>& is_affected,
+                                 bool is_absent) {
+    save();
+    const auto statements = in_.running == nullptr ? std::size_t{0} : in_.running->results.size();
+    range_scan rows(in_.store, {published_});
+    while (const auto* each = rows.next()) {
+        const auto key = each->key.substr(published_.size());
+        auto row = read(each->value);
+        if (row.value.empty() || !is_affected(record_key_of(key))) continue;
+        // Rows of earlier releases all name the first statement.
+        for (auto index = static_cast<std::size_t>(row.statement); index < statements; ++index) {
+            if (in_.running->results[index].topic != topic) continue;
+            row.statement = static_cast<std::int32_t>(index);
+            break;
+        }
+        if (!in_.store.get(key_.assign(waiting_).append(key))) put(key_, row);
+        row.value = is_absent ? "" : replaced_value;
+        put(each->key, row);
+    }
+}
+
+std::optional<std::string_view> result_table::published_value(std::string_view key) {
+    const auto stored = in_.store.get(key_.assign(published_ + plain_result).append(key));
+    return stored ? std::optional(read(*stored).value) : std::nullopt;
 }
 
 }  // namespace weir::transforms::views

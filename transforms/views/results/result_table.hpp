@@ -18,6 +18,15 @@ struct result_change {
     std::int32_t statement = 0;
 };
 
+// What is known of the records in an output topic.
+struct output_history {
+    std::vector<std::int64_t> ends;  // of each partition: the records below it are accounted for
+    bool has_published = false;
+    bool has_foreign_results = false;  // from before its first step
+    bool is_adopted = false;           // an earlier release has written it, and stored no ends
+    bool is_shared = false;            // not stored
+};
+
 class result_table {
   public:
     result_table(run_context& in, std::string topic, std::uint16_t space);
@@ -31,10 +40,16 @@ class result_table {
     // For a rebuild: each published row waits for its tombstone, unless it is added again.
     void retract_all(data::result_listener& progress);
     void erase();
+    void erase_windows();
+    // The next step writes these rows again, or their tombstones. The filter gets a record's key.
+    void publish_again(const std::function<bool(std::string_view)>& is_affected, bool is_absent);
+    // Nothing if no row without a window has that key.
+    std::optional<std::string_view> published_value(std::string_view key);
 
     const std::string topic;
     const std::uint16_t space;  // it also owns the next one
     std::int64_t topic_id = 0;
+    output_history history;
 
   private:
     std::size_t bytes() const { return index_.bytes() + changes_.size() * sizeof(result_change); }

@@ -8,6 +8,7 @@ namespace weir::transforms::views {
 namespace {
 
 constexpr std::size_t event_bytes_max = std::size_t{15} << 20;
+constexpr std::string_view history_key = "o";
 
 }  // namespace
 
@@ -25,6 +26,40 @@ void result_topics::read(value_reader& from) {
         std::string topic(from.bytes());
         tables_.emplace_back(in_, std::move(topic), static_cast<std::uint16_t>(from.number()));
         tables_.back().topic_id = from.number();
+    }
+}
+
+void result_topics::store_history() {
+    std::string bytes;
+    append_number(std::ssize(tables_), bytes);
+    for (const auto& each : tables_) {
+        append_bytes(each.topic, bytes);
+        append_number(each.history.has_published ? 1 : 0, bytes);
+        append_number(each.history.has_foreign_results ? 1 : 0, bytes);
+        append_number(each.history.is_adopted ? 1 : 0, bytes);
+        append_number(std::ssize(each.history.ends), bytes);
+        for (const auto end : each.history.ends)
+            append_number(end, bytes);
+    }
+    in_.store.put(space_prefix(space::description, history_key), bytes);
+}
+
+void result_topics::load_history() {
+    const auto bytes = in_.store.get(space_prefix(space::description, history_key));
+    if (!bytes) {
+        for (auto& each : tables_)
+            each.history = {.ends = {}, .has_published = true, .is_adopted = true};
+        return;
+    }
+    value_reader from(*bytes, in_.is_damaged);
+    for (auto count = from.count(); count > 0; --count) {
+        auto& into = table(from.bytes()).history;
+        into.has_published = from.number() != 0;
+        into.has_foreign_results = from.number() != 0;
+        into.is_adopted = from.number() != 0;
+        into.ends.resize(from.count());
+        for (auto& each : into.ends)
+            each = from.number();
     }
 }
 
@@ -106,7 +141,9 @@ void result_topics::retract_all(data::result_listener& progress) {
     tables_.remove_if([&](result_table& each) {
         const auto writer = std::ranges::find(statements, each.topic, &result_plan::topic);
         const bool is_gone = writer == statements.end();
-        if (is_gone || writer->kind == data::result_kind::stream) each.erase();
+        if (is_gone) each.erase();
+        // The final result of an open window will replace its row.
+        if (!is_gone && writer->kind == data::result_kind::stream) each.erase_windows();
         each.retract_all(progress);
         return is_gone;
     });

@@ -15,14 +15,19 @@ class result_topics {
     void write(std::string& to) const;
     void read(value_reader& from);
 
+    // The history of each topic.
+    void store_history();
+    void load_history();
+
     result_table& table(std::string_view topic);
     const std::list<result_table>& tables() const { return tables_; }
+    std::list<result_table>& tables() { return tables_; }
     // Only the key, the value and the time of the record count.
     void add_event(const result_plan& statement, const data::topic_record& record);
     bool is_full() const;
     void save();
     result<void> publish(data::result_listener& to);
-    // For a rebuild by the running plan. A topic that is no table of it keeps its records.
+    // For a rebuild by the running plan. A topic that it does not write keeps its records.
     void retract_all(data::result_listener& progress);
 
   private:

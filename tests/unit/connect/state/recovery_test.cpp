@@ -2,6 +2,7 @@
 // Method: each test spoils one of them and opens the store.
 #include <fstream>
 
+#include "connect/state/peek.hpp"
 #include "tests/support/tier.hpp"
 #include "tests/unit/connect/state/store_fixture.hpp"
 
@@ -141,6 +142,21 @@ TEST_F(recovery, skips_a_foreign_record_but_refuses_a_foreign_topic) {
     topic.send("hello", "world");
     topic.end_transaction(true);
     expect_refusal("another program");
+}
+
+TEST_F(recovery, a_peek_sees_long_values_as_of_the_last_commit) {
+    const std::string value = std::string(9000, 'a') + 'b';
+    for (const auto& each : {std::string(20000, 'c'), value}) {
+        store->put("kk1", each);
+        commit();
+    }
+    store->put("kk1", "uncommitted");
+    ASSERT_TRUE(store->send_changes());
+    topic.records.pop_back();
+    constexpr std::string_view keys[] = {"kk1", "kk2"};
+    const auto peeked = peek_entries(topic, "topic", keys).value();
+    EXPECT_EQ(peeked.entries, (std::map<std::string, std::string>{{"kk1", value}}));
+    EXPECT_EQ(peeked.usage.at('k' << 8 | 'k').keys, 1);
 }
 
 TEST_F(recovery, is_not_disturbed_by_a_lingering_run) {

@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "connect/data/column_types.hpp"
 #include "connect/data/memory_store.hpp"
 #include "transforms/views/view_transform.hpp"
 
@@ -39,11 +40,9 @@ class view_rig final : data::result_listener {
         for (const auto& each : made_->routes()) {
             if (std::ranges::count(facts, each.from, &data::partition_facts::topic) > 0) continue;
             for (int partition = 0; partition < partition_count_; ++partition)
-                facts.push_back({.topic = each.from,
-                                 .partition = partition,
-                                 .first_offset = first_offset,
-                                 .is_table = each.from.starts_with('t')});
+                facts.push_back(facts_of(each.from, partition));
         }
+        transform().set_owner(owner);
         if (!passes(transform().open(*opened_store, *this))) return;
         if (const auto assigned = transform().assign(facts); passes(assigned))
             partitions = *assigned;
@@ -53,7 +52,15 @@ class view_rig final : data::result_listener {
     void add(const std::string& topic, std::string key, std::string value, int partition = 0) {
         std::ranges::replace(key, '\'', '"');
         std::ranges::replace(value, '\'', '"');
-        topics_[{topic, partition}].push_back({std::move(key), std::move(value), ++clock_ms_});
+        const auto typed = types.find(topic);
+        topics_[{topic, partition}].push_back(
+            {std::move(key), std::move(value), ++clock_ms_,
+             typed == types.end() ? "" : data::write_types_headers({typed->second}).back()});
+    }
+    // Compaction removes these records of partition 0.
+    void compact(const std::string& topic, std::initializer_list<std::size_t> offsets) {
+        for (const auto each : offsets)
+            topics_[{topic, 0}][each].is_removed = true;
     }
     lines put(const std::string& topic, const std::string& key, const std::string& value) {
         add(topic, key, value);
@@ -71,9 +78,10 @@ class view_rig final : data::result_listener {
                 goes_on = transform().take_rewind();
         }
         if (const auto why = transform().status().blocked) note("blocked " + why->reason);
-        if (!has_failed_) committed = store;
-        return std::exchange(lines_, {});
+        if (!has_failed_ && !transform().status().is_undecided) committed = store;
+        return take_lines();
     }
+    lines take_lines() { return std::exchange(lines_, {}); }
 
     data::stateful_transform& transform() { return *made_->stateful(); }
 
@@ -83,6 +91,11 @@ class view_rig final : data::result_listener {
     std::vector<data::input_partition*> partitions;
     std::int64_t now_us = 1'000'000 * second;
     std::int64_t first_offset = 0;
+    std::map<std::string, std::int64_t> first_offsets;  // of single topics
+    std::map<std::string, data::typed_columns> types;   // for the headers of the next records
+    std::int64_t delete_retention_ms = -1;
+    data::state_owner owner;
+    std::string rebuild_reason;
     int records_read = 0;
     int rebuilds = 0;
     std::function<void()> at_safe_point = [] {};
@@ -92,7 +105,20 @@ class view_rig final : data::result_listener {
         std::string key;
         std::string value;
         std::int64_t timestamp_ms;
+        std::string types;
+        bool is_removed = false;
     };
+
+    data::partition_facts facts_of(const std::string& topic, int partition) {
+        return {.topic = topic,
+                .partition = partition,
+                .first_offset = first_offsets.contains(topic) ? first_offsets[topic] : first_offset,
+                .is_table = topic.starts_with('t'),
+                .is_unwrapped = data::unwrapping::if_header_says,
+                .end_offset = std::ssize(topics_[{topic, partition}]),
+                .asked_at_ms = now_us / 1000,
+                .delete_retention_ms = delete_retention_ms};
+    }
 
     bool passes(const auto& outcome) {
         if (outcome) return true;
@@ -105,10 +131,17 @@ class view_rig final : data::result_listener {
         const auto& records = topics_[{from.topic, from.partition}];
         const auto offset = from.next_offset;
         if (has_failed_ || offset >= std::ssize(records)) return false;
-        const auto& [key, value, time_ms] = records[static_cast<std::size_t>(offset)];
+        const auto& [key, value, time_ms, types, is_removed] =
+            records[static_cast<std::size_t>(offset)];
+        if (is_removed) {
+            transform().reach(from, offset + 1);
+            return true;
+        }
+        const data::record_header header{data::types_header, types};
         data::topic_record record{from.topic, from.partition, offset, time_ms};
         if (!key.empty()) record.key = key;
         if (!value.empty()) record.value = value;
+        if (!types.empty()) record.headers = {&header, 1};
         if (!passes(transform().inspect(from, record))) return true;
         if (!transform().may_take(from, offset)) return false;
         ++records_read;
@@ -130,7 +163,10 @@ class view_rig final : data::result_listener {
     void on_late(const data::topic_record&, std::int64_t grace_us) override {
         note(fmt::format("late {}", grace_us / second));
     }
-    void on_rebuild(std::string_view) override { ++rebuilds; }
+    void on_rebuild(std::string_view reason) override {
+        ++rebuilds;
+        rebuild_reason = reason;
+    }
     void on_safe_point() override { at_safe_point(); }
 
     int partition_count_;

@@ -1,0 +1,141 @@
+"""Goal: what operators do to a view, its source and its topics gives the right result, or a problem
+whose remedy works. Method: each action in a running pipeline, compared with Postgres."""
+from sync_pair import full_scenario, scenario
+from views_pipeline import main
+from views_shop import ITEMS, SUMS
+
+
+def click(views, pages):
+    views.send("clicks", *({"page": each} for each in pages))
+
+
+def restart(views):
+    views.weir.kill()
+    views.run()
+
+
+@scenario
+def refused_edits_are_undone(views):
+    views.source(ITEMS)
+    sql = "select page, count(*) as n from clicks join items on items.kind = clicks.page group by 1"
+    view = views.add("counts", "page", sql)
+    views.run()
+    views.create("clicks", 1, "page text")
+    views.reaches(view, "state_keys", 3, operator="table items")
+    click(views, "aab")
+    views.agree()
+    views.expire("clicks")
+    for edited, reason in ((sql + " having count(*) > 1", "undo the edit"),
+                           (sql + " having max(items.typo) > 1", "typo")):
+        view.sql = edited
+        restart(views)
+        views.fails(view, reason)
+        view.sql = sql
+        views.run()
+        click(views, "a")
+        views.agree()
+
+
+@full_scenario
+def renamed_without_was(views):
+    views.source(ITEMS)
+    view = views.add("sums", "kind", SUMS)
+    views.run()
+    views.agree()
+    del views.views["sums"]
+    views.run()
+    views.source("update items set kind = 'a'")
+    views.records("items", 6)
+    renamed = views.add("totals", "kind", SUMS, to="sums")
+    views.run()
+    assert "weir reset totals" in views.blocked(renamed, 'was = "OLD_NAME"')
+    del views.views["totals"]
+    view.rows, views.views["sums"] = {b'{"kind":"b"}': {}}, view
+    view.take = lambda record: view.rows.update({record.key(): record.value()})
+    views.run()
+    views.until(lambda: view.rows[b'{"kind":"b"}'] is None, "the former name deletes the row")
+    assert not views.problems(view)
+
+
+@full_scenario
+def two_transforms_on_one_output(views):
+    views.source(ITEMS)
+    first = views.add("first", "kind", SUMS + " having kind = 'a'", to="both")
+    second = views.add("second", "kind", SUMS + " having kind = 'b'", to="both")
+    views.run()
+    views.records("both", 2)
+    restart(views)
+    views.source("update items set n = n + 1")
+    views.records("both", 4)
+    assert not views.problems(first) + views.problems(second)
+    second.sql = "select kind, -1 as n from items group by kind"
+    views.run()
+    views.blocked(first, "another component overwrites")
+    del views.views["second"]
+    views.run()
+    assert '"b"' in views.blocked(first, "has not written")
+
+
+@full_scenario
+def delete_that_is_compacted_during_a_pause(views):
+    def is_compacted():
+        views.source("update items set n = n + 1 where id = 1")
+        return all(b"2" not in each.key().split(b"payload")[-1]
+                   for each in views.records("items", 2))
+
+    views.source(ITEMS)
+    views.weir.broker, views.capture = '"log.cleaner.backoff.ms" = 100\n', None
+    views.more = '[sink.nowhere]\ntype = "blackhole"\nfrom = ["items"]\n'
+    views.run()
+    views.create("items", cleanup_policy="compact", segment_ms=100, min_cleanable_dirty_ratio=0,
+                 delete_retention_ms=100)
+    views.capture = {}
+    view = views.add("sums", "kind", SUMS)
+    views.run()
+    views.agree()
+    views.turn(view, "pause", "PAUSED")
+    views.source("delete from items where id = 2")
+    views.until(is_compacted, "compaction")
+    views.turn(view, "resume", "RUNNING")
+    views.agree()
+
+
+@full_scenario
+def unwrapped_table(views):
+    views.source(ITEMS)
+    views.capture = {"transforms.row.type": "ExtractNewRecordState"}
+    view = views.add("sums", "kind", SUMS)
+    views.run()
+    views.commit("select", "update items set kind = 'b' where id = 1; delete from items where id = 2")
+    views.capture["transforms.row.delete.tombstone.handling.mode"] = "drop"
+    restart(views)
+    views.blocked(view, "writes no tombstones")
+
+
+@full_scenario
+def partitioned_table(views):
+    views.source("create table p(id int primary key) partition by range (id);"
+                 "create table p1 partition of p default; insert into p values (1)")
+    view = views.add("total", "", "select count(*) as n from p")
+    views.run()
+    views.blocked(view, "publish.via.partition.root")
+
+
+@full_scenario
+def paused_source_is_not_idleness(views):
+    views.source(ITEMS)
+    view = views.add("changes", None, "select window_start, count(*) as n from items, "
+                     "tumble(_timestamp, '1 second') where _op = 'r' group by 1",
+                     emit="final", grace="0s", idle="0s")
+    views.run()
+    views.until(lambda: views.metric(view, "watermark_seconds"), "the rows are read")
+    views.weir.ask("PUT", "/connectors/shop/pause")
+    views.until(lambda: views.weir.state("shop") == "PAUSED", "the source is paused")
+    view.options["idle"] = "200ms"
+    views.run()
+    views.silent(seconds=2.5)
+    views.weir.ask("PUT", "/connectors/shop/resume")
+    views.until(lambda: view.records, "the window closes")
+
+
+main()

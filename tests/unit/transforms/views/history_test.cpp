@@ -1,0 +1,218 @@
+// Goal: no edit, migration or pause loses or alters results in silence, and a refused edit can be
+// undone. Method: restarts with other SQL, other types and fewer records.
+#include "tests/unit/transforms/views/view_rig.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+using data::encoding;
+using testing::AllOf;
+using testing::Not;
+
+constexpr const char* running_count = "SELECT k, count(*) AS n FROM s GROUP BY k";
+
+void expect_refusal_and_undo(const std::string& edited, const char* reason) {
+    view_rig view({.sql = running_count});
+    view.put("t", "{'id':1}", "{'id':1}");
+    for (int count = 0; count < 3; ++count)
+        view.put("s", "", "{'k':1}");
+    view.first_offsets["s"] = 2;
+    view.restart({.sql = edited});
+    // The driver saves at once after a start.
+    if (view.transform().status().is_undecided) {
+        EXPECT_THAT(view.step(), ElementsAre(HasSubstr(reason)));
+    } else {
+        EXPECT_THAT(view.take_lines(), ElementsAre(HasSubstr(reason)));
+    }
+    view.restart({.sql = running_count});
+    EXPECT_THAT(view.put("s", "", "{'k':1}"), ElementsAre("{'k':1} {'k':1,'n':4}"));
+}
+
+TEST(refused_edit, for_a_gap_can_be_undone) {
+    expect_refusal_and_undo(std::string(running_count) + " HAVING count(*) > 1", "undo the edit");
+}
+
+TEST(refused_edit, that_adds_an_input_can_be_undone) {
+    expect_refusal_and_undo("SELECT s.k, count(*) AS n FROM s JOIN t ON t.id = s.k GROUP BY 1",
+                            "on_gap");
+}
+
+TEST(refused_edit, names_no_source_option_for_plain_events) {
+    view_rig view({.sql = running_count});
+    view.first_offset = 1;
+    view.add("s", "", "{'k':1}");
+    view.restart({.sql = running_count});
+    EXPECT_THAT(view.put("s", "", "{'k':1}"),
+                ElementsAre(AllOf(HasSubstr("retention.ms"), Not(HasSubstr("snapshot")))));
+}
+
+data::stream_definition sized_windows(int seconds, bool emits_once, std::string_view more = "") {
+    return {.sql = fmt::format("SELECT extract(epoch FROM window_end)::int AS _key, count(*) AS n "
+                               "FROM s, tumble(to_timestamp(t), '{} s') GROUP BY window_end {}",
+                               seconds, more),
+            .emits_once = emits_once};
+}
+
+lines send_times(view_rig& view, std::initializer_list<int> times) {
+    for (const int each : times)
+        view.add("s", "", fmt::format("{{'t':{}}}", each));
+    return view.step();
+}
+
+TEST(edited_windows, shorter_ones_count_the_events_of_the_open_window) {
+    view_rig view(sized_windows(600, true));
+    EXPECT_THAT(send_times(view, {5, 610, 900, 620, 1000}), ElementsAre("600 {'n':1}"));
+    view.restart(sized_windows(100, true));
+    EXPECT_THAT(view.step(), ElementsAre("700 {'n':2}"));
+    view.restart(sized_windows(100, true, "HAVING true"));
+    EXPECT_THAT(send_times(view, {1010}), ElementsAre("1000 {'n':1}"));
+}
+
+TEST(edited_windows, shorter_ones_replace_the_row_of_the_open_window) {
+    view_rig view(sized_windows(600, false));
+    send_times(view, {5, 610, 1000});
+    view.restart(sized_windows(100, false));
+    EXPECT_THAT(view.step(), ElementsAre("1200 -", "700 {'n':1}", "1100 {'n':1}"));
+}
+
+TEST(edited_windows, need_the_events_of_open_windows_only) {
+    view_rig view(sized_windows(60, false));
+    for (int time = 0; time < 6000; time += 30)
+        send_times(view, {time});
+    view.first_offset = 198;
+    view.restart(sized_windows(60, false, "HAVING true"));
+    EXPECT_THAT(view.step(), IsEmpty());
+    view.first_offset = 199;
+    view.restart(sized_windows(60, false));
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("on_gap")));
+}
+
+TEST(edited_windows, longer_ones_need_more_events) {
+    view_rig view(sized_windows(60, true));
+    send_times(view, {5, 65, 125, 185, 245});
+    view.first_offset = 2;
+    view.restart(sized_windows(600, true));
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("on_gap")));
+}
+
+class counted_lookup : public testing::Test {
+  protected:
+    void put_user(int id, const char* plan, const char* labels,
+                  encoding id_type = encoding::int32) {
+        view.types["t"] = {{"id", {id_type}}, {"plan", {.is = encoding::label, .labels = labels}}};
+        view.add("t", fmt::format("{{'id':{}}}", id),
+                 fmt::format("{{'id':{},'plan':'{}'}}", id, plan));
+    }
+    lines click(int id) { return view.put("s", "", fmt::format("{{'u':{}}}", id)); }
+    // One click of the plan pro, whose user then changes to free.
+    void count_a_click(const std::string& sql) {
+        view.restart({.sql = sql});
+        put_user(1, "pro", "free,pro");
+        click(1);
+        put_user(1, "free", "free,pro");
+        view.step();
+        view.first_offsets["s"] = 1;
+        view.restart({.sql = sql});
+    }
+
+    const std::string by_plan =
+        "SELECT t.plan AS _key, count(*) AS n FROM s JOIN t ON t.id = s.u GROUP BY 1";
+    view_rig view{{.sql = by_plan}};
+};
+
+TEST_F(counted_lookup, survives_added_labels_and_a_wider_integer) {
+    count_a_click(by_plan);
+    put_user(2, "team", "free,pro,team");
+    EXPECT_THAT(click(2), ElementsAre("team {'n':1}"));
+    put_user(3, "pro", "trial,free,pro,team");
+    EXPECT_THAT(click(3), ElementsAre("pro {'n':2}"));
+    view.restart({.sql = by_plan});
+    put_user(4, "team", "trial,free,pro,team", encoding::int64);
+    EXPECT_THAT(click(4), ElementsAre("team {'n':2}"));
+    EXPECT_THAT(click(1), ElementsAre("free {'n':1}"));
+    EXPECT_EQ(view.rebuilds, 0);
+}
+
+TEST_F(counted_lookup, is_not_rebuilt_unasked_if_its_state_does_not_fit) {
+    const std::string sql = "SELECT max(t.plan) AS m FROM s JOIN t ON t.id = s.u";
+    count_a_click(sql);
+    view.first_offsets.clear();
+    view.restart({.sql = sql});
+    put_user(2, "pro", "trial,free,pro");
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("column 'plan' of 't' has other labels")));
+    view.restart({.sql = sql, .accepts_gaps = true});
+    EXPECT_THAT(view.step(), ElementsAre("{} {'m':'free'}"));
+    EXPECT_THAT(view.rebuild_reason, HasSubstr("other labels"));
+}
+
+TEST_F(counted_lookup, in_a_table_that_was_empty_stays_without_a_match) {
+    for (const auto* key : {"coalesce(t.plan::text, 'none')", "concat(t.id + 1)"}) {
+        view_rig view(
+            {.sql = fmt::format("SELECT {} AS k, count(*) AS n, sum(t.id) AS s FROM s LEFT "
+                                "JOIN t ON t.id = s.u GROUP BY 1",
+                                key)});
+        EXPECT_EQ(view.put("s", "", "{'u':1}").size(), 1);
+        view.types["t"] = {{"id", {encoding::int32}}, {"plan", {encoding::text}}};
+        EXPECT_THAT(view.put("t", "{'id':1}", "{'id':1,'plan':'pro'}"), IsEmpty());
+        EXPECT_THAT(view.put("s", "", "{'u':1}"), ElementsAre(HasSubstr("'n':1,'s':1")));
+    }
+}
+
+TEST_F(counted_lookup, is_published_again_to_a_recreated_topic) {
+    count_a_click(by_plan);
+    ASSERT_TRUE(view.transform().set_result_id("out", 1));
+    ASSERT_TRUE(view.transform().set_result_id("out", 2));
+    EXPECT_THAT(view.step(), ElementsAre("pro {'n':1}"));
+}
+
+class compacted_delete : public testing::Test {
+  protected:
+    compacted_delete() {
+        view.delete_retention_ms = 1000;
+        view.restart({.sql = sql});
+        for (const auto* key : {"{'id':1}", "{'id':2}", "{'id':3}"})
+            view.put("t", key, "{'x':1}");
+        view.add("t", "{'id':2}", "");
+        view.add("t", "{'id':1}", "{'x':5}");
+        view.compact("t", {0, 1, 3});
+        view.now_us += 2 * second;
+    }
+
+    const std::string sql = "SELECT sum(x) AS s FROM t";
+    view_rig view{{.sql = sql}};
+};
+
+TEST_F(compacted_delete, is_found_by_reading_the_keys_again) {
+    view.restart({.sql = sql});
+    EXPECT_THAT(view.step(), ElementsAre("{} {'s':6}"));
+    EXPECT_THAT(view.transform().take_warnings().at(0).reason, HasSubstr("removed 1 row"));
+    EXPECT_EQ(view.rebuilds, 0);
+}
+
+TEST_F(compacted_delete, is_a_lasting_problem_if_records_have_also_expired) {
+    view.first_offset = 2;
+    for (int run = 0; run < 2; ++run) {
+        view.restart({.sql = sql});
+        view.step();
+        EXPECT_THAT(view.transform().status().problem, HasSubstr("weir reset"));
+    }
+    view.restart({.sql = sql, .accepts_gaps = true});
+    EXPECT_THAT(view.transform().status().problem, IsEmpty());
+}
+
+TEST(unwrapped_rows, are_a_table_unless_the_sql_needs_a_stream) {
+    const data::typed_columns columns = {{"id", {encoding::int32}}, {"t", {encoding::int32}}};
+    view_rig table({.sql = "SELECT count(*) AS n FROM s"});
+    table.types["s"] = columns;
+    table.put("s", "{'id':1}", "{'id':1,'t':1}");
+    EXPECT_THAT(table.put("s", "{'id':1}", "{'id':1,'t':2}"), IsEmpty());
+    EXPECT_THAT(table.put("s", "{'id':1}", ""), ElementsAre("{} {'n':0}"));
+
+    view_rig stream(sized_windows(60, true));
+    stream.types["s"] = columns;
+    stream.put("s", "{'id':1}", "{'id':1,'t':1}");
+    EXPECT_THAT(stream.put("s", "{'id':2}", "{'id':2,'t':99}"), ElementsAre("60 {'n':1}"));
+}
+
+}  // namespace
+}  // namespace weir::transforms::views

@@ -1,0 +1,130 @@
+// Goal: a state notices another owner and the rows of other writers, a reset starts anew, and a
+// forecast agrees with the run. Method: the test plays the output topic.
+#include "tests/unit/transforms/views/view_rig.hpp"
+
+namespace weir::transforms::views {
+namespace {
+
+using action = data::change_forecast::action;
+
+class ownership : public testing::Test {
+  protected:
+    // Each of these keys has a row of another transform.
+    void show_output(const lines& keys, data::record_role role = data::record_role::insert,
+                     bool is_shared = false) {
+        const auto types = data::write_types_headers({.columns = {}, .role = role}).back();
+        const data::record_header header{data::types_header, types};
+        const auto read = [&](std::int32_t, std::int64_t, const auto& visit) {
+            return std::ranges::all_of(keys, [&](const auto& key) {
+                return visit({.topic = "out", .key = key, .value = "{}", .headers = {&header, 1}});
+            });
+        };
+        view.transform().check_output({"out", is_shared, {end_offset += 10}, read});
+    }
+    void reset(const data::stream_definition& definition) {
+        view.committed.put(data::reset_key, "");
+        view.restart(definition);
+    }
+    std::string problem() { return view.transform().status().problem; }
+    auto forecast(const data::stream_definition& definition) {
+        const auto whole = std::exchange(view.committed, data::memory_store());
+        auto source = whole;
+        for (const auto key : data::summary_keys) {
+            if (const auto value = source.get(key)) view.committed.put(key, *value);
+        }
+        view.restart(definition);
+        view.committed = whole;
+        return view.transform().forecast({}, whole.usage());
+    }
+
+    const data::stream_definition counts{.sql =
+                                             "SELECT k AS _key, count(*) AS n FROM s GROUP BY 1"};
+    view_rig view{counts};
+    std::int64_t end_offset = 0;
+};
+
+TEST_F(ownership, rows_of_an_earlier_writer_are_a_problem_until_a_reset) {
+    show_output({"a", "b"});
+    EXPECT_THAT(view.put("s", "", "{'k':'a'}"), ElementsAre("a {'n':1}"));
+    view.restart(counts);
+    view.step();
+    EXPECT_THAT(problem(), HasSubstr("such as b; if it was renamed, set was"));
+    reset(counts);
+    EXPECT_THAT(view.step(), ElementsAre("b -"));
+    EXPECT_THAT(problem(), IsEmpty());
+}
+
+TEST_F(ownership, a_row_that_was_overwritten_meanwhile_is_written_again) {
+    view.add("s", "", "{'k':'a'}");
+    view.put("s", "", "{'k':'b'}");
+    view.restart(counts);
+    show_output({"a"});
+    EXPECT_THAT(view.step(), ElementsAre("a {'n':1}"));
+    EXPECT_THAT(problem(), IsEmpty());
+}
+
+TEST_F(ownership, an_output_may_be_shared_but_a_key_may_not) {
+    view.put("s", "", "{'k':'a'}");
+    show_output({"b"}, data::record_role::insert, true);
+    EXPECT_THAT(problem(), IsEmpty());
+    show_output({"a", "b"}, data::record_role::insert, true);
+    EXPECT_THAT(problem(), HasSubstr("another component overwrites"));
+}
+
+TEST_F(ownership, results_that_are_events_are_not_repeated_unasked) {
+    const data::stream_definition lookup{.sql = "SELECT s.k FROM s JOIN t ON t.id = s.k"};
+    view.add("t", "{'id':1}", "{'id':1}");
+    view.add("s", "", "{'k':1}");
+    view.restart(lookup);
+    show_output({"a"}, data::record_role::result);
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("was = 'OLD_NAME'")));
+    reset(lookup);
+    show_output({"a"}, data::record_role::result);
+    EXPECT_THAT(view.step(), ElementsAre("- {'k':1}"));
+}
+
+TEST_F(ownership, another_name_takes_the_state_over_only_with_the_same_sql) {
+    view.owner = {"a", "a"};
+    view.restart(counts);
+    view.put("s", "", "{'k':'a'}");
+    view.owner = {"b", "b"};
+    view.restart({.sql = counts.sql + " HAVING true"});
+    EXPECT_THAT(view.take_lines(), ElementsAre(HasSubstr("was = 'a'")));
+    view.restart(counts);
+    EXPECT_THAT(view.put("s", "", "{'k':'a'}"), ElementsAre("a {'n':2}"));
+}
+
+TEST_F(ownership, a_reset_accepts_the_gaps_of_its_time_for_good) {
+    for (const auto* value : {"{'k':'a'}", "{'k':'b'}", "{'k':'b'}"})
+        view.put("s", "", value);
+    view.first_offset = 2;
+    reset(counts);
+    EXPECT_THAT(view.step(), ElementsAre("a -", "b {'n':1}"));
+    view.restart({.sql = counts.sql + " HAVING true"});
+    EXPECT_THAT(view.step(), IsEmpty());
+    view.first_offset = 3;
+    view.restart(counts);
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("from offset 2")));
+}
+
+TEST_F(ownership, a_result_that_becomes_a_stream_deletes_its_rows) {
+    view.put("s", "", "{'k':'a'}");
+    view.restart({.sql = "SELECT s.k FROM s JOIN t ON t.id = s.k"});
+    EXPECT_THAT(view.step(), ElementsAre("a -"));
+}
+
+TEST_F(ownership, a_forecast_needs_only_the_summary_of_the_state) {
+    view.add("s", "", "{'k':'a'}");
+    view.add("s", "", "{'k':'b'}");
+    EXPECT_EQ(forecast(counts).value().does, action::builds);
+    view.restart(counts);
+    view.step();
+    EXPECT_EQ(forecast(counts).value().does, action::resumes);
+    const auto moved = forecast({.sql = counts.sql, .to = "other"}).value();
+    EXPECT_EQ(moved.does, action::rebuilds);
+    EXPECT_EQ(moved.records, 2);
+    EXPECT_THAT(moved.losses.at(0).what, HasSubstr("\"out\" keeps its rows"));
+}
+
+}  // namespace
+}  // namespace weir::transforms::views

@@ -1,0 +1,21 @@
+// window_history: which windows a plan has, so that an edit can tell which ones are new. Pure.
+#pragma once
+
+#include "transforms/views/plan/plan.hpp"
+
+namespace weir::transforms::views {
+
+// One text for each kind of window over a stream, and for the bounds of each interval join.
+struct window_list {
+    std::vector<std::string> fixed;   // tumble and hop
+    std::vector<std::string> moving;  // their ends depend on the events
+
+    bool is_empty() const { return fixed.empty() && moving.empty(); }
+    bool operator==(const window_list&) const = default;
+};
+
+window_list windows_of(const plan& of);
+// The start of the earliest fixed window that is open at the watermark; INT64_MAX if there is none.
+std::int64_t earliest_open_time(const plan& of, std::int64_t watermark_us);
+
+}  // namespace weir::transforms::views
