@@ -37,6 +37,8 @@ bool is_set_call(const syntax_node& node) {
 // Without ORDER BY, Postgres expands the function before DISTINCT ON.
 set_place place_of_sets(const sql::select_statement& select, sql::from_scope& names) {
     using enum set_place::stage;
+    // Any other order of binding would change the layout of the state.
+    if (!selects_node(select, is_set_call)) return {};
     const auto is_group_key = [&](const syntax_node& each) {
         return has_set(written_key(each, select, names));
     };
