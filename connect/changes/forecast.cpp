@@ -11,6 +11,7 @@
 #include "connect/pipeline/difference.hpp"
 #include "connect/state/durable_store.hpp"
 #include "connect/worker/group_offsets.hpp"
+#include "connect/worker/view_plan.hpp"
 
 namespace weir::connect::changes {
 namespace {
@@ -60,6 +61,7 @@ struct input_size {
     std::int64_t unread = 0;  // in the partitions without a committed offset
     std::int64_t backlog = 0;
     bool has_offsets = false;
+    std::vector<std::string> shortened;  // the topics that have lost their first records
 };
 
 offsets::result<input_size> measure_input(const offsets::access& to, bool ignores_offsets) {
@@ -73,6 +75,8 @@ offsets::result<input_size> measure_input(const offsets::access& to, bool ignore
         const auto range =
             kafka::offset_range_of(**client, each.topic, each.partition, to.time_left());
         if (!range) return offsets::cluster_failure(action, range.error());
+        if (range->begin > 0 && std::ranges::count(out.shortened, each.topic) == 0)
+            out.shortened.push_back(each.topic);
         if (each.offset < 0 || ignores_offsets) {
             out.unread += range->end - range->begin;
         } else {
@@ -112,9 +116,44 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     into.records = unread + size->backlog;
 }
 
+// Also for SQL that had state before the edit.
 void forecast_view(const component_edit& edit, component_plan& into) {
-    (void)edit;
-    (void)into;
+    const offsets::access to(*edit.now);
+    const auto found = worker::forecast_view(to.setup());
+    if (!found) return into.add({effect_kind::unknown, found.error()});
+    if (!found->refusal.empty()) return into.add({effect_kind::refusal, found->refusal});
+    const auto& change = found->change;
+    for (const auto& each : change.losses)
+        into.add({effect_kind::loss, each.what, each.remedy});
+    if (!to.component().is_stateful) return;
+    if (!found->missing_inputs.empty()) {
+        into.add({effect_kind::unknown,
+                  "it waits for topics that do not exist yet: " + found->missing_inputs});
+    }
+    if (change.does != data::change_forecast::action::resumes) {
+        if (edit.before) into.outcome = action::rebuilt;
+        into.records = change.records;
+        if (!change.reason.empty())
+            into.add({effect_kind::load, "its input, because " + change.reason});
+    } else if (!edit.before) {
+        into.add({effect_kind::leftover,
+                  "it continues with the state that is stored under its name",
+                  "to build it anew instead, " + reset_command(to.component())});
+    }
+}
+
+void forecast_view_reset(const offsets::target& view, component_plan& into) {
+    const auto size = measure_input(offsets::access(view), true);
+    if (!size) return add_unknown(size.error(), into);
+    into.records = size->unread;
+    if (!view.component->from_beginning)
+        into.add({effect_kind::loss, "it skips the existing events, because start is \"end\""});
+    if (size->shortened.empty()) return;
+    into.add(
+        {effect_kind::loss,
+         fmt::format("retention has removed the first records of {}, so the new result lacks them",
+                     base::join(size->shortened, ", ")),
+         "for a captured table, `weir snapshot` writes the rows again"});
 }
 
 // For a connector that says nothing itself.
@@ -173,9 +212,12 @@ component_plan forecast(const component_edit& edit) {
         out.add(each);
     if (!edit.now || out.outcome == action::refused) return out;
     const auto& now = *edit.now->component;
-    if (now.is_stateful) {
+    if (now.is_stateful && edit.is_reset) {
+        forecast_view_reset(*edit.now, out);
+    } else if (now.is_stateful) {
         forecast_view(edit, out);
     } else if (now.kind != component_kind::source) {
+        if (edit.before && edit.before->component->is_stateful) forecast_view(edit, out);
         forecast_reader(edit, out);
     } else if (!has_plan_hook(*edit.now)) {
         forecast_source(edit, out);

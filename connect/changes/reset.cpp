@@ -1,11 +1,18 @@
 #include "connect/changes/reset.hpp"
 
 #include "connect/changes/connector_hooks.hpp"
+#include "connect/offsets/access.hpp"
+#include "connect/worker/view_plan.hpp"
 
 namespace weir::connect::changes {
 
-// The hook comes first, because a source finds what it owns through its positions.
 offsets::result<void> reset(const offsets::target& of) {
+    if (of.component->is_stateful) {
+        const auto done = worker::reset_view(offsets::access(of).setup());
+        if (done) return {};
+        return std::unexpected(offsets::failure{offsets::errc::unavailable, done.error()});
+    }
+    // The hook comes first, because a source finds what it owns through its positions.
     if (auto done = call_reset(of); !done) return done;
     if (const auto done = offsets::reset(of); !done) return std::unexpected(done.error());
     return {};

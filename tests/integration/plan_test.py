@@ -198,6 +198,36 @@ def a_renamed_capture_keeps_its_slot_view_and_copy(site):
     assert "dropped" not in site.weir.log()
 
 
+@scenario
+def plans_and_resets_a_view(site):
+    site.capture = None
+    view = site.add("counts", "k", "select k, count(*) as n from clicks group by k")
+    site.run()
+    site.create("clicks", columns="k int")
+    site.send("clicks", {"k": 1}, {"k": 1}, {"k": 2})
+    site.agree()
+    view.options["state_max"] = "1GiB"
+    assert actions(plan(site, site.text(), 3)) == {"counts": "restarted"}
+    first, view.sql = view.sql, view.sql + " having count(*) > 1"
+    found = plan(site, site.text(), 3)["components"]["counts"]
+    assert (found["action"], found["records"]) == ("rebuilt", 3), found
+
+    site.expire("clicks")
+    refusal = effects(plan(site, site.text(), 2), "counts", "refusal").strip()
+    site.run()
+    site.fails(view, refusal)
+    view.sql = first
+    assert actions(plan(site, site.text(), 3)) == {"counts": "restarted"}
+    site.run()
+    site.send("clicks", {"k": 1})
+    site.agree()
+
+    assert "lost: retention has removed the first records of clicks" in reset(site, "counts",
+                                                                              status=3)
+    reset(site, "counts", "--yes")
+    site.shows(view, [{"k": 1, "n": 1}])
+
+
 @full_scenario
 def a_plan_uses_the_variables_and_files_of_the_node(site):
     site.weir.environment["DRAINED"] = "raw"
