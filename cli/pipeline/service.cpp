@@ -1,9 +1,11 @@
 #include "cli/pipeline/service.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include "base/http/gate.hpp"
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "cli/console/job_table.hpp"
 #include "cli/console/page_files.hpp"
 #include "cli/console/routes.hpp"
@@ -65,6 +67,20 @@ std::string browser_address(const connect::http::server& server) {
     return is_wildcard ? fmt::format("localhost:{}", server.port()) : address;
 }
 
+// A time in the future would make later edits on other machines look older.
+std::int64_t modified_ms_of(const connect::stores::pipeline_files& read) {
+    auto paths = read.files;
+    if (!read.directory.empty()) paths.push_back(read.directory);
+    std::int64_t latest_ms = 0;
+    for (const auto& each : paths) {
+        struct stat status{};
+        if (::stat(each.c_str(), &status) != 0) continue;
+        latest_ms =
+            std::max(latest_ms, status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000);
+    }
+    return std::min(latest_ms, base::wall_ms());
+}
+
 void warn_of_previous_results(const connect::herder::component_table& before,
                               const connect::pipeline::pipeline& pipeline) {
     for (const auto& now : pipeline.components) {
@@ -89,7 +105,8 @@ connect::herder::file_content pipeline_service::adopt(connect::pipeline::reading
                                       .files = loader_.files(),
                                       .components = read.result.components,
                                       .secrets = read.secrets,
-                                      .loader = loader_.rest_loader(read)};
+                                      .loader = loader_.rest_loader(read),
+                                      .modified_ms = modified_ms_of(loader_.files())};
     current_ = std::move(read.result);
     return out;
 }

@@ -261,6 +261,13 @@ result<void> requests::set_target(const std::string& name, target_state target) 
     return without_value(decided);
 }
 
+result<void> requests::promote(const std::string& name) {
+    const auto decided = commit({.kind = core::change_kind::promote, .name = name});
+    if (decided && !decided->writes.empty())
+        base::log_info("{}: this worker's definition is promoted to the newest by REST", name);
+    return without_value(decided);
+}
+
 result<connector_view> requests::restart(const std::string& name, restart_request request) {
     if (self_.statuses && request.only_failed) self_.statuses->catch_up(read_wait_max);
     self_.tasks->refresh(name);

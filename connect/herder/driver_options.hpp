@@ -33,6 +33,7 @@ struct file_content {
     std::vector<pipeline::component> components;
     std::vector<std::string> secrets;
     std::shared_ptr<const configs::connector_loader> loader;
+    std::int64_t modified_ms = 0;  // the wall time at which the latest of `files` was written
 };
 
 struct driver_options {

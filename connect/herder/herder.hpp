@@ -71,6 +71,8 @@ class herder {
     // Returns a warning, which is already logged, or an empty text.
     virtual result<std::string> remove(const std::string& name) = 0;
     virtual result<void> set_target(const std::string& name, target_state target) = 0;
+    // Makes the definition in this worker's file the newest of the group.
+    virtual result<void> promote(const std::string& name) = 0;
     // In the answer, the tasks that will restart are RESTARTING.
     virtual result<connector_view> restart(const std::string& name, restart_request request) = 0;
 

@@ -1,6 +1,8 @@
 #include "connect/herder/local_component.hpp"
 
 #include "base/text/lists.hpp"
+#include "connect/configs/component_graph.hpp"
+#include "connect/herder/fingerprint.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/shared_options.hpp"
 #include "connect/stores/component_store.hpp"
@@ -66,6 +68,7 @@ core::definition definition_of(const pipeline::component& component) {
     out.kind = table_of(component.kind);
     out.type = component.type;
     out.tasks = worker::task_count(component);
+    out.was = component.was;
     return out;
 }
 
@@ -80,6 +83,8 @@ local_ptr load_from_file(pipeline::component component, const file_content& file
         value = config::without_secrets(std::move(value), file.secrets);
     definition.file = component.file;
     definition.checksum = pipeline::checksum_of(component, file.secrets);
+    definition.fingerprint = fingerprint_of(file.loader->file(), component, file.secrets);
+    definition.is_disposable = configs::slot_name(component).empty() && !component.is_stateful;
     definition.revision = out->revision = revision;
     out->definition = std::make_shared<core::definition>(std::move(definition));
     out->component = std::make_shared<const pipeline::component>(std::move(component));

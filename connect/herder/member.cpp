@@ -157,6 +157,7 @@ std::expected<void, std::string> member::confirm_owner(const worker::task_claim&
 }
 
 void member::set_file(file_content file) {
+    const auto modified_ms = file.modified_ms;
     components.set_file(std::move(file));
     std::vector<core::definition> definitions;
     std::vector<std::string> keys;
@@ -164,7 +165,7 @@ void member::set_file(file_content file) {
         definitions.push_back(*each->definition);
         keys.push_back(each->key());
     }
-    core.lock()->set_file(std::move(definitions));
+    core.lock()->set_file(std::move(definitions), modified_ms);
     configs.offer(std::move(keys));
 }
 

@@ -26,6 +26,7 @@ class requests final : public herder {
     result<put_response> put(const put_request& request) override;
     result<std::string> remove(const std::string& name) override;
     result<void> set_target(const std::string& name, target_state target) override;
+    result<void> promote(const std::string& name) override;
     result<connector_view> restart(const std::string& name, restart_request request) override;
     result<void> reset_topics(const std::string& name) override;
     result<std::string> snapshot(const std::string& name, const std::string& body) override;

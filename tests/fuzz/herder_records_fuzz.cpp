@@ -18,6 +18,7 @@ void check_round_trips(const record& stored) {
         require(read_definition(write_definition(*read))->config == read->config);
     if (const auto read = read_assignment(value))
         require(read_assignment(write_assignment(*read)) == read);
+    if (const auto read = read_history(value)) require(read_history(write_history(*read)) == read);
     if (const auto read = read_report(value))
         require(read_report(write_report(*read))->tasks.size() == read->tasks.size());
 }
@@ -39,6 +40,7 @@ class fuzzed_member {
 
     void check() {
         (void)core_.status();
+        (void)core_.hazards();
         for (const auto& name : core_.names()) {
             require(core_.status_of(name));
             (void)core_.is_settled(name);
@@ -86,6 +88,8 @@ std::vector<base::bytes> seeds() {
         "member/a " + write_member({.incarnation = "self", .address = "a:1"}),
         "member/b " + write_member({.incarnation = "b1", .address = "b:1"}),
         "offer/b/f " + write_definition(offered),
+        "history/f " +
+            write_history({.editions = {{"1", "a"}, {}, {"2", "b"}}, .kind = "sink", .was = "c"}),
         "connector/c " + write_definition({.kind = "source", .config = {{"k", "v"}}}),
         "assignment/f " + write_assignment({{"a", "b"}, {"b", "b"}, {"b", ""}}),
         "assignment/c " + write_assignment({{"b", "a"}}),

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "connect/herder/core/placement.hpp"
+#include "connect/herder/core/precedence.hpp"
 
 namespace weir::connect::herder::core {
 namespace {
@@ -11,10 +12,15 @@ bool can_share_tasks(const definition& one, const definition& other) {
     return one.tasks == other.tasks && one.checksum == other.checksum;
 }
 
+const definition* stored_connector(const component_image& component) {
+    return component.connector && component.offers.empty() ? &*component.connector : nullptr;
+}
+
 // Translates between the image and the numbered members of placement.hpp.
 class assigner {
   public:
-    assigner(const group_image& image, const std::set<std::string>& leaving) : image_(image) {
+    assigner(const group_image& image, const std::set<std::string>& leaving)
+        : image_(image), is_mixed_(image.has_earlier_release()) {
         for (const auto& [id, member] : image.members) {
             if (member.is_present && !leaving.contains(id)) ids_.push_back(id);
         }
@@ -48,6 +54,7 @@ class assigner {
                 since = std::max(since, found->second.written_at);
             }
             if (runs == nullptr || runs->tasks == 0) continue;
+            if (!is_mixed_ && !may_run(image_, *runs)) continue;
             if (since > image_.balanced_at) out.is_movable = true;
             const auto alike = std::ranges::find_if(
                 variants, [runs](const definition* each) { return can_share_tasks(*each, *runs); });
@@ -61,7 +68,8 @@ class assigner {
     }
 
     // Adds the record that brings the component's slots closer to `placed`, if there is one.
-    void write(const std::string& name, const job& placed, records& out) const {
+    void write(const std::string& name, const definition* connector, const job& placed,
+               records& out) const {
         const auto& component = image_.component(name);
         auto slots = component.slots;
         while (slots.size() < placed.members.size())
@@ -74,8 +82,12 @@ class assigner {
         }
         while (!slots.empty() && slots.back().owner.empty())
             slots.pop_back();
-        if (slots == component.slots) return;
-        add_record(out, {.type = record_type::assignment, .name = name}, write_assignment(slots));
+        auto was = connector != nullptr ? connector->was : component.editions.was;
+        // The tasks that are stopping still use their state.
+        if (placed.members.empty()) was = component.slots_was;
+        if (slots == component.slots && was == component.slots_was) return;
+        add_record(out, {.type = record_type::assignment, .name = name},
+                   write_assignment(slots, was));
     }
 
   private:
@@ -88,6 +100,9 @@ class assigner {
     }
 
     const group_image& image_;
+    // A member of an earlier release would revert an assignment that follows the histories. Each
+    // owner still keeps an older definition from running.
+    bool is_mixed_;
     std::vector<std::string> ids_;  // sorted
 };
 
@@ -97,14 +112,12 @@ void assign_all(const group_image& image, const std::set<std::string>& leaving, 
     const assigner members(image, leaving);
     std::vector<job> jobs(image.components.size());
     auto next = jobs.begin();
-    for (const auto& [name, component] : image.components) {
-        const bool is_stored = component.connector && component.offers.empty();
-        *next++ = members.job_of(component, is_stored ? &*component.connector : nullptr);
-    }
+    for (const auto& [name, component] : image.components)
+        *next++ = members.job_of(component, stored_connector(component));
     place(jobs, members.zero_loads());
     next = jobs.begin();
     for (const auto& [name, component] : image.components)
-        members.write(name, *next++, out);
+        members.write(name, stored_connector(component), *next++, out);
 
     const bool has_joiner = std::ranges::any_of(image.members, [&](const auto& each) {
         return each.second.is_present && each.second.written_at > image.balanced_at;
@@ -116,6 +129,8 @@ void assign_all(const group_image& image, const std::set<std::string>& leaving, 
 void assign_connector(const group_image& image, const std::string& name,
                       const definition* connector, records& out) {
     if (image.is_alone()) return;
+    // The image does not have this record yet, so assign_all() must decide on a rename.
+    if (connector != nullptr && (!connector->was.empty() || image.renames.contains(name))) return;
     const assigner members(image, {});
     auto loads = members.zero_loads();
     for (const auto& [other, component] : image.components) {
@@ -127,7 +142,7 @@ void assign_connector(const group_image& image, const std::string& name,
     auto placed = members.job_of(image.component(name), connector);
     placed.is_movable = false;
     place({&placed, 1}, std::move(loads));
-    members.write(name, placed, out);
+    members.write(name, connector, placed, out);
 }
 
 }  // namespace weir::connect::herder::core

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "connect/herder/core/assignment.hpp"
+#include "connect/herder/core/precedence.hpp"
 #include "connect/herder/core/status.hpp"
 
 namespace weir::connect::herder::core {
@@ -32,6 +33,7 @@ class decider {
         if (kind == change_kind::create || kind == change_kind::put) return store();
         if (defined_ == nullptr) return not_found();
         if (kind == change_kind::remove) return remove();
+        if (kind == change_kind::promote) return promote();
         if (image_.runs_outside(component_)) return runs_outside();
         if (kind == change_kind::restart) return restart();
         set_target(request_.target);
@@ -52,13 +54,14 @@ class decider {
                           fmt::format("another request has just changed {}; try again", name_));
         }
         const auto value = write_definition(request_.connector);
-        const auto stored = read_definition(value);
+        auto stored = read_definition(value);
         if (!stored || stored->config != request_.connector.config) {
             return refuse(errc::invalid,
                           fmt::format("the configuration cannot be stored: it must be at most {} "
                                       "bytes of UTF-8, with 1 to {} tasks",
                                       value_bytes_max, tasks_max));
         }
+        stored->name = name_;
         accepted_.is_created = defined_ == nullptr;
         if (accepted_.is_created) set_target(is_create ? request_.target : target_state::running);
         if (accepted_.is_created || value != write_definition(*defined_)) {
@@ -75,11 +78,34 @@ class decider {
         if (is_in_present_file) return std::move(accepted_);
         // Only absent members have it. It returns with them, in the same target state.
         for (const auto& [id, offered] : component_.offers)
-            add_record(accepted_.writes, {.type = record_type::offer, .scope = id, .name = name_});
+            drop_offer(id);
         if (component_.offers.empty()) {
             assign_connector(image_, name_, nullptr, accepted_.writes);
             drop_state();
         }
+        return std::move(accepted_);
+    }
+
+    // The member's return must not look as if it had added the component to its file.
+    void drop_offer(const std::string& id) {
+        if (const auto found = image_.members.find(id); found != image_.members.end()) {
+            member_record member = found->second;
+            member.keeps_history = false;
+            if (!member.is_present)
+                add_record(accepted_.writes, {.type = record_type::member, .scope = id},
+                           write_member(member));
+        }
+        add_record(accepted_.writes, {.type = record_type::offer, .scope = id, .name = name_});
+    }
+
+    decision promote() {
+        if (!component_.in_file) {
+            return refuse(errc::conflict,
+                          fmt::format("{} is not in this worker's pipeline file; send the request "
+                                      "to the worker whose definition should run",
+                                      name_));
+        }
+        if (!image_.is_alone()) plan_promotion(image_, name_, accepted_.writes);
         return std::move(accepted_);
     }
 
@@ -136,6 +162,13 @@ class decider {
     }
 
     decision read_only() const {
+        if (image_.in_present_file(component_) == nullptr) {
+            return refuse(
+                errc::read_only,
+                fmt::format("{0} is defined in the pipeline file {1} of a stopped worker; "
+                            "if it was removed there, send DELETE /connectors/{0} first",
+                            name_, defined_->file));
+        }
         return refuse(
             errc::read_only,
             fmt::format("{} is defined in the pipeline file {}{}; edit the file and "

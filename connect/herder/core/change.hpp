@@ -12,6 +12,7 @@ enum class change_kind : std::uint8_t {
     remove,         // if a running member's file has the name too, removes only the stored copy
     set_target,     // uses `target`
     restart,        // uses `task` and `only_failed`
+    promote,        // makes the definition in this member's file the newest
     set_log_level,  // `name` is the logger; uses `level`
     forget,         // drops the target state of a component that has left every file
 };

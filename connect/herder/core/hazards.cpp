@@ -2,23 +2,26 @@
 
 #include <fmt/format.h>
 
+#include "connect/herder/core/precedence.hpp"
+
 namespace weir::connect::herder::core {
 namespace {
 
 // Empty if there is none.
-std::string hazard_of(const group_image& image, const component_image& component) {
-    if (component.target != target_state::running || !component.pinned_to.empty()) return {};
-    const auto& offers = component.offers;
-    const auto running =
-        component.slots.empty() ? offers.end() : offers.find(component.slots.front().owner);
-    for (const auto& [id, offered] : offers) {
-        if (id == image.self.id || image.present(id) != nullptr) continue;
-        if (image.in_present_file(component) == nullptr)
-            return "no running worker has it in its pipeline file; start one, or delete it";
-        if (running == offers.end() || offered.written_at < running->second.written_at) continue;
-        if (offered.component.checksum == running->second.component.checksum) continue;
-        return "it runs with an earlier definition than that of a worker that has stopped; update "
-               "the files of the running workers and reload them";
+std::string hazard_of(const group_image& image, const std::string& name) {
+    const auto& component = image.component(name);
+    if (component.target != target_state::running || image.runs_outside(component)) return {};
+    if (auto reason = describe_wait(image, name); !reason.empty()) return reason;
+    if (auto reason = describe_outdated(image, name); !reason.empty()) return reason;
+    const auto is_edited = component.editions.editions.size() > 1;
+    if (!is_edited && state_sharers(image, name).empty()) return {};
+    for (const auto& [id, offered] : component.offers) {
+        const auto* member = image.present(id);
+        if (member == nullptr || member->keeps_history) continue;
+        return fmt::format(
+            "the worker at {} has an earlier release of Weir, so it may run an older definition; "
+            "upgrade it",
+            member->address);
     }
     return {};
 }
@@ -47,7 +50,7 @@ std::vector<std::string> find_hazards(const group_image& image) {
             member.address));
     }
     for (const auto& [name, component] : image.components) {
-        const auto text = hazard_of(image, component);
+        const auto text = hazard_of(image, name);
         if (!text.empty()) out.push_back(fmt::format("{}: {}", name, text));
     }
     return out;

@@ -135,7 +135,8 @@ herder_core::herder_core(member_options options) : state_(std::make_unique<state
 
 herder_core::~herder_core() = default;
 
-void herder_core::set_file(std::vector<definition> components) {
+void herder_core::set_file(std::vector<definition> components, std::int64_t modified_ms) {
+    state_->image.file_modified_ms = modified_ms;
     state_->image.set_file(std::move(components));
     state_->group.invalidate();
 }
@@ -237,6 +238,11 @@ records herder_core::plan() const {
 bool herder_core::owns(const std::string& name, std::int32_t task) const {
     const auto& component = state_->image.component(name);
     if (component.target == target_state::stopped) return false;
+    // The run may have the previous definition until the worker has the order with this one.
+    const auto& local = component.local;
+    if (local.is_from_file != component.in_file.has_value()) return false;
+    if (component.in_file && local.revision != component.in_file->revision) return false;
+    if (local.observed_sequence < local.load_sequence) return false;
     return state_->group.may_run_tasks() && is_assigned_here(state_->image, component, task);
 }
 

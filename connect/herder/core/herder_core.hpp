@@ -25,8 +25,9 @@ class herder_core {
     herder_core(const herder_core&) = delete;
     herder_core& operator=(const herder_core&) = delete;
 
-    // The components of this member's file, at the start and after each reload.
-    void set_file(std::vector<definition> components);
+    // The components of this member's file, at the start and after each reload. `modified_ms` is
+    // the wall time at which the file was written.
+    void set_file(std::vector<definition> components, std::int64_t modified_ms = 0);
     // A committed record. Offsets that were applied before are ignored.
     void apply_config(const record& stored, std::int64_t offset);
     // For a member that is alone and may not write the topic: a record of set_target, restart,

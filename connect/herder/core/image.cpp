@@ -77,6 +77,13 @@ bool apply_member(group_image& image, const std::string& id, std::string_view va
     return true;
 }
 
+bool apply_history(component_image& component, std::string_view value, position at) {
+    auto stored = read_history(value);
+    component.history_at = stored ? at : 0;
+    if (stored) component.editions = std::move(*stored);
+    return stored || value.empty();
+}
+
 bool apply_to_component(group_image& image, const record_key& key, std::string_view value,
                         position at) {
     const std::string name(key.name);
@@ -91,6 +98,8 @@ bool apply_to_component(group_image& image, const record_key& key, std::string_v
             if (!component.in_file) image.redefined.insert(name);
             if (key.scope == image.self.id) component.own_offer = value;
             return apply_offer(component, key, value, at);
+        case record_type::history:
+            return apply_history(component, value, at);
         case record_type::refusal:
             component.refusals.erase(std::string(key.scope));
             if (!value.empty()) component.refusals.insert(std::string(key.scope));
@@ -108,6 +117,7 @@ bool apply_to_component(group_image& image, const record_key& key, std::string_v
             return value.empty() || !component.restart_counts.empty();
         case record_type::assignment:
             component.slots = read_assignment(value).value_or(std::vector<slot>());
+            component.slots_was = read_assignment_was(value);
             component.slots_at = at;
             return value.empty() || !component.slots.empty();
         default:
@@ -117,8 +127,8 @@ bool apply_to_component(group_image& image, const record_key& key, std::string_v
 
 bool is_about_group(record_type type) {
     using enum record_type;
-    return type == member || type == offer || type == refusal || type == assignment ||
-           type == balance;
+    return type == member || type == offer || type == record_type::history || type == refusal ||
+           type == assignment || type == balance;
 }
 
 }  // namespace
@@ -141,6 +151,7 @@ void group_image::set_file(std::vector<definition> file) {
     for (auto& each : file) {
         names.insert(each.name);
         redefined.insert(each.name);
+        note_rename(each.name, each.was);
         auto& component = edit(each.name);
         if (!is_alone()) component.wanted_offer = offer_value(each);
         component.in_file = std::move(each);
@@ -174,9 +185,17 @@ bool group_image::apply_config(const record_key& key, std::string_view value, po
     if (value.empty()) at = 0;
     if (key.type == record_type::member)
         return apply_member(*this, std::string(key.scope), value, at);
-    if (key.type != record_type::balance) return apply_to_component(*this, key, value, at);
-    balanced_at = at;
-    return true;
+    if (key.type == record_type::balance) {
+        balanced_at = at;
+        return true;
+    }
+    const bool is_readable = apply_to_component(*this, key, value, at);
+    const std::string name(key.name);
+    const auto& applied = component(name);
+    note_rename(name, applied.editions.was);
+    note_rename(name, applied.slots_was);
+    if (applied.connector) note_rename(name, applied.connector->was);
+    return is_readable;
 }
 
 void group_image::clear_config() {
@@ -197,8 +216,20 @@ component_image& group_image::edit(std::string_view name) {
     return components[key];
 }
 
+void group_image::note_rename(const std::string& name, const std::string& was) {
+    if (!was.empty()) renames[was].insert({was, name});
+}
+
+void group_image::spread_changes() {
+    for (const auto& [was, names] : renames) {
+        const auto is_changed = [this](const std::string& name) { return changed.contains(name); };
+        if (std::ranges::any_of(names, is_changed)) changed.insert(names.begin(), names.end());
+    }
+}
+
 void group_image::erase_if_empty(const std::string& name) {
     const auto& found = component(name);
+    if (!found.editions.editions.empty()) return;
     if (found.is_defined() || found.version() > 0 || !found.own_offer.empty()) return;
     if (!found.pinned_to.empty() || !found.refusals.empty() || !found.local.is_idle()) return;
     // In a group these stay until the leader has deleted their records.
@@ -213,6 +244,12 @@ bool group_image::is_member() const {
 const member_image* group_image::present(const std::string& id) const {
     const auto found = members.find(id);
     return found != members.end() && found->second.is_present ? &found->second : nullptr;
+}
+
+bool group_image::has_earlier_release() const {
+    return std::ranges::any_of(members, [](const auto& each) {
+        return each.second.is_present && !each.second.keeps_history;
+    });
 }
 
 bool group_image::has_incarnation(std::string_view incarnation) const {
@@ -237,10 +274,13 @@ const definition* group_image::definition_of(const component_image& component) c
 
 const definition* group_image::in_present_file(const component_image& component) const {
     if (component.in_file) return &*component.in_file;
+    const definition* found = nullptr;
     for (const auto& [id, offered] : component.offers) {
-        if (id != self.id && present(id) != nullptr) return &offered.component;
+        if (id == self.id || present(id) == nullptr) continue;
+        if (component.editions.is_newest(offered.component)) return &offered.component;
+        found = &offered.component;
     }
-    return nullptr;
+    return found;
 }
 
 bool group_image::runs_outside(const component_image& component) const {

@@ -38,7 +38,9 @@ struct component_config {
     target_state target = target_state::running;
     std::vector<std::int32_t> restart_counts;  // by task
     std::vector<slot> slots;                   // by task
+    std::string slots_was;                     // `was` of the definition that they run with
     position connector_at = 0;
+    position history_at = 0;
     position target_at = 0;
     position restart_at = 0;
     position slots_at = 0;
@@ -52,6 +54,8 @@ struct local_part {
     target_state target = target_state::running;
     std::int64_t revision = 0;
     bool is_from_file = false;
+    std::string was;
+    std::int64_t load_sequence = 0;  // of the last order that had a definition to load
     std::vector<std::int32_t> restart_counts;
 
     std::int64_t observed_sequence = 0;
@@ -69,6 +73,8 @@ struct component_image : component_config {
     std::map<std::string, component_report> reports;  // of other members, by incarnation
     std::set<std::string> topics;
     bool is_refused = false;  // by this member
+    // Kept if its record is lost, so that members write it again. Nobody deletes that record.
+    history editions;
     local_part local;
 
     // Identifies the records that the owners have to act on.
@@ -87,6 +93,9 @@ struct group_image {
     position end = 0;                                   // of the last config record
     position balanced_at = 0;
     position assigned_at = 0;
+    std::int64_t file_modified_ms = 0;
+    // For each `was` that this process has seen: that name, and the names that have used it.
+    std::map<std::string, std::set<std::string>> renames;
     bool is_loaded = false;
     bool has_joined = false;  // this process is or was a member
     // The tasks whose owner has died and may have left a transaction open.
@@ -107,12 +116,17 @@ struct group_image {
     void clear_config();
     // Adds the component if it is missing, and marks it as changed.
     component_image& edit(std::string_view name);
+    void note_rename(const std::string& name, const std::string& was);
+    // Marks the components that share their state with a changed one as changed.
+    void spread_changes();
     void erase_if_empty(const std::string& name);
 
     bool is_alone() const { return self.mode == group_mode::alone; }
     bool is_member() const;
     // Null unless the member is present.
     const member_image* present(const std::string& id) const;
+    // Whether a present member is of a release that keeps no histories.
+    bool has_earlier_release() const;
     bool has_incarnation(std::string_view incarnation) const;
     // Empty if the name is unknown.
     const component_image& component(const std::string& name) const;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "connect/herder/core/assignment.hpp"
+#include "connect/herder/core/precedence.hpp"
 
 namespace weir::connect::herder::core {
 namespace {
@@ -102,6 +103,7 @@ records membership::plan_own() const {
             add_record(out, {.type = record_type::refusal, .scope = self.id, .name = name},
                        component.is_refused ? write_marker() : "");
         }
+        plan_history(image_, name, out);
         if (component.own_offer == component.wanted_offer) continue;
         add_record(out, {.type = record_type::offer, .scope = self.id, .name = name},
                    component.wanted_offer);
@@ -112,7 +114,8 @@ records membership::plan_own() const {
                    write_member({.incarnation = self.incarnation,
                                  .address = self.address,
                                  .session_timeout_ms = has_heartbeats ? self.session_timeout_ms : 0,
-                                 .converters = self.converters}));
+                                 .converters = self.converters,
+                                 .keeps_history = true}));
     }
     return out;
 }
@@ -133,6 +136,14 @@ records membership::plan_group() const {
     assign_all(image_, leaving, out);
     forget_absent(out);
     return out;
+}
+
+// A worker that starts with an empty data directory has another id, but the same address.
+bool membership::is_replaced(const std::string& id) const {
+    const auto& member = image_.members.at(id);
+    return !member.is_present && std::ranges::any_of(image_.members, [&](const auto& each) {
+        return each.second.is_present && each.second.address == member.address;
+    });
 }
 
 // An absent member's offers stay for a while, so that its components are still listed and nobody
@@ -159,7 +170,8 @@ void membership::forget_absent(records& out) const {
             add_record(out, {.type = record_type::refusal, .scope = id, .name = name});
         }
         for (const auto& [id, offered] : component.offers) {
-            if (kept.contains(id)) continue;
+            if (kept.contains(id) && !(offered.component.is_disposable && is_replaced(id)))
+                continue;
             add_record(out, {.type = record_type::offer, .scope = id, .name = name});
         }
     }

@@ -36,6 +36,7 @@ class membership {
     // Only this member can write these records.
     records plan_own() const;
     records plan_group() const;
+    bool is_replaced(const std::string& id) const;
     void forget_absent(records& out) const;
     std::string verdicts() const;
     void report_changes(effects& out);

@@ -46,6 +46,12 @@ struct definition {
     // The tasks restart when it changes. Of a connector: derived from its record. Of a component
     // of this member's file: chosen by the driver.
     std::int64_t revision = 0;
+    // Of a file's component: a checksum of its table as written. Unlike `checksum`, it is the same
+    // in all releases and environments.
+    std::string fingerprint = {};
+    std::string was = {};  // the name under which its state is stored, if it was renamed
+    // Of a file's component: it has neither a replication slot nor a state topic to clean up.
+    bool is_disposable = false;
 };
 
 struct task_report {

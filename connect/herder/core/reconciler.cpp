@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/herder/core/precedence.hpp"
 #include "connect/herder/core/status.hpp"
 
 namespace weir::connect::herder::core {
@@ -48,6 +49,7 @@ bool is_assigned_here(const group_image& image, const component_image& component
                       std::int32_t task) {
     const auto* runs = component.runnable();
     if (runs == nullptr || task < 0 || task >= runs->tasks) return false;
+    if (!may_run(image, *runs)) return false;
     if (image.is_alone()) return true;
     // A node without a herder does not wait for a handover.
     if (!component.pinned_to.empty() && component.pinned_to != image.self.incarnation) return false;
@@ -73,6 +75,7 @@ void reconciler::step(bool may_run_tasks, effects& out) {
         for (const auto& [name, component] : image_.components)
             image_.changed.insert(name);
     }
+    image_.spread_changes();
     for (const auto& name : image_.changed) {
         auto& component = image_.components[name];
         reconcile(name, component, out);
@@ -112,10 +115,12 @@ void reconciler::reconcile(const std::string& name, component_image& component, 
         if (order.target != local.target) is_needed = true;
         local.revision = runs->revision;
         local.is_from_file = is_from_file;
+        local.was = runs->was;
         local.restart_counts = component.restart_counts;
     }
     if (!is_needed) return;
     local.sequence = order.sequence = ++sequence_;
+    if (order.needs_load) local.load_sequence = sequence_;
     local.tasks = order.tasks;
     local.target = order.target;
     out.orders.push_back(std::move(order));

@@ -25,13 +25,14 @@ struct key_shape {
 };
 
 // In the order of record_type.
-constexpr std::array<key_shape, 13> key_shapes = {{
+constexpr std::array<key_shape, 14> key_shapes = {{
     {.prefix = "connector/", .has_name = true},
     {.prefix = "target/", .has_name = true},
     {.prefix = "restart/", .has_name = true},
     {.prefix = "logger/", .has_name = true},
     {.prefix = "member/", .has_scope = true},
     {.prefix = "offer/", .has_scope = true, .has_name = true},
+    {.prefix = "history/", .has_name = true},
     {.prefix = "refusal/", .has_scope = true, .has_name = true},
     {.prefix = "assignment/", .has_name = true},
     {.prefix = "balance"},
@@ -165,6 +166,9 @@ std::string write_definition(const definition& component) {
         out.set("file", component.file);
         out.set("checksum", component.checksum);
     }
+    if (!component.fingerprint.empty()) out.set("fingerprint", component.fingerprint);
+    if (!component.was.empty()) out.set("was", component.was);
+    if (component.is_disposable) out.set("disposable", true);
     return out.dump();
 }
 
@@ -176,6 +180,9 @@ std::optional<definition> read_definition(std::string_view text) {
     out.tasks = count_of(in["tasks"], tasks_max);
     out.file = in["file"].string();
     out.checksum = in["checksum"].string();
+    out.fingerprint = in["fingerprint"].string();
+    out.was = in["was"].string();
+    out.is_disposable = in["disposable"].is_true();
     if (out.kind != "source" && out.kind != "sink" && out.kind != "transform") return std::nullopt;
     if (out.tasks < 1 || !in["config"].is_array()) return std::nullopt;
     for (const auto& each : in["config"].items()) {
@@ -231,6 +238,7 @@ std::string write_member(const member_record& member) {
     out.set("drained", member.is_drained);
     if (member.session_timeout_ms > 0) out.set("session_ms", member.session_timeout_ms);
     if (!member.converters.empty()) out.set("converters", member.converters);
+    if (member.keeps_history) out.set("history", true);
     return out.dump();
 }
 
@@ -244,16 +252,49 @@ std::optional<member_record> read_member(std::string_view text) {
     out.session_timeout_ms =
         std::clamp<time_ms>(in["session_ms"].integer().value_or(0), 0, session_timeout_ms_max);
     out.converters = in["converters"].string();
+    out.keeps_history = in["history"].is_true();
     if (!is_valid_scope(out.incarnation) || !is_valid_name(out.address)) return std::nullopt;
     return out;
 }
 
-std::string write_assignment(const std::vector<slot>& slots) {
+std::string write_history(const history& known) {
+    auto editions = json::array();
+    for (const auto& each : known.editions)
+        editions.push_back(pair_of(each.checksum, each.fingerprint));
+    auto out = versioned_object();
+    out.set("editions", std::move(editions));
+    out.set("modified_ms", known.modified_ms);
+    out.set("kind", known.kind);
+    if (!known.was.empty()) out.set("was", known.was);
+    return out.dump();
+}
+
+std::optional<history> read_history(std::string_view text) {
+    const auto in = parse_value(text);
+    const auto editions = in["editions"].items();
+    if (editions.empty() || editions.size() > editions_max) return std::nullopt;
+    history out;
+    for (const auto& each : editions) {
+        if (!is_pair(each)) return std::nullopt;
+        auto& added = out.editions.emplace_back();
+        added.checksum = each.items()[0].string();
+        added.fingerprint = each.items()[1].string();
+    }
+    out.modified_ms = in["modified_ms"].integer().value_or(0);
+    out.kind = in["kind"].string();
+    out.was = in["was"].string();
+    return out;
+}
+
+std::string write_assignment(const std::vector<slot>& slots, std::string_view was) {
     if (slots.empty()) return {};
     auto tasks = json::array();
     for (const auto& each : slots)
         tasks.push_back(pair_of(each.owner, each.next));
-    return write_field("tasks", std::move(tasks));
+    auto out = versioned_object();
+    out.set("tasks", std::move(tasks));
+    if (!was.empty()) out.set("was", was);
+    return out.dump();
 }
 
 std::optional<std::vector<slot>> read_assignment(std::string_view text) {
@@ -267,6 +308,10 @@ std::optional<std::vector<slot>> read_assignment(std::string_view text) {
         added.next = each.items()[1].string();
     }
     return slots;
+}
+
+std::string read_assignment_was(std::string_view text) {
+    return std::string(parse_value(text)["was"].string());
 }
 
 std::string write_marker() {

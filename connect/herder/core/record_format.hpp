@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "connect/herder/core/model.hpp"
+#include "connect/herder/core/history.hpp"
 
 namespace weir::connect::herder::core {
 
@@ -16,6 +16,7 @@ enum class record_type : std::uint8_t {
     logger,
     member,
     offer,
+    history,
     refusal,
     assignment,
     balance,
@@ -39,6 +40,8 @@ struct member_record {
     bool is_drained = false;         // it has left after stopping its tasks
     time_ms session_timeout_ms = 0;  // 0 without heartbeats
     std::string converters = {};     // see member_options
+    // It records its definitions in the histories, and its offers list its whole file.
+    bool keeps_history = false;
 };
 
 // Where one task belongs. If the ids differ, `owner` has to stop the task so that `next` can start
@@ -83,9 +86,12 @@ std::string write_level(std::string_view level);
 std::optional<std::string> read_level(std::string_view text);
 std::string write_member(const member_record& member);
 std::optional<member_record> read_member(std::string_view text);
-// Empty if there are no slots.
-std::string write_assignment(const std::vector<slot>& slots);
+std::string write_history(const history& known);
+std::optional<history> read_history(std::string_view text);
+// Empty if there are no slots. `was` is that of the definition that the tasks run with.
+std::string write_assignment(const std::vector<slot>& slots, std::string_view was = {});
 std::optional<std::vector<slot>> read_assignment(std::string_view text);
+std::string read_assignment_was(std::string_view text);
 // The value of a record whose key says everything.
 std::string write_marker();
 

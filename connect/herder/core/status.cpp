@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/crc32c.hpp"
-#include "connect/herder/core/image.hpp"
+#include "connect/herder/core/precedence.hpp"
 
 namespace weir::connect::herder::core {
 namespace {
@@ -114,12 +114,15 @@ std::optional<connector_view> describe_component(const group_image& image,
     if (defined->tasks == 0) {
         out->state = state_name(task_state::failed);
         out->trace = unreadable_connector;
+    } else if (auto reason = describe_wait(image, name); !reason.empty()) {
+        // Monitors often read only the traces of tasks.
+        for (auto& task : out->tasks)
+            task.trace = reason;
+        out->trace = std::move(reason);
     } else if (!out->worker_id.empty()) {
         if (image.is_loaded) out->state = state_name(state_of(component.target));
     } else if (image.runs_outside(component)) {
         out->trace = "it runs on a node with an earlier release of Weir; ask that node";
-    } else if (!defined->file.empty() && image.in_present_file(component) == nullptr) {
-        out->trace = "no running worker has it in its pipeline file; start one, or delete it";
     }
     return out;
 }
@@ -178,9 +181,7 @@ std::string describe_conflict(const group_image& image, const std::string& name)
             name, component.in_file->file);
     }
     if (difference != file_difference::options) return {};
-    return name +
-           ": the workers' files define it differently; until they agree, it runs as "
-           "defined on the worker of its first task";
+    return name + ": the workers' files define it differently; only the newest definition runs";
 }
 
 }  // namespace weir::connect::herder::core

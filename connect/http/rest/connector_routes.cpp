@@ -238,6 +238,11 @@ response get_topics(const backend& from, const request& asked) {
     return json_response(json::object({{connector_name(asked), used}}));
 }
 
+response promote_connector(const backend& from, const request& asked) {
+    const auto done = from.connectors.promote(connector_name(asked));
+    return done ? empty_response(204) : refusal(asked, done.error());
+}
+
 response reset_topics(const backend& from, const request& asked) {
     const auto done = from.connectors.reset_topics(connector_name(asked));
     if (!done && done.error().code != errc::not_found) return failure_response(done.error());

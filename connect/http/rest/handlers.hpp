@@ -18,7 +18,7 @@ route_handler get_cluster, get_export;
 // connector_routes.cpp
 route_handler list_connectors, get_connector, get_config, get_status;
 route_handler get_tasks, get_task_configs, get_task_status;
-route_handler create_connector, put_config, patch_config, delete_connector;
+route_handler create_connector, put_config, patch_config, delete_connector, promote_connector;
 route_handler pause_connector, resume_connector, stop_connector, restart_connector, restart_task;
 route_handler get_topics, reset_topics, get_offsets, alter_offsets, reset_offsets;
 route_handler get_snapshot, start_snapshot;

@@ -62,6 +62,8 @@ constexpr auto operations = std::to_array<operation>({
     {"POST", "/connectors/{connector}/restart", access::control, lane::write, restart_connector,
      "restartConnector", "Restart a connector's tasks", "202:Status 204:", "",
      "includeTasks:boolean onlyFailed:boolean"},
+    {"POST", "/connectors/{connector}/promote", access::change, lane::write, promote_connector,
+     "promoteConnector", "Make the definition in this worker's file the newest", "204:"},
 
     {"GET", "/connectors/{connector}/tasks", access::view, lane::read, get_tasks, "getTaskConfigs",
      "List the tasks", "200:[Task]"},

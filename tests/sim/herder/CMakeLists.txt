@@ -1,5 +1,5 @@
 weir_library(weir_herder_simulation
-  COLD calm.cpp cluster.cpp group.cpp process.cpp referee.cpp storm.cpp
+  COLD calm.cpp cluster.cpp file_editor.cpp group.cpp process.cpp referee.cpp storm.cpp
   LINK weir_herder_core)
 add_executable(weir_herder_sim main.cpp)
 

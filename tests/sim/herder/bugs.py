@@ -25,6 +25,15 @@ PLANTS = {
     "herder_core.cpp": [
         leave("skip_confirmation", "std::int32_t task) const {", "true"),
         turn_off("begin_stopped", "component.target == target_state::stopped"),
+        turn_off("begin_before_load", "local.observed_sequence < local.load_sequence"),
+    ],
+    "history.cpp": [
+        turn_off("trust_old_file", "is_known && rank >= previous_rank"),
+        ("rank >= previous_rank", '(planted("ignore_undo") || rank >= previous_rank)'),
+    ],
+    "precedence.cpp": [
+        turn_off("run_outdated", "has_history && !image.component(name).editions.is_newest(defined)"),
+        leave("overlap_rename", "has_tasks(const group_image& image, const component_image& component) {", "false"),
     ],
     "image.cpp": [
         skip("count_tombstones", "if (value.empty()) at = 0;"),

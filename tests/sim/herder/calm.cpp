@@ -40,7 +40,7 @@ void check_level(group& workers, std::string_view name) {
 }
 
 void join(group& workers) {
-    const auto file = workers.any().file;
+    const auto file = workers.files.plain_file();
     for (auto& each : workers.processes)
         each.load_file(file);
     workers.settle("after a reload", session_ms);
@@ -55,7 +55,7 @@ void join(group& workers) {
 void restart_quickly(group& workers) {
     const auto& victim = workers.any();
     const auto id = victim.self.id;
-    const auto file = victim.file;
+    const auto file = workers.files.plain_file();
     workers.kill(victim);
     const auto before = last_orders(workers, {});
     workers.start(id, file);
@@ -80,7 +80,7 @@ void leave_without_leader(group& workers) {
     auto& stuck = *std::ranges::min_element(workers.processes, {},
                                             [](const process& each) { return each.self.id; });
     stuck.read_only_until = workers.kafka.now + session_ms;
-    auto& joiner = workers.start("y", stuck.file);
+    auto& joiner = workers.start("y", workers.files.plain_file());
     workers.settle("with a leader that cannot write", session_ms);
     joiner.core.leave();
     workers.settle("after a clean stop", handover_ms_max);

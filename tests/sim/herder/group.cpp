@@ -4,7 +4,7 @@
 
 namespace weir::sim::herder {
 
-process& group::start(const std::string& id, const std::vector<definition>& file) {
+process& group::start(const std::string& id, const pipeline_file& file) {
     const member_options options{.mode = kafka.mode,
                                  .id = id,
                                  .incarnation = fmt::format("{}-{}", id, ++serial),
@@ -21,6 +21,7 @@ process& group::start(const std::string& id, const std::vector<definition>& file
 void group::kill(const process& victim) {
     kafka.trace(victim.self.incarnation, "is killed");
     processes.remove_if([&](const process& each) { return &each == &victim; });
+    files.tick();
 }
 
 process* group::find(const std::string& id) {
@@ -47,6 +48,7 @@ void group::run_for(time_ms duration_ms) {
         for (auto& each : processes)
             each.tick();
         processes.remove_if([](const process& each) { return each.core.has_left(); });
+        files.tick();
         if (!processes.empty()) judge.check_stopped(any());
     }
 }

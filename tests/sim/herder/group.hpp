@@ -1,7 +1,7 @@
 // group: the processes of one run, and what operators do with them.
 #pragma once
 
-#include "tests/sim/herder/referee.hpp"
+#include "tests/sim/herder/file_editor.hpp"
 
 namespace weir::sim::herder {
 
@@ -9,9 +9,10 @@ struct group {
     cluster kafka;
     std::list<process> processes = {};
     referee judge{kafka, processes};
+    file_editor files{kafka, processes, judge};
     std::int32_t serial = 0;  // makes incarnations and configurations unique
 
-    process& start(const std::string& id, const std::vector<definition>& file);
+    process& start(const std::string& id, const pipeline_file& file);
     void kill(const process& victim);
     // Null if no process has the id.
     process* find(const std::string& id);

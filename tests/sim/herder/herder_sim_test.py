@@ -16,6 +16,7 @@ WRONG_STATUS = "is not settled|has a wrong status|keeps rebalancing"
 # bug: (the seed at which the search begins, to save time; the violation)
 BUGS = {
     "always_balance": (1, "has disturbed another"),
+    "begin_before_load": (1, "older definition"),
     "begin_stopped": (3, "although (reported as )?stopped"),
     "blame_others_for_outage": (9, "never had a fault"),
     "count_tombstones": (10, WRONG_STATUS),
@@ -23,6 +24,7 @@ BUGS = {
     "ignore_restart": (2, "was not restarted"),
     "ignore_revision": (2, "wrong configuration"),
     "ignore_target": (1, "is not settled|target state"),
+    "ignore_undo": (1, "older definition|newest definition|a task too many"),
     "keep_lease": (1, "without a lease"),
     "leave_early": (1, "left before its tasks ended"),
     "lose_update": (1, "overwritten another change"),
@@ -30,10 +32,13 @@ BUGS = {
     "move_before_stop": (1, "runs on two members"),
     "never_balance": (1, "not balanced"),
     "never_sweep": (1, "never deleted"),
+    "overlap_rename": (1, "former or later name"),
     "report_early": (5, "reported as stopped|runs on two members"),
+    "run_outdated": (1, "older definition"),
     "send_once": (5, WRONG_STATUS),
     "skip_confirmation": (3, "not its owner|begins although stopped"),
     "trust_earlier_report": (2, "runs on two members"),
+    "trust_old_file": (1, "older definition"),
     "wait_for_leader": (1, "leader that cannot write"),
 }
 

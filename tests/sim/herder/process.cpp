@@ -35,9 +35,12 @@ void process::tick() {
     }
 }
 
-void process::load_file(const std::vector<definition>& components) {
-    file = components;
-    core.set_file(components);
+void process::load_file(const pipeline_file& loaded) {
+    file = loaded.components;
+    // As in the driver, the tasks restart if anything in a definition has changed.
+    for (auto& each : file)
+        each.revision = each.revision * 2 + std::ssize(each.config) % 2;
+    core.set_file(file, loaded.modified_ms);
 }
 
 void process::reread_configs() {

@@ -22,6 +22,11 @@ struct task_run {
     std::int64_t removals = 0;
 };
 
+struct pipeline_file {
+    std::vector<definition> components;
+    time_ms modified_ms = 0;
+};
+
 // One component in the worker.
 struct deployment {
     run_order order;
@@ -35,7 +40,7 @@ class process {
     process(cluster& kafka, referee& judge, member_options options);
 
     void tick();
-    void load_file(const std::vector<definition>& components);
+    void load_file(const pipeline_file& loaded);
     void submit(change request) { requests_.push_back(std::move(request)); }
     void reread_configs();
     void reread_statuses();

@@ -1,6 +1,7 @@
 #include "tests/sim/herder/referee.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir::sim::herder {
 namespace {
@@ -67,16 +68,73 @@ void referee::on_record(const process& writer, const record& committed) {
     const auto key = *read_key(committed.key);
     if (key.type == record_type::assignment)
         slots_[std::string(key.name)] = read_assignment(value).value_or(std::vector<slot>());
-    if (key.type == record_type::offer) {
-        offers_.erase(committed.key);
-        if (committed.value) offers_.insert(committed.key);
-    }
+    if (key.type == record_type::offer) on_offer(writer, key, value);
     if (key.type != record_type::member) return;
     const auto member = read_member(value);
     auto& incarnation = members_[std::string(key.scope)];
     removals_.insert(incarnation);
     if (member && !member->is_present) check_removal(writer, incarnation);
     incarnation = member && member->is_present ? member->incarnation : "";
+}
+
+void referee::on_offer(const process& writer, const record_key& key, std::string_view value) {
+    const std::string name(key.name);
+    const auto fingerprint = read_definition(value).value_or(definition()).fingerprint;
+    auto& offers = offers_[std::string(key.scope)];
+    offers.erase(name);
+    if (!value.empty()) offers[name] = fingerprint;
+    if (key.scope != edit_.id) return;
+    // A request has deleted the offer of an absent member, whose edit is now without a past.
+    if (writer.self.incarnation != edit_.incarnation) edit_.is_lost = true;
+    const auto changed = edit_.changes.find(name);
+    if (edit_.is_lost || changed == edit_.changes.end() || changed->second != fingerprint) return;
+    newest_[name] = fingerprint;
+    edit_.changes.erase(changed);
+}
+
+void referee::expect_edit(const process& editor, const fingerprints& changes) {
+    edit_ = {.id = editor.self.id, .incarnation = editor.self.incarnation, .changes = changes};
+    if (kafka_.mode != group_mode::alone) return;
+    for (const auto& [name, fingerprint] : std::exchange(edit_.changes, {}))
+        newest_[name] = fingerprint;
+}
+
+edit_state referee::edit_outcome() const {
+    if (edit_.changes.empty()) return edit_state::published;
+    return edit_.is_lost ? edit_state::lost : edit_state::unpublished;
+}
+
+fingerprints referee::offers_of(const std::string& id) const {
+    const auto found = offers_.find(id);
+    return found == offers_.end() ? fingerprints() : found->second;
+}
+
+bool referee::is_member(const process& asked) const {
+    const auto found = members_.find(asked.self.id);
+    return kafka_.mode == group_mode::alone ||
+           (found != members_.end() && found->second == asked.self.incarnation);
+}
+
+bool referee::is_newest(const definition* component) const {
+    return component != nullptr && newest_.at(component->name) == component->fingerprint;
+}
+
+void referee::check_definition(const task_id& task, const task_run& run) {
+    const auto& name = task.first;
+    if (run.component.file.empty()) return;
+    kafka_.check(is_newest(&run.component), name, "begins with an older definition");
+    const auto state_of = [](const definition& each) {
+        return each.was.empty() ? each.name : each.was;
+    };
+    for (const auto& member : processes_) {
+        for (const auto& [other, placed] : member.deployments) {
+            for (const auto& [number, rival] : placed.runs) {
+                if (other == name || !is_rightful(member, rival)) continue;
+                kafka_.check(state_of(rival.component) != state_of(run.component), name,
+                             "runs beside its former or later name");
+            }
+        }
+    }
 }
 
 void referee::check_removal(const process& writer, const std::string& incarnation) const {
@@ -98,6 +156,7 @@ void referee::on_begin(const process& owner, const task_id& task, task_run& run)
     run.began_at = kafka_.now;
     run.removals = static_cast<std::int64_t>(removals_.count(owner.self.incarnation));
     kafka_.check(promises_[name].target != target_state::stopped, name, "begins although stopped");
+    check_definition(task, run);
     if (kafka_.mode == group_mode::alone) return;
     const auto& slots = slots_[name];
     const bool is_owner = number < std::ssize(slots) && slots[number].owner == owner.self.id &&
@@ -121,7 +180,8 @@ void referee::check_stopped(const process& asked) const {
 }
 
 bool referee::is_offered(const std::string& name) const {
-    return std::ranges::any_of(offers_, [&](const auto& key) { return key.ends_with('/' + name); });
+    return std::ranges::any_of(offers_,
+                               [&](const auto& each) { return each.second.contains(name); });
 }
 
 bool referee::is_rightful(const process& owner, const task_run& run) const {
@@ -160,9 +220,23 @@ std::string referee::unfinished() const {
 std::string referee::unfinished(const std::string& name, const promise& promised) const {
     const auto* wanted = promised.connector && !is_offered(name) ? &*promised.connector : nullptr;
     const auto* first = holder_of({name, 0});
-    if (std::ranges::any_of(processes_, [&](const auto& each) { return in_file(each, name); })) {
-        wanted = first != nullptr ? in_file(*first, name) : nullptr;
-        if (wanted == nullptr) return "does not run on a member that has it";
+    const auto has_newest = [&](const process& each) { return is_newest(in_file(each, name)); };
+    const auto is_outdated = [&](const process& each) {
+        return in_file(each, name) && !has_newest(each);
+    };
+    if (std::ranges::any_of(processes_, has_newest)) {
+        if (first == nullptr || !has_newest(*first))
+            return "does not run with its newest definition";
+        wanted = in_file(*first, name);
+    }
+    if (promised.target == target_state::running && std::ranges::any_of(processes_, is_outdated)) {
+        const auto is_named = [&](const std::string& text) {
+            return text.starts_with(name + ": ");
+        };
+        for (const auto& each : processes_) {
+            if (std::ranges::none_of(each.core.hazards(), is_named))
+                return "is outdated in silence";
+        }
     }
     const auto tasks = wanted != nullptr ? wanted->tasks : 0;
     for (const auto& each : processes_) {

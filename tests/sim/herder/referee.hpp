@@ -7,6 +7,10 @@
 
 namespace weir::sim::herder {
 
+enum class edit_state : std::uint8_t { unpublished, published, lost };
+// Fingerprints by the name of their component; empty for one that is removed.
+using fingerprints = std::map<std::string, std::string>;
+
 class referee {
   public:
     referee(cluster& kafka, const std::list<process>& processes)
@@ -18,6 +22,14 @@ class referee {
     void on_begin(const process& owner, const task_id& task, task_run& run);
     // If `asked` calls a component stopped, no member runs a task of it.
     void check_stopped(const process& asked) const;
+
+    void set_newest(fingerprints newest) { newest_ = std::move(newest); }
+    // The changes become the newest definitions when `editor` publishes them.
+    void expect_edit(const process& editor, const fingerprints& changes);
+    edit_state edit_outcome() const;
+    void end_edit() { edit_ = {}; }
+    fingerprints offers_of(const std::string& id) const;
+    bool is_member(const process& asked) const;
 
     // What keeps the group from being as its users asked; empty if nothing does.
     std::string unfinished() const;
@@ -31,6 +43,16 @@ class referee {
         std::map<std::int32_t, time_ms> restarted_at;
     };
 
+    struct expected_edit {
+        std::string id;
+        std::string incarnation;
+        fingerprints changes;  // those that are not published yet
+        bool is_lost = false;
+    };
+
+    void on_offer(const process& writer, const record_key& key, std::string_view value);
+    void check_definition(const task_id& task, const task_run& run);
+    bool is_newest(const definition* component) const;
     bool is_offered(const std::string& name) const;
     // Whether the run is at work, and its process has been a member ever since it began.
     bool is_rightful(const process& owner, const task_run& run) const;
@@ -45,7 +67,9 @@ class referee {
     std::map<std::string, std::string> members_;  // incarnations by id; empty: absent
     std::multiset<std::string> removals_;         // incarnations
     std::map<std::string, std::vector<slot>> slots_;
-    std::set<std::string> offers_;  // keys
+    std::map<std::string, fingerprints> offers_;  // by id
+    fingerprints newest_;
+    expected_edit edit_;
 };
 
 }  // namespace weir::sim::herder

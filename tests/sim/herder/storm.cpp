@@ -13,29 +13,6 @@ constexpr time_ms storm_ms = 90'000;
 constexpr time_ms fault_ms_max = 2 * session_ms;
 constexpr std::array request_names = {"rest0", "rest1", "rest/2", "both", "file0", "file1"};
 
-std::string id_of(std::int32_t machine) {
-    return fmt::format("w{}", machine);
-}
-
-// Most files are equal. Some lack a component or define it differently.
-std::vector<definition> random_file(cluster& kafka) {
-    std::vector<definition> file;
-    std::int32_t tasks = 0;
-    for (const std::string name : {"file0", "both", "file1", "file2"}) {
-        ++tasks;
-        if (kafka.one_in(5) != (name == "both")) continue;
-        const auto variant = kafka.one_in(3) ? kafka.below(3) : 0;
-        file.push_back({.name = name,
-                        .kind = "sink",
-                        .tasks = tasks + variant / 2,
-                        .config = {{"variant", std::to_string(variant)}},
-                        .file = "pipeline.toml",
-                        .checksum = std::to_string(variant),
-                        .revision = variant});
-    }
-    return file;
-}
-
 void send_request(group& workers) {
     using enum change_kind;
     constexpr std::array kinds = {create, put, put, remove, set_target, set_target, restart};
@@ -64,7 +41,7 @@ void disturb_process(group& workers) {
         kafka.trace(victim.self.incarnation, fmt::format("{} until {}", fault, until));
         fault_until = until;
     };
-    switch (kafka.below(9)) {
+    switch (kafka.below(7)) {
         case 0:
             return workers.kill(victim);
         case 1:
@@ -77,10 +54,8 @@ void disturb_process(group& workers) {
             return begin(victim.lags_until, "lags");
         case 5:
             return begin(victim.read_only_until, "cannot commit");
-        case 6:
-            return victim.reread_configs();
         default:
-            return victim.load_file(random_file(kafka));
+            return victim.reread_configs();
     }
 }
 
@@ -108,8 +83,19 @@ void disturb_cluster(group& workers) {
     }
 }
 
+// Starts a stopped machine, sometimes without its data directory.
+void start_machine(group& workers, std::string& id) {
+    auto& kafka = workers.kafka;
+    if (kafka.mode == group_mode::heartbeats && kafka.one_in(5)) {
+        const auto successor = id + 'e';
+        workers.files.rename_machine(id, successor);
+        id = successor;
+    }
+    workers.start(id, workers.files.file_of(id));
+}
+
 // Ends all faults, and leaves one process on each machine.
-void recover(group& workers, std::int32_t machines) {
+void recover(group& workers, const std::vector<std::string>& ids) {
     auto& kafka = workers.kafka;
     kafka.is_calm = true;
     kafka.down_until = 0;
@@ -121,8 +107,8 @@ void recover(group& workers, std::int32_t machines) {
     workers.processes.remove_if([&](process& each) { return workers.find(each.self.id) != &each; });
     // Late records arrive, and processes that are leaving end.
     workers.run_for(session_ms);
-    for (std::int32_t machine = 0; machine < machines; ++machine) {
-        if (!workers.find(id_of(machine))) workers.start(id_of(machine), random_file(kafka));
+    for (const auto& id : ids) {
+        if (!workers.find(id)) workers.start(id, workers.files.file_of(id));
     }
     workers.settle("after the faults", 3 * session_ms);
 }
@@ -134,21 +120,32 @@ void run_storm(group& workers) {
     kafka.mode = kafka.one_in(3) ? group_mode::brokers : group_mode::heartbeats;
     if (kafka.one_in(12)) kafka.mode = group_mode::alone;
     const auto machines = kafka.mode == group_mode::alone ? 1 : 2 + kafka.below(4);
+    std::vector<std::string> ids;
+    ids.reserve(machines);
+    for (std::int32_t machine = 0; machine < machines; ++machine)
+        ids.push_back(fmt::format("w{}", machine));
+    const auto ticks_per_copy = 10 + kafka.below(300);
     const auto ticks_per_fault = 20 + kafka.below(150);
     const auto ticks_per_request = 8 + kafka.below(40);
     while (kafka.now < storm_ms) {
-        const auto id = id_of(kafka.below(machines));
+        auto& id = ids[kafka.below(ids.size())];
         // A copied data directory gives two processes the same id.
         const bool is_copy = kafka.mode == group_mode::heartbeats && kafka.one_in(2000);
-        if (workers.find(id) ? is_copy : kafka.one_in(30)) workers.start(id, random_file(kafka));
+        if (!workers.find(id)) {
+            if (kafka.one_in(30)) start_machine(workers, id);
+        } else if (is_copy && !workers.files.is_editing(id)) {
+            workers.start(id, workers.files.file_of(id));
+        }
+        if (kafka.one_in(ticks_per_copy)) workers.files.copy_to(id);
         if (!workers.processes.empty()) {
+            if (kafka.one_in(40)) workers.files.edit(workers.any());
             if (kafka.one_in(ticks_per_request)) send_request(workers);
             if (kafka.one_in(100)) disturb_cluster(workers);
             if (kafka.one_in(ticks_per_fault)) disturb_process(workers);
         }
         workers.run_for(tick_ms);
     }
-    recover(workers, machines);
+    recover(workers, ids);
 }
 
 }  // namespace weir::sim::herder

@@ -1,119 +1,16 @@
 // Goal: the herder's core in the cases that its simulation (tests/sim/herder) does not reach.
-// Method: cores that share two lists of records, with workers that obey at once.
+// Method: the fixture herder_cores.
 #include <gmock/gmock.h>
 
 #include <algorithm>
-#include <list>
 
 #include "base/prng.hpp"
-#include "connect/herder/core/herder_core.hpp"
 #include "connect/herder/core/placement.hpp"
 #include "connect/herder/core/record_format.hpp"
+#include "tests/unit/connect/herder/herder_cores.hpp"
 
 namespace weir::connect::herder::core {
 namespace {
-
-using testing::HasSubstr;
-using texts = std::vector<std::string>;
-using enum change_kind;
-
-definition in_file(const std::string& name, const std::string& kind = "source") {
-    return {.name = name, .kind = kind, .file = "/etc/p.toml", .checksum = kind};
-}
-
-change creation(const std::string& name, std::int32_t tasks = 1) {
-    return {.name = name, .connector = {.kind = "sink", .tasks = tasks, .config = {{"k", "v"}}}};
-}
-
-change pausing(const std::string& name) {
-    return {.kind = set_target, .name = name, .target = target_state::paused};
-}
-
-struct test_member : herder_core {
-    using herder_core::herder_core;
-
-    std::size_t configs_read = 0;
-    std::size_t statuses_read = 0;
-    run_order last_order;
-    std::string warnings;
-    text_pairs log_levels;
-    std::vector<call> calls;
-    std::vector<call> answers;
-};
-
-class herder_cores : public testing::Test {
-  protected:
-    test_member& start(const std::string& id, std::vector<definition> file = {}) {
-        return start_as({.mode = mode, .id = id, .incarnation = id}, std::move(file));
-    }
-
-    test_member& start_as(const member_options& options, std::vector<definition> file = {}) {
-        brokers.live.push_back(options.incarnation);
-        members.emplace_back(options).set_file(std::move(file));
-        run();
-        return members.back();
-    }
-
-    void kill_last() {
-        members.pop_back();
-        brokers.live.pop_back();
-        run();
-    }
-
-    decision ask(const change& request) {
-        auto decided = members.front().decide(request);
-        if (decided) configs.insert(configs.end(), decided->writes.begin(), decided->writes.end());
-        run();
-        return decided;
-    }
-
-    std::optional<errc> refusal_of(const change& request) {
-        const auto decided = ask(request);
-        return decided ? std::nullopt : std::optional(decided.error().code);
-    }
-
-    void run(int rounds = 12) {
-        for (; rounds > 0; --rounds) {
-            now += 200;
-            for (auto& each : members)
-                step(each);
-        }
-    }
-
-    void step(test_member& member) {
-        if (mode == group_mode::brokers) member.set_brokers(brokers);
-        for (auto& next = member.configs_read; next < configs.size(); ++next)
-            member.apply_config(configs[next], static_cast<std::int64_t>(next));
-        member.config_loaded();
-        while (member.statuses_read < statuses.size())
-            member.apply_status(statuses[member.statuses_read++]);
-        const auto wanted = member.step(now);
-        for (const auto& order : wanted.orders) {
-            std::vector<task_report> tasks(order.tasks.size());
-            for (std::size_t index = 0; index < tasks.size(); ++index)
-                tasks[index] = {.task = order.tasks[index], .state = task_state::running};
-            member.observe(order.name, order.sequence, tasks);
-            member.last_order = order;
-        }
-        const auto add = [](auto& to, const auto& more) {
-            to.insert(to.end(), more.begin(), more.end());
-        };
-        for (const auto& each : wanted.warnings)
-            member.warnings += each;
-        add(member.log_levels, wanted.log_levels);
-        add(member.calls, wanted.calls);
-        add(member.answers, wanted.answers);
-        add(statuses, wanted.status);
-        if (wanted.needs_write) add(configs, member.plan());
-    }
-
-    group_mode mode = group_mode::brokers;
-    broker_view brokers{.has_session = true};
-    std::list<test_member> members;
-    records configs;
-    records statuses;
-    time_ms now = 0;
-};
 
 TEST_F(herder_cores, stored_records_keep_their_format) {
     start("a", {in_file("f")});
@@ -125,16 +22,17 @@ TEST_F(herder_cores, stored_records_keep_their_format) {
         text += each.key + " " + *each.value + "\n";
     EXPECT_EQ(text + statuses.back().key + " " + *statuses.back().value,
               R"(
+history/f {"version":1,"editions":[["source",""]],"modified_ms":0,"kind":"source"}
 offer/a/f {"version":1,"kind":"source","type":"","tasks":1,"config":[],)"
               R"("file":"/etc/p.toml","checksum":"source"}
-member/a {"version":1,"incarnation":"a","address":"a","present":true,"drained":false}
+member/a {"version":1,"incarnation":"a","address":"a","present":true,"drained":false,"history":true}
 assignment/f {"version":1,"tasks":[["a","a"]]}
 balance {"version":1}
 target/x/y {"version":1,"state":"STOPPED"}
 connector/x/y {"version":1,"kind":"sink","type":"","tasks":1,"config":[["k","v"]]}
 assignment/x/y {"version":1,"tasks":[["a","a"]]}
 restart/f {"version":1,"counts":[1]}
-report/a/f {"version":1,"performed":8,"tasks":[{"task":0,"state":"RUNNING","problem":"",)"
+report/a/f {"version":1,"performed":9,"tasks":[{"task":0,"state":"RUNNING","problem":"",)"
               R"("figures":""}]})");
 }
 
@@ -235,7 +133,7 @@ TEST_F(herder_cores, hazards_are_reported) {
              {edited, in_file("g")});
     EXPECT_THAT(first.hazards().at(0), HasSubstr("other converters"));
     kill_last();
-    EXPECT_THAT(first.hazards().at(0), HasSubstr("f: it runs with an earlier definition"));
+    EXPECT_THAT(first.hazards().at(0), HasSubstr("f: it does not run"));
     EXPECT_THAT(first.hazards().at(1), HasSubstr("g: no running worker"));
     const auto& lone = start_as({.id = "c", .incarnation = "c"});
     EXPECT_TRUE(lone.hazards().empty());

@@ -1,0 +1,72 @@
+#include "connect/herder/core/history.hpp"
+
+#include <algorithm>
+
+namespace weir::connect::herder::core {
+namespace {
+
+constexpr std::ptrdiff_t unknown_rank = -1;
+
+std::ptrdiff_t rank_of(const history& known, const edition& wanted) {
+    auto rank = std::ssize(known.editions) - 1;
+    while (rank > unknown_rank && !known.editions[rank].matches(wanted))
+        --rank;
+    return rank;
+}
+
+void drop_oldest(history& known) {
+    if (known.editions.size() > editions_max) known.editions.erase(known.editions.begin());
+}
+
+}  // namespace
+
+bool edition::matches(const edition& other) const {
+    return checksum == other.checksum || (!fingerprint.empty() && fingerprint == other.fingerprint);
+}
+
+bool history::is_newest(const definition& component) const {
+    return !editions.empty() && editions.back().matches(edition_of(&component));
+}
+
+edition edition_of(const definition* component) {
+    if (component == nullptr) return {};
+    const auto& checksum = component->checksum;
+    return {.checksum = checksum.empty() ? "-" : checksum, .fingerprint = component->fingerprint};
+}
+
+history with_newest(history known, const file_entry& entry) {
+    const auto own = edition_of(entry.component);
+    std::erase_if(known.editions, [&own](const edition& each) { return each.matches(own); });
+    known.editions.push_back(own);
+    drop_oldest(known);
+    known.modified_ms = entry.modified_ms;
+    known.kind = entry.component != nullptr ? entry.component->kind : "";
+    known.was = entry.component != nullptr ? entry.component->was : "";
+    return known;
+}
+
+history with_entry(history known, const file_entry& entry) {
+    const auto own = edition_of(entry.component);
+    // Files may have different components, so a name that a file never had is not removed.
+    if (own.is_removal() && (!entry.previous || entry.previous->is_removal())) return known;
+    if (known.editions.empty()) return with_newest(std::move(known), entry);
+
+    const auto newest_rank = std::ssize(known.editions) - 1;
+    const auto rank = rank_of(known, own);
+    if (rank == newest_rank) return known;
+    const auto previous_rank = entry.previous ? rank_of(known, *entry.previous) : unknown_rank;
+    const bool is_known = rank != unknown_rank;
+    // A member that goes back undoes an edit. Any other has an old file, or is catching up.
+    if (is_known && rank >= previous_rank) return known;
+
+    // The clocks of two machines are compared only where the history leaves a doubt. A start with
+    // a known definition may be an undo, or the start of a restored machine.
+    const bool is_certain = previous_rank == newest_rank && (entry.is_reload || !is_known);
+    if (is_certain || entry.modified_ms >= known.modified_ms)
+        return with_newest(std::move(known), entry);
+    if (!is_known) known.editions.insert(known.editions.end() - 1, own);
+    drop_oldest(known);
+    return known;
+}
+
+}  // namespace weir::connect::herder::core

@@ -1,0 +1,196 @@
+#include "connect/herder/core/precedence.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text/lists.hpp"
+
+namespace weir::connect::herder::core {
+namespace {
+
+// A component's claim to the state that is stored under a name.
+struct claim {
+    std::string_view kind;  // empty: there is no claim
+    std::string_view was;
+    position written_at = 0;
+};
+
+claim claim_of(const group_image& image, const component_image& component) {
+    if (const auto* runs = component.runnable(); runs && (image.is_alone() || runs->file.empty()))
+        return {.kind = runs->kind, .was = runs->was, .written_at = component.connector_at};
+    const auto& known = component.editions;
+    return {.kind = known.kind, .was = known.was, .written_at = component.history_at};
+}
+
+std::string_view state_name(std::string_view was, const std::string& name) {
+    return was.empty() ? name : was;
+}
+
+bool has_tasks(const group_image& image, const component_image& component) {
+    return !component.slots.empty() || (image.is_alone() && !component.local.is_idle());
+}
+
+// Empty if the component has no tasks.
+std::string_view state_in_use(const group_image& image, const std::string& name) {
+    const auto& component = image.component(name);
+    if (!has_tasks(image, component)) return {};
+    return state_name(image.is_alone() ? component.local.was : component.slots_was, name);
+}
+
+// The addresses of the present members that offer the component with or without the newest
+// definition.
+std::vector<std::string> offering(const group_image& image, const component_image& component,
+                                  bool is_newest) {
+    std::vector<std::string> out;
+    for (const auto& [id, offered] : component.offers) {
+        const auto* member = image.present(id);
+        if (member == nullptr || !member->keeps_history) continue;
+        if (component.editions.is_newest(offered.component) == is_newest)
+            out.push_back(member->address);
+    }
+    return out;
+}
+
+std::string promotion_hint(const std::string& name, const std::string& address) {
+    return fmt::format("send POST /connectors/{}/promote to {}", name, address);
+}
+
+std::string describe_rename(const group_image& image, const std::string& name,
+                            const std::string& successor) {
+    const auto& component = image.component(name);
+    const auto* remedy = image.in_present_file(component) != nullptr
+                             ? "update the pipeline files that have it and reload them"
+                             : "delete this connector";
+    auto text = fmt::format("it does not run, because {} has taken over its state with `was`; {}",
+                            successor, remedy);
+    if (image.in_present_file(image.component(successor)) != nullptr) return text;
+    auto holders = offering(image, component, true);
+    if (holders.empty()) holders = offering(image, component, false);
+    if (holders.empty() || image.component(successor).connector) return text;
+    return fmt::format("{}. To undo the rename, {}", text, promotion_hint(name, holders.front()));
+}
+
+void add_history(records& out, const std::string& name, const history& changed) {
+    add_record(out, {.type = record_type::history, .name = name}, write_history(changed));
+}
+
+}  // namespace
+
+std::vector<std::string> state_sharers(const group_image& image, const std::string& name) {
+    std::vector<std::string> out;
+    if (image.renames.empty()) return out;
+    const auto own = claim_of(image, image.component(name));
+    const std::string state(state_name(own.was, name));
+    const auto renamed = image.renames.find(state);
+    if (renamed == image.renames.end()) return out;
+    for (const auto& other : renamed->second) {
+        const auto theirs = claim_of(image, image.component(other));
+        const bool is_other_kind =
+            !own.kind.empty() && !theirs.kind.empty() && theirs.kind != own.kind;
+        if (other == name || is_other_kind) continue;
+        const bool claims_it = !theirs.kind.empty() && state_name(theirs.was, other) == state;
+        if (claims_it || state_in_use(image, other) == state) out.push_back(other);
+    }
+    return out;
+}
+
+std::string successor_of(const group_image& image, const std::string& name) {
+    const auto& component = image.component(name);
+    const auto own = claim_of(image, component);
+    const bool is_stored = component.connector && component.offers.empty() && !component.in_file;
+    for (const auto& other : state_sharers(image, name)) {
+        const auto& rival = image.component(other);
+        const auto theirs = claim_of(image, rival);
+        if (theirs.was != state_name(own.was, name)) continue;
+        // A history outlasts the files, and must not block a connector that is created later.
+        if (is_stored && !rival.is_defined()) continue;
+        if (own.was.empty() || std::tie(theirs.written_at, other) > std::tie(own.written_at, name))
+            return other;
+    }
+    return {};
+}
+
+bool may_run(const group_image& image, const definition& defined) {
+    const auto& name = defined.name;
+    const bool has_history = !image.is_alone() && !defined.file.empty();
+    if (has_history && !image.component(name).editions.is_newest(defined)) return false;
+    const auto is_busy = [&](const std::string& other) {
+        return state_in_use(image, other) == state_name(defined.was, name);
+    };
+    return std::ranges::none_of(state_sharers(image, name), is_busy) &&
+           successor_of(image, name).empty();
+}
+
+std::string describe_wait(const group_image& image, const std::string& name) {
+    const auto& component = image.component(name);
+    const auto* defined = image.definition_of(component);
+    if (defined == nullptr) return {};
+    if (!defined->file.empty() && image.in_present_file(component) == nullptr) {
+        return fmt::format(
+            "no running worker has it in its pipeline file; start one, or send DELETE "
+            "/connectors/{} if it was removed",
+            name);
+    }
+    if (const auto successor = successor_of(image, name); !successor.empty())
+        return describe_rename(image, name, successor);
+    const auto outdated = offering(image, component, false);
+    if (outdated.empty() || !offering(image, component, true).empty()) return {};
+    const auto workers = base::join(outdated, ", ");
+    const auto hint = promotion_hint(name, outdated.front());
+    if (component.editions.is_removed()) {
+        return fmt::format(
+            "it does not run, because a worker has removed it from its pipeline file; remove it on "
+            "{} too and reload. To keep it, {}",
+            workers, hint);
+    }
+    return fmt::format(
+        "it does not run, because no running worker has its newest definition; update the pipeline "
+        "file on {} and reload it. To run the older definition, {}",
+        workers, hint);
+}
+
+std::string describe_outdated(const group_image& image, const std::string& name) {
+    const auto outdated = offering(image, image.component(name), false);
+    if (outdated.empty()) return {};
+    return fmt::format(
+        "it cannot run on {}, where the pipeline file has an older definition; update the file and "
+        "reload it. If that definition is the right one, {}",
+        base::join(outdated, ", "), promotion_hint(name, outdated.front()));
+}
+
+void plan_history(const group_image& image, const std::string& name, records& out) {
+    const auto& component = image.component(name);
+    const auto offered = component.offers.find(image.self.id);
+    const bool has_offer = offered != component.offers.end();
+    if (!component.in_file && !has_offer) return;
+    file_entry entry{.component = component.in_file ? &*component.in_file : nullptr,
+                     .modified_ms = image.file_modified_ms};
+    if (const auto own = image.members.find(image.self.id); own != image.members.end()) {
+        entry.is_reload = own->second.incarnation == image.self.incarnation;
+        // Otherwise the offers are those of a second process with the same id.
+        const bool are_own_offers = entry.is_reload || !image.has_joined;
+        if (are_own_offers && (has_offer || own->second.keeps_history))
+            entry.previous = edition_of(has_offer ? &offered->second.component : nullptr);
+    }
+    const auto changed = with_entry(component.editions, entry);
+    if (changed.editions.empty()) return;
+    if (component.history_at == 0 || changed != component.editions) add_history(out, name, changed);
+}
+
+void plan_promotion(const group_image& image, const std::string& name, records& out) {
+    const auto& component = image.component(name);
+    const auto& own = *component.in_file;
+    const file_entry entry{.component = &own, .modified_ms = image.file_modified_ms};
+    if (!component.editions.is_newest(own))
+        add_history(out, name, with_newest(component.editions, entry));
+    const auto renamed = image.renames.find(std::string(state_name(own.was, name)));
+    if (renamed == image.renames.end()) return;
+    for (const auto& other : renamed->second) {
+        const auto& known = image.component(other).editions;
+        if (other == name || known.kind != own.kind || known.was != renamed->first) continue;
+        add_history(out, other, with_newest(known, {.modified_ms = image.file_modified_ms}));
+    }
+}
+
+}  // namespace weir::connect::herder::core

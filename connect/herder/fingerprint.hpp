@@ -1,0 +1,18 @@
+// fingerprint: identifies a component's table as it is written, for core::definition. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "config/document.hpp"
+#include "connect/pipeline/pipeline.hpp"
+
+namespace weir::connect::herder {
+
+// Equal for equal tables, whatever the order of their keys, their secrets and the environment of
+// the worker. Variables count only in the options that decide which data a component passes on.
+// Empty if `file` lacks the component.
+std::string fingerprint_of(const config::document_value& file, const pipeline::component& component,
+                           const std::vector<std::string>& secrets);
+
+}  // namespace weir::connect::herder
