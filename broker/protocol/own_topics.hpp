@@ -31,8 +31,9 @@ constexpr bool is_connector_config_topic(std::string_view topic) {
 // The compacted topics of a worker. It is an ordinary client, so only their names identify them.
 constexpr bool is_worker_topic(std::string_view topic) {
     return is_connector_config_topic(topic) || topic == "__weir-status" ||
-           topic.starts_with("__weir-status.") || topic == "connect-offsets" ||
-           topic == "weir-cuts" || topic.starts_with("weir-state.") || topic == "_schemas";
+           topic.starts_with("__weir-status.") || topic == "__weir-owners" ||
+           topic == "connect-offsets" || topic == "weir-cuts" || topic.starts_with("weir-state.") ||
+           topic == "_schemas";
 }
 
 // The least max.message.bytes of a coordinator's topic, which is Kafka's default.

@@ -35,10 +35,12 @@ rest::backend backend_of(connect::herder::herder& herder, connect::herder::membe
     }
     out.broker_metrics = [node] { return node->metrics(); };
     out.broker_problems = [node] { return node->problems(); };
-    out.trouble = [node](rest::probe probe) {
+    out.trouble = [node, &member](rest::probe probe) {
         using enum broker::status_check;
         if (probe == rest::probe::health) return node->trouble(health);
-        return node->trouble(probe == rest::probe::ready ? ready : cluster);
+        if (probe == rest::probe::ready) return node->trouble(ready);
+        const auto problem = member.single_replica_problem();
+        return node->trouble(cluster) + (problem.empty() ? problem : problem + "\n");
     };
     return out;
 }

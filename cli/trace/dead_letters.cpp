@@ -56,9 +56,11 @@ void find_dead_letters(trace_context& context, const stage& reader, const record
     const auto& topic = reader.component.errors.dead_letter_topic;
     if (topic.empty() || std::ranges::none_of(records, may_be_rejected)) return;
     bool has_failed_rows = false;
+    bool has_letters = false;
     const auto scanned = context.source.scan(topic, 0, [&](const message& record) {
         const auto letter = pipeline_tools::letter_of(record);
         if (letter.field("connector.name") != reader.component.name) return;
+        has_letters = true;
         const auto reason = letter.field("exception.message");
         const bool is_of_topic = letter.field("topic") == records.front()->stored.topic;
         // The failed row may be a group or a join, whose key is not that of a record.
@@ -74,8 +76,7 @@ void find_dead_letters(trace_context& context, const stage& reader, const record
         }
     });
     // The topic is created with its first record.
-    if (scanned.is_missing) return;
-    auto doubt = scanned.problem;
+    auto doubt = scanned.is_missing ? std::string() : scanned.problem;
     if (doubt.empty() && (scanned.has_lost_records || scanned.is_compacted))
         doubt = topic + " no longer has all its records";
     if (has_failed_rows) doubt = topic + " has rows that could not be computed";
@@ -83,8 +84,11 @@ void find_dead_letters(trace_context& context, const stage& reader, const record
         auto& current = each->steps.back();
         const bool is_accepted =
             current.status == step_status::delivered || current.status == step_status::consumed;
-        if (is_accepted && !doubt.empty())
-            current.set(step_status::passed, "a dead letter cannot be ruled out: " + doubt);
+        auto reason = doubt;
+        if (reason.empty() && current.may_have_letter && !has_letters)
+            reason = topic + " lacks the records that the sink has rejected";
+        if (is_accepted && !reason.empty())
+            current.set(step_status::passed, "a dead letter cannot be ruled out: " + reason);
     }
 }
 

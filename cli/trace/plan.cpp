@@ -75,9 +75,10 @@ void transfer(field_list& fields, stage& whole) {
          {&whole.state, &whole.problem, &part.name, &part.topic, &part.from_regex, &part.group,
           &part.start_offsets, &part.errors.dead_letter_topic, &stream.sql, &stream.to})
         fields.text(*each);
-    for (auto* each : {&whole.is_defined, &whole.has_secrets, &whole.only_updates,
-                       &part.from_beginning, &part.is_stateful, &stream.missing_is_null,
-                       &stream.is_tolerant, &stream.writes_avro_keys, &stream.writes_avro_values})
+    for (auto* each :
+         {&whole.is_defined, &whole.has_secrets, &whole.only_updates, &whole.ignores_deletes,
+          &part.from_beginning, &part.is_stateful, &stream.missing_is_null, &stream.is_tolerant,
+          &stream.writes_avro_keys, &stream.writes_avro_values})
         fields.number(*each);
     fields.number(part.kind);
     fields.number(part.errors.tolerated);
@@ -100,6 +101,12 @@ void transfer(field_list& fields, stage& whole) {
 void stage::add_status(std::string_view task_state, std::string_view trace) {
     if (state.empty() || state == "RUNNING") state = task_state;
     if (problem.empty()) problem = trace;
+}
+
+void stage::note_ignored_changes() {
+    only_updates = component.settings.text("insert.mode") == "update";
+    const auto* deletes = component.settings.find("delete.enabled");
+    ignores_deletes = deletes != nullptr && deletes->integer == 0;
 }
 
 std::string stage::trouble() const {

@@ -16,19 +16,18 @@ struct stage {
     std::string problem = {};
     bool is_defined = true;     // false: only its name and kind are known
     bool has_secrets = false;   // in program_text(), so what it computes is not shown
-    bool only_updates = false;  // see is_update_sink()
+    bool only_updates = false;  // a sink that ignores rows which its target lacks
+    bool ignores_deletes = false;
 
     // Call it for the connector and for each task. The first trouble is kept.
     void add_status(std::string_view task_state, std::string_view trace);
+    // Sets the two flags above from the component's settings.
+    void note_ignored_changes();
     // Such as "is paused"; empty if it runs well or its state is unknown.
     std::string trouble() const;
     // Its SQL and the options of its smt steps.
     std::string program_text() const;
 };
-
-inline bool is_update_sink(const connect::pipeline::component& sink) {
-    return sink.settings.text("insert.mode") == "update";
-}
 
 // Leaves `source` unchanged; it is not const because writing and reading share their code.
 json describe_stage(stage& source);

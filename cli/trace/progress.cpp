@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "cli/trace/steps.hpp"
+#include "connect/worker/core/commit_mark.hpp"
 
 namespace weir::cli::trace {
 namespace {
@@ -35,6 +36,10 @@ void check_progress(trace_context& context, const stage& reader, const record_ba
             current.detail = "its offsets cannot be read: " + problem;
         } else if (committed > each->stored.offset) {
             current.is_past = true;
+            const auto mark =
+                connect::worker::core::read_mark(offset_of(each)->metadata, committed);
+            current.may_be_skipped = each->stored.offset < mark.delivered_from;
+            current.may_have_letter = each->stored.offset < mark.rejected_below;
         } else if (committed < 0 && may_start_late(reader)) {
             current.detail = "it may start after this record; " + waiting_reason(reader, committed);
         } else {

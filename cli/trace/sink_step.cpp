@@ -6,7 +6,12 @@
 namespace weir::cli::trace {
 namespace {
 
-void set_delivery(step& current, bool is_tombstone) {
+bool is_delete(std::string_view value) {
+    const auto event = json::parse(without_schema(value));
+    return event && (*event)["op"].string() == "d";
+}
+
+void set_delivery(step& current, const std::optional<std::string_view>& value) {
     if (may_start_late(*current.reader)) {
         current.set(step_status::passed,
                     "it may have started after this record, because of start or start_offsets");
@@ -15,8 +20,18 @@ void set_delivery(step& current, bool is_tombstone) {
                     "it skips bad records and has no dlq, so delivery cannot be confirmed");
     } else if (current.reader->only_updates) {
         current.set(step_status::passed, "insert.mode = update ignores rows that the target lacks");
+    } else if (current.may_be_skipped) {
+        current.set(step_status::passed,
+                    "its offset was moved past this record, or it has skipped records since");
+    } else if (current.may_have_letter &&
+               current.reader->component.errors.dead_letter_topic.empty()) {
+        current.set(step_status::passed, "it had a dlq then, and has rejected records");
+    } else if (!value) {
+        current.set(step_status::passed, "a sink may ignore tombstones");
+    } else if (current.reader->ignores_deletes && is_delete(*value)) {
+        current.set(step_status::passed, "delete.enabled = false ignores deletes");
     } else {
-        current.set(step_status::delivered, is_tombstone ? "a sink may ignore tombstones" : "");
+        current.set(step_status::delivered, "");
     }
 }
 
@@ -25,7 +40,7 @@ void set_delivery(step& current, bool is_tombstone) {
 void follow_sink(trace_context& context, const stage& reader, const record_batch& records) {
     for (auto* each : records) {
         auto& current = each->steps.back();
-        if (current.is_past) set_delivery(current, !each->value);
+        if (current.is_past) set_delivery(current, each->value);
         if (reader.component.smt.empty()) continue;
         connect::data::arena memory;
         const auto made = pipeline_tools::run_smt(reader.component, each->stored,

@@ -28,6 +28,9 @@ struct step {
     const stage* reader = nullptr;
     step_status status = step_status::unknown;
     bool is_past = false;  // the reader's committed offset is beyond the record
+    // From the mark of a sink's offset:
+    bool may_be_skipped = false;
+    bool may_have_letter = false;
     std::string detail;
     std::string result;  // the value after a sink's smt
     record_list records;

@@ -94,7 +94,7 @@ std::vector<stage> plan_of_file(http_port& http, const pipeline_tools::cluster_a
         auto& next = plan[index];
         next.component = std::move(read.result.components[index]);
         next.is_defined = is_usable(next.component, read);
-        next.only_updates = is_update_sink(next.component);
+        next.note_ignored_changes();
         const auto text = next.program_text();
         next.has_secrets = base::without_texts(text, read.secrets) != text;
         const auto& status = statuses[next.component.name]["status"];

@@ -18,7 +18,7 @@ json plan_of(const connect::herder::member& worker,
         next.component.name = view.name;
         next.component.kind = connect::herder::kind_of(view.type);
         if (is_defined) {
-            next.only_updates = is_update_sink(next.component);
+            next.note_ignored_changes();
             const auto text = next.program_text();
             next.has_secrets =
                 base::without_texts(worker.secrets.remove_from(text), local->hidden) != text;

@@ -30,6 +30,7 @@ constexpr key_rule every_class[] = {
            "true=false|false=true"),
     choose("value.converter.ignore.default.for.nullables",
            "value.converter.replace.null.with.default", "true=false|false=true"),
+    ignore("config.action.reload", "references are resolved again when the connector restarts"),
     refuse("smt|weir.smt", "use transforms and transforms.NAME.type"),
 };
 
@@ -73,6 +74,14 @@ constexpr connector_class file_stream_classes[] = {
 
 }  // namespace
 }  // namespace rules
+
+std::string own_class_name(pipeline::component_kind kind, std::string_view type) {
+    if (kind == pipeline::component_kind::transform) return std::string(sql_class);
+    auto name = std::string(own_prefix).append(type);
+    name += kind == pipeline::component_kind::source ? "Source" : "Sink";
+    name[own_prefix.size()] = base::upper(name[own_prefix.size()]);
+    return name;
+}
 
 key_rules common_rules() {
     return rules::every_class;

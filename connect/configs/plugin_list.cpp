@@ -1,5 +1,4 @@
 // The part of definitions.hpp that lists and finds plugins.
-#include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
 #include "connect/pipeline/shared_options.hpp"
 
@@ -49,10 +48,9 @@ std::vector<plugin_info> list_plugins(const pipeline::reading_options& options) 
             add_connector(out, each->name, *connector);
     }
     for (const auto& each : options.connectors.all()) {
-        auto name = std::string(own_prefix).append(each.type);
-        name += each.kind == plugin::connector_kind::source ? "Source" : "Sink";
-        name[own_prefix.size()] = base::upper(name[own_prefix.size()]);
-        add_connector(out, name, each);
+        using enum pipeline::component_kind;
+        const auto kind = each.kind == plugin::connector_kind::source ? source : sink;
+        add_connector(out, own_class_name(kind, each.type), each);
     }
     add_plugin(out, sql_class, "sink").own_type = "sql";
     for (const auto& each : pipeline::converter_classes)

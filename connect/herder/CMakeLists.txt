@@ -7,7 +7,7 @@ weir_library(weir_herder_core
 weir_library(weir_herder
   COLD background_load.cpp change_requests.cpp component_table.cpp config_topic.cpp
        deployer.cpp fingerprint.cpp group_metrics.cpp
-       identity.cpp local_component.cpp member.cpp offset_requests.cpp
+       identity.cpp local_component.cpp login_trial.cpp member.cpp offset_requests.cpp
        plan_requests.cpp read_requests.cpp
        removals.cpp secret_list.cpp shared_core.cpp sink_files.cpp snapshot_relay.cpp
        status_topic.cpp

@@ -4,6 +4,7 @@
 
 #include "base/log.hpp"
 #include "base/text/lists.hpp"
+#include "connect/herder/login_trial.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 
@@ -142,6 +143,21 @@ validation requests::validate(const text_pairs& config) {
     return out;
 }
 
+// Only a login that the server has rejected refuses the request: a server may be down, and a
+// connector that does not run yet may be created before its user.
+result<void> requests::try_server(const put_request& request,
+                                  const configs::loaded_connector& loaded,
+                                  std::vector<std::string>& warnings) {
+    const auto trial = try_login(loaded);
+    auto target = request.initial_state;
+    if (const auto core = self_.core.lock(); core->find(request.name) != nullptr)
+        target = core->target_of(request.name);
+    if (trial.is_rejected && target == target_state::running) return invalid_config(trial.problems);
+    for (auto& each : problem_lines(trial.problems))
+        warnings.push_back(std::move(each));
+    return {};
+}
+
 // Another request may have added a connector since this one was loaded.
 result<void> requests::check_against_others(const pipeline::component& component) {
     await_loads();
@@ -182,6 +198,12 @@ result<put_response> requests::try_put(const put_request& request) {
     const auto checked = load_request(name, given);
     if (!checked) return std::unexpected(checked.error());
     const auto& loaded = *checked;
+    auto warnings = problem_lines(loaded.warnings);
+    const bool is_taken = stored && request.mode == put_mode::create;
+    if (!is_taken && given != before) {
+        if (const auto tried = try_server(request, loaded, warnings); !tried)
+            return std::unexpected(tried.error());
+    }
     change.connector = definition_of(loaded.component);
     change.connector.config = std::move(given);
     const auto replaced = self_.components.find(name);
@@ -193,7 +215,7 @@ result<put_response> requests::try_put(const put_request& request) {
     put_response out{
         .connector = view_of(name).value_or(connector_view{.name = name, .type = kind}),
         .was_created = decided->is_created,
-        .warnings = problem_lines(loaded.warnings)};
+        .warnings = std::move(warnings)};
     out.connector.config = loader->masked(change.connector.config);
     if (decided->writes.empty()) return out;
     warn_of_ignored_drop(loaded.component, out.warnings);
@@ -236,6 +258,7 @@ result<std::string> requests::remove(const std::string& name) {
     // A file's component of this name may continue.
     if (self_.core.lock()->find(name) != nullptr) return {};
     self_.core.lock()->reset_topics(name);
+    if (local) release_state(*local);
     std::string slot;
     if (local) slot = config::without_secrets(configs::slot_name(*local->component), local->hidden);
     if (defined && !defined->file.empty()) slot = offered_slot(*defined);

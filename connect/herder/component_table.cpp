@@ -254,7 +254,11 @@ void component_table::review_conflicts() {
 
 std::vector<std::string> component_table::problems() const {
     const std::lock_guard lock(mutex_);
-    return conflicts_;
+    auto out = conflicts_;
+    for (const auto& [name, entry] : entries_) {
+        if (!entry->problem.empty()) out.push_back(entry->key() + ": " + entry->problem);
+    }
+    return out;
 }
 
 void component_table::install(const loaded_list& batch) {

@@ -54,7 +54,8 @@ class component_table {
     // What linked() would return for each of them.
     std::vector<pipeline::component> linked(
         const std::vector<pipeline::component>& components) const;
-    // Conflicts that no request could reject, because one of the connectors was not loaded.
+    // Conflicts that no request could reject, because one of the connectors was not loaded, and
+    // the problems of configurations.
     std::vector<std::string> problems() const;
 
   private:

@@ -14,12 +14,6 @@ namespace {
 constexpr std::string_view selecting_keys =
     "sql|smt*|transforms*|predicates*|column*|table*|schema*|from|topics*|was";
 
-const config::document_value* find_table(const config::document_value& parent,
-                                         std::string_view key) {
-    const auto found = std::ranges::find(parent.entries, key, &config::document_entry::key);
-    return found == parent.entries.end() ? nullptr : &found->value;
-}
-
 void add_lines(const config::document_value& value, const std::string& key,
                std::vector<std::string>& lines) {
     for (const auto& each : value.entries)
@@ -35,13 +29,10 @@ void add_lines(const config::document_value& value, const std::string& key,
 
 }  // namespace
 
-std::string fingerprint_of(const config::document_value& file, const pipeline::component& component,
+std::string fingerprint_of(std::string_view kind, const config::document_value& table,
                            const std::vector<std::string>& secrets) {
-    const auto* tables = find_table(file, table_of(component.kind));
-    const auto* table = tables != nullptr ? find_table(*tables, component.name) : nullptr;
-    if (table == nullptr) return {};
-    std::vector<std::string> lines = {fmt::format("[{}]\n", table_of(component.kind))};
-    add_lines(*table, {}, lines);
+    std::vector<std::string> lines = {fmt::format("[{}]\n", kind)};
+    add_lines(table, {}, lines);
     std::ranges::sort(lines);
     const auto text = config::without_secrets(fmt::to_string(fmt::join(lines, "")), secrets);
     return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));

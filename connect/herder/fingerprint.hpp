@@ -5,14 +5,12 @@
 #include <vector>
 
 #include "config/document.hpp"
-#include "connect/pipeline/pipeline.hpp"
 
 namespace weir::connect::herder {
 
 // Equal for equal tables, whatever the order of their keys, their secrets and the environment of
 // the worker. Variables count only in the options that decide which data a component passes on.
-// Empty if `file` lacks the component.
-std::string fingerprint_of(const config::document_value& file, const pipeline::component& component,
+std::string fingerprint_of(std::string_view kind, const config::document_value& table,
                            const std::vector<std::string>& secrets);
 
 }  // namespace weir::connect::herder

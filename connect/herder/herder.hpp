@@ -81,6 +81,8 @@ class herder {
     // Without a body, the offsets are reset.
     virtual result<std::string> alter_offsets(const std::string& name,
                                               const std::optional<std::string>& body) = 0;
+    // Makes this group of workers the owner of the component's offsets and state.
+    virtual result<void> take_over(const std::string& name) = 0;
     virtual result<std::vector<std::string>> topics(const std::string& name) = 0;
     virtual result<void> reset_topics(const std::string& name) = 0;
 

@@ -1,7 +1,9 @@
 #include "connect/herder/local_component.hpp"
 
+#include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/configs/component_graph.hpp"
+#include "connect/configs/connector_classes.hpp"
 #include "connect/herder/fingerprint.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/shared_options.hpp"
@@ -13,6 +15,16 @@ namespace {
 using pipeline::component_kind;
 
 constexpr const char* cannot_load = "this worker cannot load the connector: ";
+constexpr const char* header_converter = "header.converter";
+
+// Null if the file lacks the component.
+const config::document_value* find_table(const config::document_value& file,
+                                         const pipeline::component& component) {
+    const auto* tables = config::find_entry(file, table_of(component.kind));
+    const auto* entry =
+        tables != nullptr ? config::find_entry(tables->value, component.name) : nullptr;
+    return entry != nullptr ? &entry->value : nullptr;
+}
 
 // A component of the file in the flat form of Connect's configurations.
 text_pairs shown_config(const pipeline::component& component) {
@@ -21,6 +33,7 @@ text_pairs shown_config(const pipeline::component& component) {
         if (!value.empty()) out.emplace_back(key, value);
     };
     add("name", component.name);
+    add(configs::class_key, configs::own_class_name(component.kind, component.type));
     add("was", component.was);
     add("type", component.type);
     if (component.kind == component_kind::source) add("topic", component.topic);
@@ -37,9 +50,18 @@ text_pairs shown_config(const pipeline::component& component) {
     // Only the types, because the options of a step may be secret.
     add("smt", base::join(component.smt, ",", [](const auto& step) { return step.type; }));
     add("errors.deadletterqueue.topic.name", component.errors.dead_letter_topic);
-    for (auto& each : component.settings.shown())
-        out.push_back(std::move(each));
+    for (auto& each : component.settings.shown()) {
+        if (each.first != configs::class_key) out.push_back(std::move(each));
+    }
     return out;
+}
+
+// Weir writes a text header as it is, and so do these converters.
+std::string header_problem(std::string_view converter) {
+    constexpr std::string_view alike = "|*SimpleHeader*|*String*|*ByteArray*";
+    if (configs::matches_any(alike, base::java_trim(converter))) return {};
+    return "header.converter has no effect, so headers may differ from those in Connect: a text is "
+           "written as it is, without quotes or a schema; adapt their readers and remove the key";
 }
 
 }  // namespace
@@ -83,7 +105,12 @@ local_ptr load_from_file(pipeline::component component, const file_content& file
         value = config::without_secrets(std::move(value), file.secrets);
     definition.file = component.file;
     definition.checksum = pipeline::checksum_of(component, file.secrets);
-    definition.fingerprint = fingerprint_of(file.loader->file(), component, file.secrets);
+    if (const auto* table = find_table(file.loader->file(), component)) {
+        definition.fingerprint = fingerprint_of(definition.kind, *table, file.secrets);
+        for (const auto& each : config::flattened(*table)) {
+            if (each.name == header_converter) out->problem = header_problem(each.value->text);
+        }
+    }
     definition.is_disposable = configs::slot_name(component).empty() && !component.is_stateful;
     definition.revision = out->revision = revision;
     out->definition = std::make_shared<core::definition>(std::move(definition));
@@ -108,6 +135,7 @@ std::shared_ptr<local_component> load_stored(const definition_ptr& stored,
     out->definition = stored;
     out->component = std::make_shared<const pipeline::component>(std::move(component));
     out->connector = loaded.connector;
+    out->problem = header_problem(kafka::value_of(stored->config, header_converter));
     out->masked_config = loader.masked(stored->config);
     out->secrets = std::move(loaded.secrets);
     out->hidden = std::move(loaded.hidden);

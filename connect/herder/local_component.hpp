@@ -16,6 +16,7 @@ struct local_component {
     std::shared_ptr<const pipeline::component> component;  // incomplete after a failure
     const weir_connector* connector = nullptr;             // null for a transform
     std::int64_t revision = 0;                             // changes when the tasks must restart
+    std::string problem;  // it runs, but not as its configuration says
 
     // Of a stored connector:
     std::string failure;  // why this node cannot run it

@@ -6,6 +6,8 @@
 #include "connect/herder/topic_access.hpp"
 #include "connect/kafka/builtin/security.hpp"
 #include "connect/limits/process_limits.hpp"
+#include "connect/stores/owner_store.hpp"
+#include "connect/worker/state_owner.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -52,6 +54,10 @@ member::member(driver_options given, const identity& self)
         if (!local || !local->failure.empty()) return std::vector<std::string>();
         return components.linked(*local)->shared_outputs;
     };
+    if (!worker.worker_id.empty()) {
+        worker.owners = std::make_shared<stores::owner_store>(log_options_of(worker, "weir-owners"),
+                                                              options.group);
+    }
     if (core.is_alone()) return;
     worker.is_clustered = true;
     worker.group = self.scope;
@@ -131,12 +137,15 @@ void member::stop() {
     if (loop_.joinable()) loop_.join();
     configs.close();
     if (statuses) statuses->close();
+    if (options.worker.owners) options.worker.owners->close();
     if (runner) runner->stop_all();
 }
 
 std::vector<std::string> member::problems() {
     auto out = core.lock()->status().problems;
-    for (const auto& each : {configs.problem(), statuses ? statuses->problem() : ""}) {
+    const auto& owners = options.worker.owners;
+    for (const auto& each : {configs.problem(), statuses ? statuses->problem() : "",
+                             owners ? owners->problem() : ""}) {
         if (!each.empty()) out.push_back(secrets.remove_from(each));
     }
     for (auto& each : components.problems())
@@ -197,21 +206,43 @@ void member::pass_events() {
         refresh_due_ms_ = now_ms + refresh_interval_ms;
         if (!core.is_alone()) tasks->refresh_all();
         update_hazards();
+        restart_disowned();
     }
+}
+
+// The next run of such a task fails, and names the group that has taken it over.
+void member::restart_disowned() {
+    const auto& owners = options.worker.owners;
+    if (!owners || !owners->take_changed()) return;
+    for (const auto& each : runner->status()) {
+        const auto local = components.find(each.id.name);
+        if (!local || owners->known_rival(worker::owner_keys(local->component)).empty()) continue;
+        for (const auto& task : each.tasks) {
+            if (task.state != core::task_state::failed)
+                (void)runner->restart_task(each.id, task.task);
+        }
+    }
+}
+
+// A single node has created the topics before it grew into a cluster.
+std::string member::single_replica_problem() const {
+    if (options.brokers == nullptr || options.worker.replication_min <= 1) return {};
+    for (const auto& topic :
+         {configs.topic(), std::string("__transaction_state"), std::string("__consumer_offsets"),
+          std::string(stores::positions_topic), std::string(worker::core::cuts_topic)}) {
+        if (options.brokers->replica_count(topic) != 1) continue;
+        return fmt::format(
+            "the topic {} has one replica, so no task can fail over while that broker is down; "
+            "add replicas to all internal topics with kafka-reassign-partitions.sh",
+            topic);
+    }
+    return {};
 }
 
 void member::update_hazards() {
     auto found = core.lock()->hazards();
-    // A single node has created the topic before it grew into a cluster.
-    if (options.brokers != nullptr && options.worker.replication_min > 1) {
-        const auto topic = log_options_of(topic_role::configs, {}, options.worker, {}).topic;
-        if (options.brokers->replica_count(topic) == 1) {
-            found.push_back(fmt::format(
-                "the topic {} has one replica, so no task can fail over while that broker is down; "
-                "add replicas to all internal topics with kafka-reassign-partitions.sh",
-                topic));
-        }
-    }
+    if (auto problem = single_replica_problem(); !problem.empty())
+        found.push_back(std::move(problem));
     const std::lock_guard lock(mutex_);
     for (const auto& each : found) {
         if (!hazards_.contains(each)) base::log_warn("{}", each);

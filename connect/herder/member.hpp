@@ -25,6 +25,8 @@ class member {
 
     // Those of the group and its topics, not of tasks.
     std::vector<std::string> problems();
+    // Why stopping one node of an embedded cluster would stop the tasks of all; empty otherwise.
+    std::string single_replica_problem() const;
 
     // Any thread may use these.
     driver_options options;
@@ -45,6 +47,7 @@ class member {
     void run();
     void pass_events();
     void update_hazards();
+    void restart_disowned();
     core::effects step();
     void perform(core::effects effects);
 

@@ -3,6 +3,8 @@
 #include "base/log.hpp"
 #include "base/scope_exit.hpp"
 #include "connect/herder/requests.hpp"
+#include "connect/stores/owner_store.hpp"
+#include "connect/worker/state_owner.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -10,6 +12,7 @@ namespace {
 constexpr milliseconds offsets_time_max{30'000};
 
 std::unexpected<error> offsets_error(const offsets::failure& cause) {
+    if (cause.code == offsets::errc::foreign) return rejection(errc::conflict, cause.text);
     return rejection(cause.code == offsets::errc::invalid ? errc::invalid : errc::unavailable,
                      cause.text);
 }
@@ -80,6 +83,35 @@ result<std::string> requests::change_settled(const std::string& name,
     return rejection(errc::conflict,
                      "another request resumed or deleted the connector while its offsets were "
                      "changed; stop it and check them");
+}
+
+result<void> requests::take_over(const std::string& name) {
+    const auto target = offsets_target(name);
+    if (!target) return std::unexpected(target.error());
+    const auto& owners = self_.options.worker.owners;
+    if (!owners) return {};
+    if (const auto taken = owners->take_over(worker::owner_keys(target->component)); !taken)
+        return rejection(errc::unavailable, self_.secrets.remove_from(taken.error().text));
+    base::log_info("{}: its offsets are taken over by REST", name);
+    const auto restarted = restart(name, {.task = std::nullopt, .only_failed = true});
+    if (!restarted) return std::unexpected(restarted.error());
+    return {};
+}
+
+// Another group may then create the connector and continue at its offsets, as in Connect.
+void requests::release_state(const local_component& deleted) {
+    const auto& owners = self_.options.worker.owners;
+    if (!owners || !deleted.failure.empty()) return;
+    const auto keys = worker::owner_keys(deleted.component);
+    const auto names = self_.core.lock()->names();
+    for (const auto& name : names) {
+        const auto other = self_.components.find(name);
+        if (other && worker::owner_keys(other->component) == keys) return;
+    }
+    if (const auto released = owners->release(keys); !released) {
+        base::log_warn("{}: this group remains the owner of its offsets: {}", deleted.key(),
+                       released.error().text);
+    }
 }
 
 result<std::string> requests::change_stopped(const std::string& name,

@@ -35,6 +35,7 @@ class requests final : public herder {
     result<std::string> offsets(const std::string& name) override;
     result<std::string> alter_offsets(const std::string& name,
                                       const std::optional<std::string>& body) override;
+    result<void> take_over(const std::string& name) override;
 
     result<changes::plan> plan(const std::string& name,
                                const std::optional<text_pairs>& config) override;
@@ -56,6 +57,8 @@ class requests final : public herder {
     result<configs::loaded_connector> load_request(const std::string& name,
                                                    const text_pairs& given);
     result<put_response> try_put(const put_request& request);
+    result<void> try_server(const put_request& request, const configs::loaded_connector& loaded,
+                            std::vector<std::string>& warnings);
     result<void> check_against_others(const pipeline::component& component);
     core::decision commit(const core::change& change,
                           const std::function<result<void>()>& check = {});
@@ -68,6 +71,7 @@ class requests final : public herder {
     using stopped_change = std::function<offsets::result<std::string>(const offsets::target&)>;
     result<std::string> change_stopped(const std::string& name, const stopped_change& change);
     result<std::string> change_settled(const std::string& name, const stopped_change& change);
+    void release_state(const local_component& deleted);
 
     std::vector<changes::component_plan> plan_edit(const local_ptr& before,
                                                    std::optional<offsets::target> now,

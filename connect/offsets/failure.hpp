@@ -9,6 +9,7 @@ namespace weir::connect::offsets {
 
 enum class errc : std::uint8_t {
     invalid,      // the request is wrong, or the component cannot follow it
+    foreign,      // the offsets belong to another group of workers
     unavailable,  // the cluster or the destination failed; the request may be repeated
 };
 

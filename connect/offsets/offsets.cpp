@@ -4,6 +4,8 @@
 
 #include "connect/offsets/sink_offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
+#include "connect/stores/owner_store.hpp"
+#include "connect/worker/state_owner.hpp"
 
 namespace weir::connect::offsets {
 namespace {
@@ -19,9 +21,26 @@ bool is_change_complete(const target& of) {
                          : worker::sink_table(*of.connector).set_offsets != nullptr;
 }
 
+// A user takes over the positions of another group's source by sending them back unchanged.
+result<void> take_over_by_request(const access& to, const base::json::value& request,
+                                  failure refusal) {
+    const auto wanted = parse_positions(request);
+    const auto stored = read_source(to);
+    if (!wanted || !stored || with_stored_keys(*wanted, *stored) != *stored)
+        return std::unexpected(std::move(refusal));
+    const auto& setup = to.setup();
+    const auto taken = setup.options->owners->take_over(worker::owner_keys(setup.component));
+    if (!taken) return cluster_failure("take over the offsets", taken.error());
+    return {};
+}
+
 // A null request resets.
 result<std::string> change(const target& of, const base::json::value* request) {
     const access to(of);
+    auto owned = check_owner(of);
+    if (!owned && owned.error().code == errc::foreign && is_source(of) && request != nullptr)
+        owned = take_over_by_request(to, *request, owned.error());
+    if (!owned) return std::unexpected(owned.error());
     result<std::string> note;
     if (is_source(of)) {
         const auto wanted = request != nullptr ? parse_positions(*request) : position_map();
@@ -41,6 +60,14 @@ result<std::string> change(const target& of, const base::json::value* request) {
 }
 
 }  // namespace
+
+result<void> check_owner(const target& of) {
+    const auto claimed = worker::claim_state(access(of).setup());
+    if (claimed) return {};
+    const bool may_heal = claimed.error().how == worker::core::end_kind::may_heal;
+    return std::unexpected(
+        failure{may_heal ? errc::unavailable : errc::foreign, claimed.error().reason});
+}
 
 result<base::json::value> read(const target& of) {
     const access to(of);

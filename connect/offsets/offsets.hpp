@@ -28,5 +28,7 @@ result<base::json::value> read(const target& of);
 // return the `message` of the response. `request` has the form that read() returns.
 result<std::string> alter(const target& of, const base::json::value& request);
 result<std::string> reset(const target& of);
+// Fails if another group of workers owns the component's state. alter() and reset() call it.
+result<void> check_owner(const target& of);
 
 }  // namespace weir::connect::offsets

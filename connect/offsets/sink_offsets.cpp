@@ -7,6 +7,7 @@
 #include "connect/data/value.hpp"
 #include "connect/kafka/group_consumer.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/sink_origin.hpp"
 
@@ -115,6 +116,15 @@ kafka::client_result<void> write_group(const access& to, const offset_list& want
     return (*client)->commit(moved, to.time_left());
 }
 
+// The sink has not delivered the records that it is moved past.
+std::string mark_after_move(const kafka::group_offset& before, std::int64_t offset,
+                            bool has_origin) {
+    auto mark = worker::core::read_mark(before.metadata, before.offset);
+    if (offset > before.offset || offset < mark.delivered_from) mark.delivered_from = offset;
+    mark.has_origin = has_origin;
+    return write_mark(mark);
+}
+
 // Fills in what a reset or the sink's origin requires.
 result<void> complete_request(const access& to, const offset_list& known, offset_list& wanted) {
     if (wanted.empty()) {
@@ -122,10 +132,10 @@ result<void> complete_request(const access& to, const offset_list& known, offset
         for (auto& each : wanted)
             each.offset = -1;
     }
-    const bool is_marked = !is_transform(to) && !worker::shows_earlier_release(known);
+    const bool has_origin = !worker::shows_earlier_release(known);
     for (auto& each : wanted) {
-        each.metadata = is_marked ? worker::origin_mark : "";
-        if (!std::ranges::binary_search(known, each, is_before)) {
+        const auto before = std::ranges::lower_bound(known, each, is_before);
+        if (before == known.end() || is_before(each, *before)) {
             return invalid(fmt::format("{}-{} does not exist, or the connector does not read it",
                                        each.topic, each.partition));
         }
@@ -133,6 +143,7 @@ result<void> complete_request(const access& to, const offset_list& known, offset
             return invalid(
                 "Offsets cannot be deleted with this sasl.mechanism; set them to 0 instead");
         }
+        if (!is_transform(to)) each.metadata = mark_after_move(*before, each.offset, has_origin);
     }
     return {};
 }

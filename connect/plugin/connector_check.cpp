@@ -12,8 +12,12 @@ constexpr std::size_t findings_max = 100;
 
 void take(void* context, weir_text option, weir_text reason) {
     auto& into = *static_cast<std::vector<finding>*>(context);
-    if (into.size() < findings_max)
-        into.push_back({std::string(sdk::view(option)), std::string(sdk::view(reason))});
+    if (into.size() >= findings_max) return;
+    constexpr std::string_view mark = "rejected: ";
+    auto text = sdk::view(reason);
+    const bool is_rejection = text.starts_with(mark);
+    if (is_rejection) text.remove_prefix(mark.size());
+    into.push_back({std::string(sdk::view(option)), std::string(text), is_rejection});
 }
 
 std::vector<finding> call_check(const weir_connector& of, const component_settings& settings,

@@ -11,6 +11,7 @@ namespace weir::connect::plugin {
 struct finding {
     std::string option;  // empty: about the component
     std::string reason;
+    bool is_rejection = false;  // the server has rejected the login
 };
 
 // With `reach` it also looks whether files, servers and rights are there, which may take a while.

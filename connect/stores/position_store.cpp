@@ -37,15 +37,16 @@ void note_group(source_positions& source, const kafka::message& record) {
     }
 }
 
-kafka::client_result<positions> positions_for(const std::string& group,
+kafka::client_result<positions> positions_for(const std::string& name, const std::string& group,
                                               const source_positions& source) {
     const bool is_foreign = !group.empty() && !source.group.empty() && source.group != group;
     if (!is_foreign || source.found.empty()) return source.found;
     return std::unexpected(kafka::client_error{
         .kind = kafka::client_errc::bad_setting,
         .text = "the offsets of this name belong to a source of the group " + source.group +
-                "; give this source another name. To take them over, stop the source in both "
-                "groups, GET its offsets here, send them back with PATCH, and resume it"});
+                "; give this source another name. To take them over, stop the source in that "
+                "group, and send POST /connectors/" +
+                name + "/takeover here"});
 }
 
 class reader {
@@ -117,12 +118,14 @@ void set_up(std::vector<std::pair<std::string, std::string>>& settings) {
 kafka::client_result<std::vector<kafka::assignment>> find_ends(
     read_options options, const std::function<bool()>& is_late) {
     constexpr kafka::milliseconds retry_pause(20);
+    constexpr std::int16_t unknown_topic = 3;
     options.client.settings.emplace_back("isolation.level", "read_uncommitted");
     auto opened = kafka::consumer::create(std::move(options.client), {});
     if (!opened) return std::unexpected(opened.error());
     const std::string topic(positions_topic);
     for (; !is_late(); (*opened)->poll(retry_pause, 1, [](const auto&) {})) {
         const auto info = (*opened)->topic(topic, call_time_max);
+        if (options.is_preview && info && info->error_code == unknown_topic) return {};
         if (!info || info->error_code != 0 || info->partitions.empty()) continue;
         std::vector<kafka::assignment> ends;
         for (const auto each : info->partitions)
@@ -139,8 +142,11 @@ kafka::client_result<void> read_positions_topic(read_options options, reader& in
         return clock::now() > deadline || (stop && stop());
     };
     set_up(options.client.settings);
+    if (options.is_preview)
+        options.client.settings.emplace_back("isolation.level", "read_uncommitted");
     const auto ends = find_ends(options, is_late);
     if (!ends) return std::unexpected(ends.error());
+    if (ends->empty()) return {};
     auto opened = kafka::consumer::create(std::move(options.client),
                                           [&into](const auto& what) { into.on_problem(what); });
     if (!opened) return std::unexpected(opened.error());
@@ -206,7 +212,8 @@ bool position_store::serve_waiting(const read_options& options) {
     for (auto* each : waiting_) {
         if (!each->is_in_pass) continue;
         if (read) {
-            each->result = positions_for(each->group, into.sources[each->component]);
+            each->result =
+                positions_for(each->component, each->group, into.sources[each->component]);
         } else {
             each->result = std::unexpected(read.error());
         }

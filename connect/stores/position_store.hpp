@@ -28,6 +28,9 @@ struct read_options {
     std::function<bool()> stop = {};
     // If set, and another group wrote the latest position, the read fails with bad_setting.
     std::string group = {};
+    // Does not wait for open transactions, and takes a missing topic as empty. Such reads need a
+    // position_store of their own.
+    bool is_preview = false;
 };
 
 // All committed positions of the component: up to the high watermark as it is at the beginning, so

@@ -95,7 +95,7 @@ read_result cut_input::follow_tables(core::topic_list topics) {
     cuts_.expect_tables();
     queues_ = core::step_queues(queued_bytes_max);
     opened_.clear();
-    for (auto* each : {&topic_ids_, &backlog_ends_, &published_})
+    for (auto* each : {&topic_ids_, &backlog_ends_, &published_.offsets})
         each->clear();
     is_at_cuts_end_ = true;
     cuts_position_ = 0;

@@ -7,6 +7,7 @@
 
 #include "connect/worker/core/cut_reader.hpp"
 #include "connect/worker/core/step_queues.hpp"
+#include "connect/worker/delivery_marks.hpp"
 #include "connect/worker/group_reader.hpp"
 
 namespace weir::connect::worker {
@@ -125,8 +126,12 @@ class cut_input {
     std::int64_t check_ids_at_ms_ = 0;
     std::int64_t query_at_ms_ = 0;
     std::int64_t unnamed_at_ms_ = 0;
-    std::int64_t publish_at_ms_ = 0;
-    core::partition_offsets published_;
+    struct group_commits {
+        delivery_marks marks;
+        core::partition_offsets offsets = {};
+        std::int64_t retry_at_ms = 0;
+    };
+    group_commits published_{.marks = delivery_marks(setup_)};
 
     std::unique_ptr<kafka::consumer> cluster_;  // read_uncommitted, for high watermarks
     std::unique_ptr<kafka::group_consumer> consumer_;

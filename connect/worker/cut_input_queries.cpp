@@ -8,7 +8,6 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/worker/cut_input.hpp"
 #include "connect/worker/given_offsets.hpp"
-#include "connect/worker/sink_origin.hpp"
 #include "connect/worker/sink_reader.hpp"
 
 namespace weir::connect::worker {
@@ -162,7 +161,7 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
             start = given.offset;
         } else if (committed->contains(name) && start == wanted) {
             // Connect's offset must stay in the group until the destination has a later one.
-            published_[name] = start;
+            published_.offsets[name] = start;
             base::log_info("{}: {}-{} begins at its group's offset {}", task_name(setup_),
                            name.first, name.second, start);
         } else if (!setup_.component->start_offsets.empty() && mark > 0) {
@@ -227,8 +226,7 @@ cut_input::answer cut_input::answer_query() {
 }
 
 void cut_input::publish(std::span<const weir_partition> stored) {
-    // start_offsets needs the mark to tell these offsets from those of Connect.
-    const bool is_marked = !setup_.origin.began_earlier || !setup_.component->start_offsets.empty();
+    core::partition_offsets read_ends;
     std::vector<partition_lag> lags;
     std::vector<kafka::group_offset> offsets;
     for (const auto& each : stored) {
@@ -238,19 +236,23 @@ void cut_input::publish(std::span<const weir_partition> stored) {
         const auto end = std::max({consumer_->end_offset(topic, index).value_or(0), each.offset,
                                    cuts_.covered(name), core::offset_in(backlog_ends_, name)});
         lags.push_back({topic, index, end - each.offset});
-        if (published_.contains(name) && core::offset_in(published_, name) == each.offset) continue;
-        offsets.push_back({topic, index, each.offset, is_marked ? origin_mark : ""});
+        read_ends[name] = each.offset;
+        if (published_.offsets.contains(name) &&
+            core::offset_in(published_.offsets, name) == each.offset)
+            continue;
+        offsets.push_back({topic, index, each.offset, {}});
     }
     setup_.metrics->set_lags(std::move(lags));
-    if (base::steady_ms() < publish_at_ms_) return;
+    if (base::steady_ms() < published_.retry_at_ms) return;
+    published_.marks.stamp(offsets, read_ends);
     if (const auto done = consumer_->commit(offsets, publish_timeout); !done) {
-        publish_at_ms_ = base::steady_ms() + publish_backoff_ms;
+        published_.retry_at_ms = base::steady_ms() + publish_backoff_ms;
         if (done.error().kind == kafka::client_errc::timed_out) return;
         base::log_info("{}: cannot commit offsets: {}", task_name(setup_), done.error().text);
         return;
     }
     for (const auto& each : offsets)
-        core::raise_offset(published_, {each.topic, each.partition}, each.offset);
+        core::raise_offset(published_.offsets, {each.topic, each.partition}, each.offset);
 }
 
 }  // namespace weir::connect::worker

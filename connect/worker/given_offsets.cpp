@@ -4,8 +4,8 @@
 #include "base/log.hpp"
 #include "connect/data/value.hpp"
 #include "connect/stores/position_json.hpp"
+#include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
-#include "connect/worker/sink_origin.hpp"
 #include "connect/worker/topic_watch.hpp"
 
 namespace weir::connect::worker {
@@ -116,7 +116,7 @@ std::expected<core::partition_offsets, run_end> group_starts(const task_setup& s
     if (!committed) return std::unexpected(may_heal(offsets_problem(setup, committed.error())));
     core::partition_offsets out;
     for (const auto& each : *committed) {
-        if (each.offset >= 0 && each.metadata != origin_mark)
+        if (each.offset >= 0 && !core::has_origin_mark(each.metadata))
             out[{each.topic, each.partition}] = each.offset;
     }
     return out;

@@ -3,6 +3,7 @@
 #include "base/log.hpp"
 #include "connect/limits/threads.hpp"
 #include "connect/worker/ownership.hpp"
+#include "connect/worker/state_owner.hpp"
 #include "connect/worker/topic_writer.hpp"
 
 namespace weir::connect::worker {
@@ -19,6 +20,8 @@ void take_id(const task_setup& setup, const std::string& id) {
 }
 
 void fence_orphan(const task_setup& setup) {
+    // The task had failed for that reason, and the ids are those of a running one.
+    if (is_foreign_state(setup)) return;
     if (setup.component->kind == pipeline::component_kind::source)
         return take_id(setup, source_transactional_id(setup.component->state_name()));
     // The dead worker's version of the transform may have had state or not.

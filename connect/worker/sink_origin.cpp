@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/topic_watch.hpp"
 
@@ -9,7 +10,7 @@ namespace weir::connect::worker {
 
 bool shows_earlier_release(const std::vector<kafka::group_offset>& committed) {
     return std::ranges::any_of(committed, [](const auto& each) { return each.offset >= 0; }) &&
-           std::ranges::count(committed, origin_mark, &kafka::group_offset::metadata) == 0;
+           std::ranges::none_of(committed, core::has_origin_mark, &kafka::group_offset::metadata);
 }
 
 std::expected<sink_origin, std::string> find_origin(const task_setup& setup,

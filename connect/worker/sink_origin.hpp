@@ -1,6 +1,6 @@
 // sink_origin: finds out which cluster a sink reads, and whether an earlier release began it.
 //
-// A sink that this release began commits `origin_mark` with its offsets. A worker that runs the
+// A sink that this release began says so in its core::commit_mark. A worker that runs the
 // sink for the first time looks for the mark, and then keeps the answer in its component store.
 #pragma once
 
@@ -11,8 +11,6 @@
 #include "connect/worker/task_setup.hpp"
 
 namespace weir::connect::worker {
-
-inline constexpr const char* origin_mark = "weir:3";
 
 bool shows_earlier_release(const std::vector<kafka::group_offset>& committed);
 

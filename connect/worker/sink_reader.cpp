@@ -5,7 +5,6 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/builtin/admin.hpp"
-#include "connect/worker/sink_origin.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -79,6 +78,7 @@ read_result sink_reader::open_partitions(const partitions& what) {
 
 read_result sink_reader::close_partitions(const partitions& what, bool lost) {
     auto done = lost ? read_result() : commit();
+    marks_.forget();
     auto given = abi_partitions(what);
     for (std::size_t index = 0; index < what.size(); ++index) {
         const auto committed =
@@ -115,10 +115,8 @@ read_result sink_reader::commit_offsets() {
         const auto offset = std::min(asked[index].offset, each.offset);
         const auto known = progress().committed_offset(each.partition);
         if (offset < 0 || (known && offset <= *known)) continue;
-        offsets.push_back({.topic = each.partition.first,
-                           .partition = each.partition.second,
-                           .offset = offset,
-                           .metadata = setup_.origin.began_earlier ? "" : origin_mark});
+        offsets.push_back(
+            {.topic = each.partition.first, .partition = each.partition.second, .offset = offset});
     }
     if (offsets.empty()) return {};
     if (auto durable = letters_.flush(); !durable) {
@@ -129,6 +127,10 @@ read_result sink_reader::commit_offsets() {
     };
     // The client does not close before every commit has been answered or has timed out.
     if (last_commit_failed_ && is_out_of_time()) return {};
+    core::partition_offsets read_ends;
+    for (const auto& each : progress().assigned())
+        read_ends[each] = progress().wanted_from(each).value_or(0);
+    marks_.stamp(offsets, read_ends);
     const auto began = std::chrono::steady_clock::now();
     const auto done = consumer().commit(offsets, setup_.options->request_timeout, is_out_of_time);
     last_commit_failed_ = !done;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "connect/worker/dead_letter_writer.hpp"
+#include "connect/worker/delivery_marks.hpp"
 #include "connect/worker/group_reader.hpp"
 #include "connect/worker/plugin_task.hpp"
 
@@ -33,6 +34,7 @@ class sink_reader final : public group_reader {
 
     sink_plugin& plugin_;
     dead_letter_writer& letters_;
+    delivery_marks marks_{setup_};
     bool last_commit_failed_ = false;
 };
 

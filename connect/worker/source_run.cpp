@@ -15,6 +15,7 @@
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/signal_topic.hpp"
 #include "connect/worker/source_writer.hpp"
+#include "connect/worker/state_owner.hpp"
 #include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
@@ -62,7 +63,7 @@ class source_run {
                                              .component = component_.state_name(),
                                              .timeout = setup_.options->request_timeout,
                                              .stop = [this] { return control_.is_ending(); },
-                                             .group = setup_.options->group});
+                                             .group = group_of_positions(setup_)});
         if (!found && control_.is_ending()) return std::unexpected(asked());
         if (!found && found.error().kind == kafka::client_errc::bad_setting)
             return std::unexpected(cannot_heal(found.error().text));

@@ -7,12 +7,19 @@
 #include "base/log_levels.hpp"
 #include "base/time/clock.hpp"
 #include "connect/stores/position_store.hpp"
+#include "connect/worker/state_owner.hpp"
 #include "connect/worker/task_admission.hpp"
 #include "connect/worker/task_run.hpp"
 #include "connect/worker/topic_watch.hpp"
 
 namespace weir::connect::worker {
 namespace {
+
+bool is_foreign_removal(task_setup setup, const removal& wanted) {
+    setup.component = wanted.component;
+    if (!setup.component) setup.component = absent_component(wanted.id.kind, wanted.id.name, {});
+    return is_foreign_state(setup);
+}
 
 constexpr core::time_ms problem_interval_ms = 1000;
 
@@ -199,7 +206,10 @@ void supervisor::launch_removal(supervised_removal& removing) {
     auto thread =
         limits::try_start_thread([self = shared_from_this(), setup, wanted = removing.wanted] {
             base::log_as_connector(wanted.id.name);
-            const auto end = self->hooks().clean_up(setup, wanted);
+            auto removed = wanted;
+            // The group that has taken the component over still needs its slot and its state.
+            if (!removed.is_local) removed.is_local = is_foreign_removal(setup, wanted);
+            const auto end = self->hooks().clean_up(setup, removed);
             const std::lock_guard lock(self->mutex);
             if (setup.control->is_given_up()) return;
             auto& component = *self->find(wanted.id);

@@ -7,6 +7,7 @@
 #include "connect/worker/component_hooks.hpp"
 #include "connect/worker/ownership.hpp"
 #include "connect/worker/sink_origin.hpp"
+#include "connect/worker/state_owner.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -31,6 +32,8 @@ run_end prepare_and_run(task_setup& setup, component_hooks& hooks) {
     using pipeline::component_kind;
     const auto kind = setup.component->kind;
     if (kind == component_kind::sink && !await_origin(setup, hooks)) return asked();
+    if (auto claimed = claim_state(setup); !claimed)
+        return setup.control->is_ending() ? asked() : std::move(claimed.error());
     if (!take_over(setup)) return asked();
     if (const auto prepared = hooks.prepare(setup); !prepared.is_ok()) return end_of(prepared);
     if (setup.control->is_ending()) return asked();

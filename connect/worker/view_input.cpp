@@ -5,8 +5,8 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
+#include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
-#include "connect/worker/sink_origin.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -54,11 +54,12 @@ void view_input::wait_for(const std::string& awaited) {
 void view_input::warn_of_foreign_offsets() {
     const auto offsets = input_offsets(client_.cluster(), *setup_.component, milliseconds(1000));
     const auto is_foreign = [](const auto& each) {
-        return each.offset >= 0 && each.metadata != origin_mark;
+        return each.offset >= 0 && !core::has_origin_mark(each.metadata);
     };
     if (!offsets || std::ranges::none_of(*offsets, is_foreign)) return;
     base::log_warn(
-        "{}: ignoring the changed offsets of the group {}: the offsets are part of the state; to "
+        "{}: ignoring the changed offsets of the group {}: the offsets are part of the state; "
+        "to "
         "start anew, run {}",
         task_name(setup_), group_of(setup_), reset_command(setup_));
 }

@@ -14,6 +14,7 @@
 #include "connect/data/transform.hpp"
 #include "connect/kafka/client.hpp"
 #include "connect/registry/directory.hpp"
+#include "connect/stores/declarations.hpp"
 
 namespace weir::connect::worker {
 
@@ -47,6 +48,8 @@ struct worker_options {
     bool is_clustered = false;
     // The group of workers on an external cluster. Sources reject the positions of another group.
     std::string group;
+    // Which group of workers owns what on an external cluster; null with the embedded broker.
+    std::shared_ptr<stores::owner_store> owners;
     // Reads the assignment to its end, for at most about 2 s. The error says why this worker may
     // not run the task now; the run asks again. Called from the threads of runs; may be empty.
     std::function<std::expected<void, std::string>(const task_claim&)> confirm_owner;

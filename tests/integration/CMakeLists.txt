@@ -68,7 +68,7 @@ weir_integration_tests(herder
   herder_clients herder_driver herder_guards herder_keys herder_rest herder_scale herder_secrets
   herder_tools)
 weir_integration_tests(herder herder_limits)
-weir_integration_tests("herder;postgres" herder_classes import migration)
+weir_integration_tests("herder;postgres" herder_classes herder_definitions import migration)
 weir_integration_tests(herder allocation_failure)
 weir_integration_tests("views;sync" compat_pipeline)
 weir_integration_tests(avro avro_capture avro_options avro_readers avro_transforms)

@@ -262,6 +262,8 @@ def growth_keeps_connectors():
         first.write("")
         group.start()[1].rest.await_state("made", "PAUSED")
         group[1].await_problem("__weir-configs has one replica")
+        answer = group[1].rest.call("GET", "/ready/cluster")
+        assert answer.status == 503 and "has one replica" in answer.body, answer
 
 
 def tasks_avoid_a_worker_that_cannot_load_them():
@@ -301,6 +303,8 @@ def slots():
         assert "slot weir_b" in other.rest.call("DELETE", "/connectors/b").headers["Warning"]
         other.await_log("slot weir_b is kept")
         assert "cleaned up when no other node" in owner.reload_with("")
+        other.await_problem("has removed it from its pipeline file")
+        other.rest.ok("POST", "/connectors/a/promote")
         assert group.owners("a", [other]) == [other]
         for each in group:
             restart(each)

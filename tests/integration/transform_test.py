@@ -121,7 +121,7 @@ def runs(pipeline):
     assert "not a valid topic name" in reasons[1], reasons
     assert pipeline.metric("kafka_connect_sink_task_sink_record_read_total") == 5
     assert pipeline.metric("kafka_connect_source_task_source_record_write_total") == 2
-    assert status()["type"] == "transform"
+    assert status()["type"] == "sink"
     assert "transform" in weir("top", "--once", "--http", f"127.0.0.1:{pipeline.http_port}").stdout
 
     turn("pause", "PAUSED")

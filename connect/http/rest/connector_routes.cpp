@@ -254,6 +254,11 @@ response get_offsets(const backend& from, const request& asked) {
     return offsets ? response{.body = *offsets} : refusal(asked, offsets.error());
 }
 
+response take_over_offsets(const backend& from, const request& asked) {
+    const auto done = from.connectors.take_over(connector_name(asked));
+    return done ? empty_response(204) : refusal(asked, done.error());
+}
+
 response alter_offsets(const backend& from, const request& asked) {
     const auto checked = check_object(asked.body);
     return checked ? change_offsets(from, asked, asked.body) : error_response(400, checked.error());

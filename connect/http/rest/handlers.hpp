@@ -21,7 +21,7 @@ route_handler get_tasks, get_task_configs, get_task_status;
 route_handler create_connector, put_config, patch_config, delete_connector, promote_connector;
 route_handler pause_connector, resume_connector, stop_connector, restart_connector, restart_task;
 route_handler get_topics, reset_topics, get_offsets, alter_offsets, reset_offsets;
-route_handler get_snapshot, start_snapshot;
+route_handler get_snapshot, start_snapshot, take_over_offsets;
 
 // plan_routes.cpp
 route_handler plan_change, reset_connector;

@@ -34,6 +34,12 @@ void set_trace(json& status, const std::string& trace) {
     if (!trace.empty() || status["state"].string() == "FAILED") status.set("trace", trace);
 }
 
+// Kafka's clients know no other types, and reject unknown members. As its class in the list of
+// plugins says, a transform is a sink to them.
+std::string_view connect_type(const herder::connector_view& connector) {
+    return connector.type == "transform" ? std::string_view("sink") : connector.type;
+}
+
 }  // namespace
 
 response json_response(const json& body, int status) {
@@ -99,7 +105,7 @@ json info_json(const herder::connector_view& connector) {
     return json::object({{"name", connector.name},
                          {"config", config_json(connector.config)},
                          {"tasks", tasks},
-                         {"type", connector.type}});
+                         {"type", connect_type(connector)}});
 }
 
 json task_status_json(const herder::connector_view& connector, const herder::task_view& task) {
@@ -122,7 +128,10 @@ json status_json(const herder::connector_view& connector, status_form form) {
         tasks.push_back(std::move(task));
     }
     auto out = json::object(
-        {{"name", connector.name}, {"connector", own}, {"tasks", tasks}, {"type", connector.type}});
+        {{"name", connector.name},
+         {"connector", own},
+         {"tasks", tasks},
+         {"type", is_extended ? std::string_view(connector.type) : connect_type(connector)}});
     if (is_extended && !connector.file.empty()) out.set("file", connector.file);
     return out;
 }

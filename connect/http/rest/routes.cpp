@@ -89,6 +89,8 @@ constexpr auto operations = std::to_array<operation>({
     {"POST", "/connectors/{connector}/reset", access::change, lane::task, reset_connector,
      "resetConnector", "Delete all that a connector has stored, and start it anew", "200:Plan", "",
      "dry_run:boolean"},
+    {"POST", "/connectors/{connector}/takeover", access::change, lane::task, take_over_offsets,
+     "takeOverOffsets", "Take the offsets over from another group of workers", "204:"},
     {"GET", "/connectors/{connector}/snapshot", access::records, lane::task, get_snapshot,
      "getSnapshot", "Get the progress of a back-fill", "200:object"},
     {"POST", "/connectors/{connector}/snapshot", access::change, lane::task, start_snapshot,

@@ -103,6 +103,13 @@ std::string explain(const database_error& error) {
     return advice.empty() ? error.text : advice + " (" + error.text + ")";
 }
 
+std::string login_problem(const database_error& error, const std::string& reason) {
+    const auto& state = error.sqlstate;
+    const bool is_rejected = state.starts_with("28") || state == "3D000" || state == "42501" ||
+                             error.text.contains("no password supplied");
+    return is_rejected ? rejection_mark + reason : reason;
+}
+
 bool heals(std::string_view sqlstate) {
     if (sqlstate.size() != 5) return true;
     const auto of_class = sqlstate.substr(0, 2);

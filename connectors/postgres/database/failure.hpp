@@ -31,6 +31,11 @@ database_error failure_of_statement(std::string_view sqlstate, std::string_view 
 // Why a session could not be opened, with what to do.
 std::string explain(const database_error& error);
 
+// `reason` for sdk::problems, marked as a rejection if the server has refused this user or
+// database.
+std::string login_problem(const database_error& error, const std::string& reason);
+inline constexpr const char* rejection_mark = "rejected: ";
+
 // The error of a call that interrupt() ended.
 database_error interrupted_error();
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "connectors/postgres/database/confined_dsn.hpp"
+#include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
 #include "connectors/postgres/sink/sink.hpp"
@@ -138,11 +139,15 @@ class target_check {
 };
 
 void reach_target(const sdk::settings& given, const sink_options& options, sdk::problems& into) {
+    const auto* address = given.has("dsn") ? "dsn" : "connection.url";
+    if (const auto login = sql_session::open(options.connection); !login) {
+        const auto reason = "cannot connect to the target: " + explain(login.error());
+        return into.add(address, login_problem(login.error(), reason));
+    }
     auto plain = options;
     plain.skips_triggers = false;
     const auto session = open_target(plain);
-    if (!session)
-        return into.add(given.has("dsn") ? "dsn" : "connection.url", session.error().text);
+    if (!session) return into.add(address, session.error().text);
     if (options.skips_triggers) {
         if (const auto replica = open_target(options); !replica)
             into.add("triggers", replica.error().text);

@@ -1,6 +1,7 @@
 #include "connectors/postgres/source/check.hpp"
 
 #include "connectors/postgres/database/confined_dsn.hpp"
+#include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
 
 namespace weir::connectors::postgres {
@@ -12,7 +13,8 @@ void reach_out(const source_settings& settings, const sdk::settings& given, sdk:
     const string address = given.has("dsn") ? "dsn" : "database.hostname";
     auto options = server_of(settings, {});
     const auto session = sql_session::open(options);
-    if (!session) return into.add(address, explain(session.error()));
+    if (!session)
+        return into.add(address, login_problem(session.error(), explain(session.error())));
     column_memory columns(settings.events.columns, {});
     const auto found = read_survey(settings, **session, columns);
     if (!found) return into.add("", explain(found.error()));
@@ -20,6 +22,8 @@ void reach_out(const source_settings& settings, const sdk::settings& given, sdk:
         const auto& option = each.option == "dsn" ? address : each.option;
         if (each.is_warning)
             into.warn(option, each.reason);
+        else if (each.option == "dsn" && !found->rights.replication)
+            into.add(option, rejection_mark + each.reason);
         else
             into.add(option, each.reason);
     }
@@ -28,8 +32,9 @@ void reach_out(const source_settings& settings, const sdk::settings& given, sdk:
     options.replication = true;
     options.at = (*session)->place();
     const auto replication = connection::open(options);
-    if (!replication)
-        into.add(address, "cannot open a replication connection: " + explain(replication.error()));
+    if (replication) return;
+    const auto reason = "cannot open a replication connection: " + explain(replication.error());
+    into.add(address, login_problem(replication.error(), reason));
 }
 
 }  // namespace

@@ -32,8 +32,8 @@ PLANTS = {
         ("rank >= previous_rank", '(planted("ignore_undo") || rank >= previous_rank)'),
     ],
     "precedence.cpp": [
-        turn_off("run_outdated", "has_history && !image.component(name).editions.is_newest(defined)"),
-        leave("overlap_rename", "has_tasks(const group_image& image, const component_image& component) {", "false"),
+        turn_off("run_outdated", "!image.component(name).editions.is_newest(defined)"),
+        ("if (!has_tasks(", 'if (planted("overlap_rename") || !has_tasks('),
     ],
     "image.cpp": [
         skip("count_tombstones", "if (value.empty()) at = 0;"),

@@ -34,6 +34,7 @@ class tracing : public testing::Test, public topic_source {
     }
     std::string read_offsets(const std::string&, std::vector<group_offset>& partitions) override {
         partitions.front().offset = committed;
+        partitions.front().metadata = mark;
         return {};
     }
     message decode(const message& record) override { return record; }
@@ -60,6 +61,7 @@ class tracing : public testing::Test, public topic_source {
     std::vector<connect::data::topic_record> records;
     scan_result other_topics{.is_opened = true};
     std::int64_t committed = 1000;
+    std::string mark = "weir:3";
 };
 
 TEST(trace_keys, match_as_people_type_them) {
@@ -118,6 +120,27 @@ TEST_F(tracing, the_clock_is_named_as_a_cause) {
     set_sql(R"(SELECT now() AS at FROM "in")");
     add("out", R"({"at":"1970-01-01T00:00:02+00:00"})");
     expect("time match: the SQL depends on the clock");
+}
+
+TEST_F(tracing, only_the_sink_itself_can_confirm_a_delivery) {
+    for (const auto* moved : {"", "another consumer", "weir:3 from=1", "weir from=7"}) {
+        mark = moved;
+        expect("c: passed (its offset was moved");
+    }
+    mark = "weir";
+    expect("c: delivered");
+    mark = "weir:3 rejected=1";
+    expect("c: passed (it had a dlq");
+    component.errors.dead_letter_topic = "dlq";
+    other_topics = {.problem = "no such topic", .is_missing = true};
+    expect("c: passed (a dead letter cannot be ruled out: dlq lacks");
+    mark = "weir:3";
+    records.front().value = R"({"op":"d"})";
+    expect("c: delivered");
+    reader.ignores_deletes = true;
+    expect("c: passed (delete.enabled");
+    records.front().value.reset();
+    expect("c: passed (a sink may ignore tombstones");
 }
 
 TEST_F(tracing, an_offset_does_not_always_prove_delivery) {

@@ -77,6 +77,7 @@ struct fake_herder : herder::herder {
     }
     result<std::vector<std::string>> topics(name_ref) override { return {}; }
     result<void> promote(name_ref name) override { return exists(name); }
+    result<void> take_over(name_ref name) override { return exists(name); }
     result<void> reset_topics(name_ref name) override { return exists(name); }
     result<std::string> snapshot(name_ref name, name_ref) override { return offsets(name); }
     result<changes::plan> plan(name_ref name, const std::optional<text_pairs>& config) override {

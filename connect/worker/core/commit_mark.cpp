@@ -1,0 +1,44 @@
+#include "connect/worker/core/commit_mark.hpp"
+
+#include <fmt/format.h>
+
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
+
+namespace weir::connect::worker::core {
+namespace {
+
+constexpr std::string_view with_origin = "weir:3";
+constexpr std::string_view without_origin = "weir";
+
+std::string_view first_word(std::string_view text) {
+    return text.substr(0, text.find(' '));
+}
+
+}  // namespace
+
+std::string write_mark(const commit_mark& mark) {
+    std::string out(mark.has_origin ? with_origin : without_origin);
+    if (mark.delivered_from > 0) out += fmt::format(" from={}", mark.delivered_from);
+    if (mark.rejected_below > 0) out += fmt::format(" rejected={}", mark.rejected_below);
+    return out;
+}
+
+commit_mark read_mark(std::string_view metadata, std::int64_t offset) {
+    commit_mark out{.has_origin = has_origin_mark(metadata)};
+    if (!out.has_origin && first_word(metadata) != without_origin)
+        return {.delivered_from = offset};
+    for (const auto word : base::split(metadata, ' ')) {
+        const auto value = word.substr(word.find('=') + 1);
+        const auto number = base::parse_number<std::int64_t>(value).value_or(offset);
+        if (word.starts_with("from=")) out.delivered_from = number;
+        if (word.starts_with("rejected=")) out.rejected_below = number;
+    }
+    return out;
+}
+
+bool has_origin_mark(std::string_view metadata) {
+    return first_word(metadata) == with_origin;
+}
+
+}  // namespace weir::connect::worker::core

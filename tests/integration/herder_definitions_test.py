@@ -1,0 +1,208 @@
+"""Goal: only the newest definition of a component runs, two groups of workers share no offsets, and
+a request does not replace a working connector by one that cannot log in. Each remedy works.
+Method: real workers whose files differ, and two groups on one broker."""
+import json
+import shutil
+
+from connector_data import await_lines, produce
+from node import Node, free_port, wait_for
+from pipeline_process import weir
+from postgres_server import Postgres, needs_postgres
+from workers import SECONDS, Worker, Workers, run_scenarios
+
+SOURCE = {"connector.class": "generator", "topic": "ticks", "rate": "20"}
+TRANSFORM = {"connector.class": "sql", "sql": "SELECT * FROM ticks", "to": "copy"}
+STRINGS = {"value.converter": "org.apache.kafka.connect.storage.StringConverter"}
+
+
+def clock(topic, name="clock", more=""):
+    return f'[source.{name}]\ntype = "generator"\ntopic = "{topic}"\nrate = 20\n{more}\n'
+
+
+def await_no_problem(worker):
+    wait_for(lambda: "problems" not in worker.rest.get("/health"), SECONDS, "no problem")
+
+
+def newest_definition_runs():
+    with Workers(clock("clear"), 2, "weir", session_ms=60_000) as group:
+        group.await_joined()
+        first, second = group
+        first.reload_with(clock("masked"))
+        assert group.owners("clock", [first]) == [first]
+        second.await_problem(f"clock: it cannot run on {second.worker_id}")
+        group.stop()
+        shutil.rmtree(second.path("data"))
+        second.write(clock("clear"))
+        second.start().await_problem("no running worker has its newest definition")
+        second.rest.await_trace("clock", "newest definition")
+        assert "clock: started" not in second.log()[second.log_begin:]
+        second.rest.ok("POST", "/connectors/clock/promote")
+        assert group.owners("clock", [second]) == [second]
+        await_no_problem(second)
+
+
+def an_undo_and_a_removal_are_edits():
+    with Workers(clock("clear"), 3) as group:
+        group.await_joined()
+        for each in group:
+            each.reload_with(clock("masked"))
+        group[2].reload_with(clock("clear"))
+        assert group.owners("clock", [group[2]]) == [group[2]]
+        group[2].reload_with("")
+        group[0].await_problem("has removed it from its pipeline file")
+        group[0].rest.await_state("clock", "UNASSIGNED")
+        for each in group.others(group[2]):
+            each.reload_with("")
+        await_no_problem(group[0])
+
+
+def a_variable_is_no_edit():
+    with Workers(clock("${env:TOPIC}"), 2, "weir", session_ms=60_000, TOPIC="east") as group:
+        group[1].stop()
+        group[1].environment["TOPIC"] = "west"
+        group[1].start()
+        group.await_joined()
+        for each in group:
+            each.stop()
+            other, = group.others(each)
+            assert group.owners("clock", [other]) == [other]
+            each.start()
+            group.await_joined()
+
+
+def a_replaced_worker_takes_its_components_along():
+    with Workers(clock("ticks"), 1, "weir", session_ms=60_000) as group:
+        worker, = group
+        group.owners("clock")
+        worker.stop()
+        shutil.rmtree(worker.path("data"))
+        worker.write("")
+        worker.start()
+        wait_for(lambda: worker.rest.get("/connectors") == [], SECONDS, "it is no longer listed")
+        worker.rest.create("clock", SOURCE)
+        group.owners("clock")
+
+
+def grouped(broker, name):
+    return Worker("", broker.address, settings=f'group = "{name}"')
+
+
+def archive(worker):
+    return {"connector.class": "FileStreamSink", "topics": "lines", "file": worker.files + "/out",
+            **STRINGS}
+
+
+def groups_share_no_offsets():
+    with Node() as broker, grouped(broker, "blue") as blue, grouped(broker, "green") as green:
+        for worker, state in ((blue, "RUNNING"), (green, "FAILED")):
+            for name, config in (("in", SOURCE), ("sql", TRANSFORM), ("out", archive(worker))):
+                worker.rest.create(name, config)
+                task, = worker.rest.await_state(name, state)["tasks"]
+                assert worker is blue or "of the group blue" in task["trace"], task
+        produce(broker.address, {"lines": [(None, "one")]})
+        await_lines(blue.files + "/out", ["one"])
+        for name in ("in", "sql", "out"):
+            green.rest.ok("PUT", f"/connectors/{name}/stop")
+            assert green.rest.call("DELETE", f"/connectors/{name}/offsets").status == 409
+        assert "another worker has started" not in blue.log()
+        wait_for(lambda: blue.rest.get("/connectors/out/offsets")["offsets"], SECONDS, "a commit")
+        green.rest.ok("POST", "/connectors/out/takeover")
+        assert "of the group green" in blue.rest.await_state("out", "FAILED")["tasks"][0]["trace"]
+        green.rest.ok("PUT", "/connectors/out/resume")
+        produce(broker.address, {"lines": [(None, "two")]})
+        await_lines(green.files + "/out", ["two"])
+
+
+def an_owner_is_respected_until_it_leaves():
+    """Without its record, the positions tell the owner of a source, as in earlier releases."""
+    with Node() as broker, grouped(broker, "blue") as blue, grouped(broker, "green") as green:
+        blue.rest.create("out", archive(blue))
+        blue.rest.await_state("out")
+        with Worker("", broker.address) as lone:
+            lone.rest.create("out", archive(lone))
+            lone.rest.await_trace("out", "of the group blue")
+        blue.rest.ok("DELETE", "/connectors/out")
+        green.rest.create("out", archive(green))
+        green.rest.await_state("out")
+
+        blue.rest.create("in", SOURCE)
+        wait_for(lambda: blue.rest.get("/connectors/in/offsets")["offsets"], SECONDS, "a position")
+        weir("tool", "kafka-topics.sh", "--bootstrap-server", broker.address, "--delete", "--topic",
+             "__weir-owners")
+        green.await_log("__weir-owners was")
+        green.rest.create("in", SOURCE)
+        green.rest.await_trace("in", "of the group blue")
+        assert "another worker has started" not in blue.log()
+        blue.rest.ok("PUT", "/connectors/in/stop")
+        blue.rest.await_state("in", "STOPPED")
+        offsets = green.rest.get("/connectors/in/offsets")
+        green.rest.ok("POST", "/connectors/in/takeover")
+        wait_for(lambda: green.rest.get("/connectors/in/offsets") != offsets, SECONDS, "it runs")
+
+
+def a_rejected_login_keeps_the_connector():
+    with Postgres() as server, Worker() as worker:
+        server.sql("create table t (id int primary key); create role plain login password 'pw'")
+        rest = worker.rest
+        source = {"connector.class": "weir.PostgresSource", "dsn": server.dsn()}
+        sink = {"connector.class": "weir.PostgresSink", "dsn": server.dsn(), "topics": "none"}
+        wrong = [server.dsn(user="nobody"), server.dsn(password="wrong-one"), server.dsn("none")]
+        plain = server.dsn(user="plain", password="pw")
+        for name, config, dsns in (("in", source, [*wrong, plain]), ("out", sink, wrong)):
+            stored = rest.create(name, config)["config"]
+            for dsn in dsns:
+                answer = rest.call("PATCH", f"/connectors/{name}/config", {"dsn": dsn})
+                assert answer.status == 400 and "wrong-one" not in str(answer.body), answer
+            assert rest.get(f"/connectors/{name}/config") == stored
+        rest.create("later", sink | {"dsn": wrong[0]}, initial_state="STOPPED")
+        down = sink | {"dsn": server.dsn(port=free_port())}
+        answer = rest.call("PUT", "/connectors/down/config", down)
+        assert answer.status == 201 and "no server is listening" in answer.headers["Warning"]
+
+
+def clients_can_read_every_component():
+    body = clock("ticks") + '[transform.ids]\nsql = "SELECT * FROM ticks"\nto = "copy"\n'
+    with Worker(body + '[sink.drain]\ntype = "blackhole"\nfrom = ["copy"]\n') as worker:
+        rest = worker.rest
+        types = {each["class"]: each["type"] for each in rest.get("/connector-plugins")}
+        for each in rest.get("/connectors?expand=status&expand=info").values():
+            info, status = each["info"], each["status"]
+            assert info["type"] == status["type"] == types[info["config"]["connector.class"]]
+            assert set(info) == {"name", "config", "tasks", "type"}
+            assert set(status) == {"name", "connector", "tasks", "type"}
+        assert "transform" in json.dumps(rest.get("/cluster?expand=status"))
+        keys = {"header.converter": "JsonConverter", "config.action.reload": "restart"}
+        answer = rest.call("PUT", "/connectors/made/config", SOURCE | keys)
+        assert "SIGHUP" not in str(answer.headers), answer.headers
+        worker.await_problem("source.made: header.converter has no effect")
+        rest.ok("PATCH", "/connectors/made/config", {"header.converter": None})
+        await_no_problem(worker)
+
+
+def a_skipped_record_is_not_delivered():
+    with Worker() as worker:
+        def await_statuses(*expected):
+            def statuses():
+                done = weir("trace", "--json", "--http", worker.worker_id, "lines", "k")
+                return tuple(each["steps"][0]["status"]
+                             for each in json.loads(done.stdout)["changes"])
+            wait_for(lambda: statuses() == expected, SECONDS, f"the statuses are {expected}")
+
+        produce(worker.address, {"lines": [("k", "one"), ("k", "two")]})
+        worker.rest.create("out", archive(worker), initial_state="STOPPED")
+        worker.rest.ok("PATCH", "/connectors/out/offsets", {"offsets": [{
+            "partition": {"kafka_topic": "lines", "kafka_partition": 0},
+            "offset": {"kafka_offset": 1}}]})
+        worker.rest.ok("PUT", "/connectors/out/resume")
+        await_statuses("passed", "delivered")
+        worker.stop()
+        produce(worker.start().address, {"lines": [("k", "three")]})
+        await_statuses("passed", "delivered", "delivered")
+
+
+needs_postgres()
+run_scenarios([newest_definition_runs, groups_share_no_offsets,
+               clients_can_read_every_component, a_rejected_login_keeps_the_connector],
+              [an_undo_and_a_removal_are_edits, a_variable_is_no_edit,
+               a_replaced_worker_takes_its_components_along, an_owner_is_respected_until_it_leaves,
+               a_skipped_record_is_not_delivered])
