@@ -183,6 +183,10 @@ result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) 
         .components = {forecast_in_time({.before = *target, .now = *target, .is_reset = true},
                                         deadline_after(forecast_time_max))}};
     if (is_dry_run || out.components.front().outcome == action::refused) return out;
+    if (const auto owned = offsets::check_owner(*target); !owned) {
+        const bool is_foreign = owned.error().code == offsets::errc::foreign;
+        return rejection(is_foreign ? errc::conflict : errc::unavailable, owned.error().text);
+    }
     if (const auto stopped = set_target(name, target_state::stopped); !stopped)
         return std::unexpected(stopped.error());
     auto done =

@@ -58,8 +58,7 @@ void view_input::warn_of_foreign_offsets() {
     };
     if (!offsets || std::ranges::none_of(*offsets, is_foreign)) return;
     base::log_warn(
-        "{}: ignoring the changed offsets of the group {}: the offsets are part of the state; "
-        "to "
+        "{}: ignoring the changed offsets of the group {}: the offsets are part of the state; to "
         "start anew, run {}",
         task_name(setup_), group_of(setup_), reset_command(setup_));
 }

@@ -104,6 +104,7 @@ def groups_share_no_offsets():
         for name in ("in", "sql", "out"):
             green.rest.ok("PUT", f"/connectors/{name}/stop")
             assert green.rest.call("DELETE", f"/connectors/{name}/offsets").status == 409
+            assert green.rest.call("POST", f"/connectors/{name}/reset").status == 409
         assert "another worker has started" not in blue.log()
         wait_for(lambda: blue.rest.get("/connectors/out/offsets")["offsets"], SECONDS, "a commit")
         green.rest.ok("POST", "/connectors/out/takeover")

@@ -57,6 +57,10 @@ def answers_as_connect():
         for method, body in (("GET", None), ("POST", {})):
             path = "/connectors/own/snapshot"
             document.check(method, path, worker.rest.call(method, path, body))
+        for path, status in (("/connectors/own/promote", 409), ("/connectors/own/takeover", 204)):
+            answer = worker.rest.call("POST", path)
+            assert answer.status == status, (path, answer)
+            document.check("POST", path, answer)
         console_routes = set(document.unused)
         use_console_routes(worker, document)
         assert not document.unused, document.unused

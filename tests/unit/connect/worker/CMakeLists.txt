@@ -1,4 +1,5 @@
-weir_test(worker_core_test supervision_test.cpp offset_tracker_test.cpp sink_progress_test.cpp
+weir_test(worker_core_test commit_mark_test.cpp
+  supervision_test.cpp offset_tracker_test.cpp sink_progress_test.cpp
   lasting_problem_test.cpp cut_reader_test.cpp step_schedule_test.cpp memory_ledger_test.cpp
   LINK weir_worker_core)
 weir_test(worker_test source_test.cpp large_records_test.cpp sink_test.cpp lifecycle_test.cpp
