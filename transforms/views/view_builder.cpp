@@ -9,6 +9,17 @@
 #include "transforms/views/plan/planner.hpp"
 
 namespace weir::transforms::views {
+namespace {
+
+// Only a view of tables can be built again from what it has stored.
+bool is_blocked_by_early_errors(view_state& state) {
+    if (state.context.running->options.definition.is_tolerant) return false;
+    row_errors errors(state.context);
+    return std::ranges::none_of(state.inputs, &view_input::is_stream) && errors.first() &&
+           !errors.may_defer();
+}
+
+}  // namespace
 
 view_builder::view_builder(const view_definition& definition, view_state& state,
                            data::result_listener& listener)
@@ -338,6 +349,8 @@ result<void> view_builder::replan(std::optional<std::size_t> changed_input) {
     is_planned_ = true;
     reopen_windows();
     if (auto prepared = prepare_inputs(); !prepared) return prepared;
+    if (fits && is_blocked_by_early_errors(state_))
+        discard_flow({"an earlier release has stored errors that the result may not need", false});
     if (!state_.built_layout.empty()) {
         make_flow();
         auto* input = is_kept ? &state_.inputs[*changed_input] : nullptr;

@@ -4,6 +4,7 @@
 
 #include "transforms/views/operators/doubtful_rows.hpp"
 #include "transforms/views/operators/waiting_rows.hpp"
+#include "transforms/views/state/key_index.hpp"
 
 namespace weir::transforms::views {
 namespace {
@@ -134,8 +135,6 @@ class stored_join final : public table_join {
         : table_join(setup),
           waiting_{{{in_, node_.inputs[0]->needed}, {in_, node_.inputs[1]->needed}}} {}
 
-    // Summing costs more than it saves for a row with few matches. So the changes of a side are
-    // summed only after a removal has had many, here or in the joins above.
     void push(std::int64_t weight, std::size_t side) override {
         if (take_doubtful(weight, side)) return;
         if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
@@ -143,10 +142,12 @@ class stored_join final : public table_join {
         if (weight == 0) return;
         const auto matches_before = in_.matches_read;
         apply(weight, side);
-        is_summed_[side] |= weight < 0 && in_.matches_read - matches_before >= summed_matches_min;
+        if (!is_summed_[side] && in_.matches_read - matches_before >= costly_matches_min)
+            note_costly_change(weight, side);
     }
 
     void flush() override {
+        if (costly_keys_.size() > 0) costly_keys_.clear();
         for (std::size_t side = 0; side < 2; ++side) {
             while (is_summed_[side]) {
                 const data::arena::scope temporary(in_.memory);
@@ -165,7 +166,17 @@ class stored_join final : public table_join {
     }
 
   private:
-    static constexpr std::uint64_t summed_matches_min = 4;
+    // Here or in the joins above.
+    static constexpr std::uint64_t costly_matches_min = 4;
+    static constexpr std::size_t costly_keys_bytes_max = std::size_t{1} << 20;
+
+    // Summing slows down rows that change once or have few matches. So it begins for a side only
+    // when a step removes a row with many matches under a key that it has changed before.
+    void note_costly_change(std::int64_t weight, std::size_t side) {
+        const auto known = costly_keys_.size();
+        is_summed_[side] = costly_keys_.insert(other_) < known && weight < 0;
+        if (costly_keys_.bytes() > costly_keys_bytes_max) costly_keys_.clear();
+    }
 
     void apply(std::int64_t weight, std::size_t side) {
         begin_key(node_.inputs[side]->yields, own_);
@@ -230,6 +241,7 @@ class stored_join final : public table_join {
 
     std::array<waiting_rows, 2> waiting_;
     std::array<bool, 2> is_summed_ = {};
+    key_index costly_keys_;
 };
 
 // Only the table is stored, and its changes yield nothing.

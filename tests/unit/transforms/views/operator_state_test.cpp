@@ -53,11 +53,12 @@ TEST(operator_state, a_count_of_expired_events_continues_under_another_name) {
     EXPECT_EQ(view.rebuilds, 0);
 }
 
-TEST(operator_state, errors_are_deferred_once_the_stored_ones_are_gone) {
-    const data::stream_definition definition{
-        .sql = "SELECT u.id, per FROM (SELECT id, 6 / y::int AS per FROM t) u JOIN tc USING (id)",
-        .is_tolerant = true};
-    view_rig view(definition);
+const data::stream_definition quotients{
+    .sql = "SELECT u.id, per FROM (SELECT id, 6 / y::int AS per FROM t) u JOIN tc USING (id)"};
+
+void restart_with_an_error(view_rig& view, bool is_tolerant) {
+    auto definition = quotients;
+    definition.is_tolerant = is_tolerant;
     view.add("t", "{'id':1}", "{'y':0}");
     view.add("tc", "{'id':1}", "{}");
     restart_with(view, definition, R"(
@@ -82,6 +83,19 @@ TEST(operator_state, errors_are_deferred_once_the_stored_ones_are_gone) {
         fffffff010274630000020000020001ffffffffffffffffff01,000163ffffffffffffffff106469766973696f
         6e206279207a65726f0174087b226964223a317d,160248,01006a07810103696400040481010b00,000b310b3
         0,01016a07810103696400040481010b00,000b31,2001040481010b0001,120200)");
+}
+
+TEST(operator_state, a_view_that_a_stored_error_blocks_is_built_again) {
+    view_rig view(quotients);
+    restart_with_an_error(view, false);
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("blocked")));
+    view.restart(quotients);
+    EXPECT_THAT(view.put("tc", "{'id':1}", ""), IsEmpty());
+}
+
+TEST(operator_state, tolerated_errors_are_deferred_once_the_stored_ones_are_gone) {
+    view_rig view(quotients);
+    restart_with_an_error(view, true);
     EXPECT_THAT(view.put("t", "{'id':2}", "{'y':0}"), ElementsAre(HasSubstr("error {'id':2}")));
     EXPECT_THAT(view.put("t", "{'id':1}", "{'y':3}"), ElementsAre("{'id':1} {'id':1,'per':2}"));
     EXPECT_THAT(view.put("t", "{'id':2}", ""), IsEmpty());

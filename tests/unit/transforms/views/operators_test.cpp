@@ -90,7 +90,7 @@ class counting_store final : public data::state_store {
     data::state_store& inner_;
 };
 
-TEST(operators, a_row_is_joined_once_however_often_a_step_changes_it) {
+TEST(operators, a_row_costs_two_updates_however_often_a_step_changes_it) {
     constexpr int rows = 500;
     for (const auto* from :
          {"t JOIN td ON td.k = t.k", "td JOIN t ON td.k = t.k", "t LEFT JOIN td ON td.k = t.k",
@@ -108,7 +108,7 @@ TEST(operators, a_row_is_joined_once_however_often_a_step_changes_it) {
             view.add("td", "{'id':1}", fmt::format("{{'k':{},'r':{}}}", rate % 2, rate));
         counted.entries_read = 0;
         EXPECT_THAT(view.step(), ElementsAre(fmt::format("{{}} {{'s':{}}}", 100 * rows))) << from;
-        EXPECT_LT(counted.entries_read, 3 * rows) << from;
+        EXPECT_LT(counted.entries_read, 5 * rows) << from;
     }
 }
 
