@@ -72,7 +72,7 @@ def delete_state(site, view, _):
 REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
     (r"weir reset ([\w-]+)", reset),
-    (r"DELETE FROM \S+ WHERE [^;]+;", run_in_target),
+    (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"SELECT pg_drop_replication_slot\('\w+'\)", run_in_source),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),
     (r"weir snapshot", take_snapshot),

@@ -91,6 +91,16 @@ class Lookup(View):
         self.right_at += (site.last_id,)
 
 
+class Visits(View):
+    """Counts the events of each member. Any name that the member has had is right."""
+
+    def mistake(self, site):
+        def without_suffix(rows):
+            return [{key: str(value).rstrip("+") for key, value in row.items()} for row in rows]
+
+        return compare(without_suffix(self.answer(site)), without_suffix(site.table(self.output)))
+
+
 def time_of(text):
     return datetime.datetime.fromisoformat(text)
 
@@ -162,6 +172,8 @@ class Windows(View):
 def all_views():
     lookup = ("SELECT e.id::int AS id, m.plan, {} FROM {{events}} e "
               "JOIN {{members}} m ON m.id = e.member::int GROUP BY 1, 2")
+    visits = ("SELECT m.id{}, count(*) AS n FROM {{events}} e "
+              "JOIN {{members}} m ON m.id = e.member::int GROUP BY m.id")
     window = ("SELECT window_start, window_end, count(*) AS n{} FROM {{events}}, tumble(ts, '{}') "
               "GROUP BY window_start, window_end")
     windows = (window.format("", "1 hour"), window.format("", "10 minutes"),
@@ -177,6 +189,7 @@ def all_views():
              "SELECT page, count(*) AS n FROM {events} GROUP BY page",
              "SELECT page, count(*) AS visits FROM {events} GROUP BY page HAVING count(*) > 1"),
         Lookup("lookup", lookup.format("count(*) AS n"), lookup.format("max(e.page) AS page")),
+        Visits("visits", ("capture",), visits.format(""), visits.format(", m.name")),
         Windows("windows", "changes", *windows),
         Windows("finals", "final", *windows),
     ]
