@@ -48,8 +48,8 @@ def run_in_target(site, sink, found):
     restart(site, sink)
 
 
-def run_in_source(site, source, found):
-    site.sql(found[0])
+def drop_slot(site, source, found):
+    site.sql(f"select pg_drop_replication_slot('{found[1] or found[2]}')")
     restart(site, source)
 
 
@@ -73,7 +73,7 @@ REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
     (r"weir reset ([\w-]+)", reset),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
-    (r"SELECT pg_drop_replication_slot\('\w+'\)", run_in_source),
+    (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),
     (r"weir snapshot", take_snapshot),
     (r"delete this topic and the output topic", delete_state),
