@@ -18,6 +18,14 @@ def refusals_in(entry):
     return [each["text"] for each in entry["effects"] if each["kind"] == "refusal"]
 
 
+def has_warning(entry):
+    return any(each["kind"] != "load" for each in entry["effects"])
+
+
+def is_refused(plan):
+    return bool(plan["errors"]) or any(map(refusals_in, plan["components"]))
+
+
 class NoPlans:
     """For a release that has no `weir plan`."""
 
@@ -52,21 +60,16 @@ class Plans:
         write_text(path, read_text(node.file))
         write_text(node.file, present)
         done = weir("plan", path, "--json")
-        if done.returncode == 2 and not done.stdout.startswith("{"):
-            return {"components": [], "errors": done.stdout + done.stderr}
-        if done.returncode not in (0, 2, 3):
+        if done.returncode not in (0, 2, 3) or not done.stdout:
             raise Fault("a plan fails", done)
         plan = json.loads(done.stdout)
-        actions = {each["action"] for each in plan["components"]}
-        status = 2 if "refused" in actions else 0 if actions <= {"kept"} else 3
-        if done.returncode != status:
+        is_changed = any(each["action"] != "kept" for each in plan["components"])
+        if done.returncode != (2 if is_refused(plan) else 3 if is_changed else 0):
             raise Fault("a plan has the wrong exit status", done)
         return plan
 
     def ask_rest(self, path, body=None):
         answer = self.site.nodes.running()[0].rest.call("POST", path, body)
-        if answer.status == 400:
-            return {"components": [], "errors": answer.body}
         if answer.status != 200:
             raise Fault("a plan fails", f"{path}: {answer.status} {answer.body}")
         return answer.body
@@ -84,11 +87,11 @@ class Plans:
         if before and before != (after := self.fingerprint()):
             raise Fault("a plan changes something", f"{before}\n{after}")
         for entry in plan["components"]:
-            is_refused = entry["action"] == "refused"
-            if entry["action"] not in ACTIONS or is_refused != bool(refusals_in(entry)):
+            action = entry["action"]
+            if action not in ACTIONS or (action == "refused") != bool(refusals_in(entry)):
                 raise Fault("a plan is malformed", entry)
             self.refusals.update(refusals_in(entry))
-            if entry["action"] != "kept" or entry["effects"]:
+            if action != "kept" or entry["effects"]:
                 self.report(f"plan: {entry}")
         return plan
 
@@ -99,6 +102,10 @@ class Plans:
             self.promise = {each["name"]: each for each in self.last["components"]}
             self.activity = {each.role: each.activity(self.site) for each in self.site.present()}
         self.is_calm = False
+        for name, entry in self.promise.items():
+            view = entry["action"] == "rebuilt" and self.site.named(name)
+            if view and (entry["records"] or 0) < view.records_to_read(self.site):
+                raise Fault("a plan counts too few records", entry)
 
     def before_reload(self, node, text):
         self.announce(lambda: self.ask_file(node, text))
@@ -129,18 +136,24 @@ class Plans:
                 raise Fault("a reset fails", done)
         component.note_started_anew(self.site)
 
+    def require_warning(self, component, subject):
+        """The change that has just been made leaves `subject` behind, or discards it."""
+        entry = self.promise.get(component.name)
+        if entry and not has_warning(entry):
+            raise Fault(f"a plan is silent about {subject}", entry)
+
     def is_refusal(self, message):
         return any(each in message for each in self.refusals)
 
     def note_rejection(self, message):
         plan, self.promise = self.last, {}
-        if plan and "errors" not in plan and not any(map(refusals_in, plan["components"])):
+        if plan and not is_refused(plan):
             raise Fault("a plan accepts what is then rejected", message)
 
     def note_remedy(self, component, message):
-        """A change that needs a remedy must have had an effect in its plan."""
+        """The plan of a change that needs a remedy must have warned."""
         promise, self.promise = self.promise, {}
-        if promise and not any(each["effects"] for each in promise.values()):
+        if promise and not any(map(has_warning, promise.values())):
             raise Fault(f"a plan does not foresee the problem of {component.role}", message)
 
     def await_refusals(self, judged):
@@ -185,8 +198,6 @@ class Plans:
         self.is_calm = False
         nodes = self.site.nodes
         plan = self.ask(lambda: self.ask_file(nodes.running()[-1], nodes.text))
-        changed = [each for each in plan["components"] if each["action"] != "kept"]
-        if "errors" in plan or any(self.site.referee.is_judged(self.site.named(each["name"]))
-                                   if self.site.named(each["name"]) else True for each in changed):
-            raise Fault("the plan of the running file has changes", changed or plan)
+        if plan["result"] != "unchanged":
+            raise Fault("the plan of the running file has changes", plan)
         self.is_calm = True

@@ -24,12 +24,16 @@ def undo(site, component, _):
     redeploy(site, component)
 
 
+def former_name(site, component):
+    """The name before the last rename without `was`, if no other component has taken it."""
+    names = [each.state_name for each in reversed(component.history)]
+    name = next((each for each in names if each != names[0]), None)
+    return None if site.named(name) else name
+
+
 def set_was(site, component, found):
-    """Two components that have swapped their names both need it."""
-    component.history = (dataclasses.replace(component.definition, was=found[1]),)
-    other = site.named(found[1])
-    if other and other is not component and not other.definition.was:
-        other.history = (dataclasses.replace(other.definition, was=component.name),)
+    was = former_name(site, component) if found[1] == "OLD_NAME" else found[1]
+    component.history = (dataclasses.replace(component.definition, was=was),)
     redeploy(site, component)
 
 
@@ -83,10 +87,11 @@ REMEDIES = (
 def remedy_for(site, component, message):
     """Returns the function and its match, or None."""
     named = [(action, found) for pattern, action in REMEDIES
-             if (found := re.search(pattern, message))]
+             if (found := re.search(pattern, message))
+             and (action is not set_was or former_name(site, component))]
     is_edited = component.accepted and component.accepted[-1] != component.definition
-    is_refused = site.referee.plans.is_refusal(message) or re.search("undo|on_gap", message)
-    if is_edited and is_refused:
+    may_undo = site.referee.plans.is_refusal(message) or re.search("undo|result needs", message)
+    if is_edited and may_undo:
         named.insert(int(bool(named) and named[0][0] is set_was), (undo, None))
     if "reset" in site.traits:
         named.sort(key=lambda each: each[0] is not reset)

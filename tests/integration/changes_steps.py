@@ -150,6 +150,7 @@ def mask(site):
     site.nodes.running()
     capture.is_masked = True
     site.deploy(capture.name)
+    site.referee.plans.require_warning(capture, "the clear values")
 
     def is_hidden():
         write(site, "insert")
@@ -186,6 +187,7 @@ def remove(site, component):
         resume(site, component)
         component.is_present = False
         site.deploy(component.name)
+        site.referee.plans.require_warning(component, "the state of a removed component")
 
 
 @step("names", *ROLES)

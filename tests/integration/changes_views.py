@@ -37,6 +37,10 @@ class View(Component):
     def mistake(self, site):
         return compare(self.answer(site), site.table(self.output))
 
+    def records_to_read(self, site):
+        """A rebuild reads at least these. It takes the rows of tables from the state."""
+        return len(set(site.sent) - site.expired) if "{events}" in self.variant else 0
+
     def activity(self, site):
         return {"rebuilt": site.nodes.log().count(f"transform.{self.name}-0: rebuilding")}
 
