@@ -174,7 +174,7 @@ result<std::string> change_sink(const access& to, offset_list wanted) {
         return invalid(
             "The offsets of a stateful transform are part of its state. To start again with empty "
             "state, run `weir reset " +
-            to.component().name + "`");
+            to.component().name + "`, or give it another 'group' and another output topic");
     }
     if (const auto fenced = fence_tasks(to); !fenced)
         return cluster_failure("fence the connector's tasks", fenced.error());

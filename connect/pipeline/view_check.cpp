@@ -132,14 +132,21 @@ std::vector<std::string> capturing_sources(const pipeline& of, const component& 
 std::vector<input_source> input_sources(const pipeline& of, const component& view) {
     std::vector<input_source> out;
     for (const auto& topic : view.from) {
-        for (const auto* each : writers_of(of, topic)) {
-            if (each->kind != component_kind::source) continue;
+        auto writers = writers_of(of, topic);
+        // A step may route records to any topic.
+        const bool is_routed = writers.empty();
+        for (const auto& each : of.components) {
+            if (is_routed && is_capture(each) && !each.smt.empty()) writers.push_back(&each);
+        }
+        for (const auto* each : writers) {
+            const bool is_named = each->kind == component_kind::transform ||
+                                  !pattern_of_source(*each).starts_with('*') ||
+                                  lists_table(*each, topic);
             const auto unwrap = std::ranges::find_if(each->smt, is_unwrapping);
             const bool unwraps = is_capture(*each) && unwrap != each->smt.end();
             out.push_back({.topic = topic,
                            .source = each->name,
-                           .is_certain = !pattern_of_source(*each).starts_with('*') ||
-                                         lists_table(*each, topic),
+                           .is_certain = is_named && !is_routed,
                            .is_capture = is_capture(*each),
                            .unwraps = unwraps,
                            .drops_deletes = unwraps && drops_deletes(*unwrap, view)});

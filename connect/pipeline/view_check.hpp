@@ -14,7 +14,7 @@ bool is_table_topic(const pipeline& of, const std::string& topic);
 // The exactly_once sources that may write unchanged change events to the inputs of a transform.
 std::vector<std::string> capturing_sources(const pipeline& of, const component& view);
 
-// Each source that may write an input of the transform.
+// Each component that may write an input of the transform.
 std::vector<input_source> input_sources(const pipeline& of, const component& view);
 
 // The outputs of the transform that another component names too.

@@ -245,6 +245,11 @@ void cut_input::note_tables(const std::string& writer, const core::cut& cut) {
         if (is_input(each)) core::add_topic(known_tables_, each);
     }
     if (cut.loading.empty()) return;
+    for (const auto& each : setup_.component->input_sources) {
+        if (!each.unwraps || writer.starts_with(view_transactional_id({}))) continue;
+        if (std::ranges::binary_search(cut.loading, each.topic))
+            core::add_topic(known_tables_, each.topic);
+    }
     for (const auto& source : setup_.component->captured_by) {
         if (writer != source_transactional_id(source)) continue;
         for (const auto& each : cut.loading)

@@ -19,11 +19,11 @@ constexpr std::int64_t watches_per_id_check = 3;
 constexpr std::int64_t watched_retention_ms_min = 60'000;
 constexpr const char* unanswered = "waiting for the cluster to describe the input topics";
 
-data::unwrapping unwrapping_of(const pipeline::component& view, const std::string& topic) {
-    const bool is_known = std::ranges::any_of(view.input_sources, [&](const auto& each) {
-        return each.topic == topic && each.is_certain && each.unwraps;
+// `is_listed`: a cut has named the topic.
+bool is_unwrapped(const pipeline::component& view, const std::string& topic, bool is_listed) {
+    return std::ranges::any_of(view.input_sources, [&](const auto& each) {
+        return each.topic == topic && each.unwraps && (each.is_certain || is_listed);
     });
-    return is_known ? data::unwrapping::always : data::unwrapping::if_header_says;
 }
 
 // The cluster's list also leaves out the topics that the user may not describe.
@@ -105,9 +105,10 @@ std::string view_topics::add_kinds(fact_list& facts) {
             }
             rules = *found;
         }
-        each.is_table =
-            rules.is_compacted || std::ranges::binary_search(cluster_.known_tables(), each.topic);
-        each.is_unwrapped = unwrapping_of(*setup_.component, each.topic);
+        const bool is_listed = std::ranges::binary_search(cluster_.known_tables(), each.topic);
+        const bool has_rows = is_unwrapped(*setup_.component, each.topic, is_listed);
+        each.is_table = rules.is_compacted || (is_listed && !has_rows);
+        each.is_unwrapped = has_rows ? data::unwrapping::always : data::unwrapping::if_header_says;
         if (rules.is_compacted) each.delete_retention_ms = rules.delete_retention_ms;
     }
     return {};

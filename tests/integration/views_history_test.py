@@ -113,6 +113,15 @@ def unwrapped_table(views):
 
 
 @full_scenario
+def unwrapped_table_without_types(views):
+    views.source(ITEMS)
+    views.capture = {"transforms.row.type": "ExtractNewRecordState", "converter": "json"}
+    views.add("sums", "kind", SUMS)
+    views.run()
+    views.commit("select", "update items set n = 9 where id = 1; delete from items where id = 2")
+
+
+@full_scenario
 def partitioned_table(views):
     views.source("create table p(id int primary key) partition by range (id);"
                  "create table p1 partition of p default; insert into p values (1)")

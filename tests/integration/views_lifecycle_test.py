@@ -87,6 +87,7 @@ def start_at_the_end(views):
     click(views, "ab")
     views.weir.kill()
     views.run()
+    views.turn(views.views["counts"], "resume", "RUNNING")
     views.agree()
 
 
