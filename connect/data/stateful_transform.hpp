@@ -24,9 +24,11 @@ enum class input_role : std::uint8_t {
 
 // An entry with this key makes the next open() start anew.
 inline constexpr std::string_view reset_key{"\0\0r", 3};
+// This entry lists the topics that a state has published to.
+inline constexpr std::string_view outputs_key{"\0\0o", 3};
 // These entries of a store are all that forecast() needs.
 inline constexpr std::string_view summary_keys[] = {
-    {"\0\0d", 3}, {"\0\0o", 3}, {"\0\0p", 3}, {"\0\0x", 3}, reset_key};
+    {"\0\0d", 3}, outputs_key, {"\0\0p", 3}, {"\0\0x", 3}, reset_key};
 
 // Whether records without an operation are the rows of a captured table.
 enum class unwrapping : std::uint8_t { never, if_header_says, always };
@@ -150,6 +152,9 @@ class stateful_transform : public stream_transform {
     virtual void set_owner(state_owner owner) = 0;
     // Both arguments outlive the transform's last call.
     virtual outcome open(state_store& store, result_listener& listener) = 0;
+    // After open(). The state of the transform `name` has this value under `outputs_key`. If it has
+    // written an output of this one, messages suggest that name for `was`.
+    virtual void compare_outputs(const std::string& name, std::string_view outputs) = 0;
     // All partitions of all inputs: after open(), and again when a fact changes. The result has
     // their order.
     virtual std::expected<std::vector<input_partition*>, stream_error> assign(

@@ -24,9 +24,9 @@ std::string whole_value(const cell_map& cells, const std::string& cell_key, std:
 }  // namespace
 
 store_result<peeked_state> peek_entries(changelog_reader& changelog, const std::string& topic,
-                                        std::span<const std::string_view> keys) {
+                                        const peek_request& wanted) {
     std::vector<std::string> prefixes;
-    for (const auto each : keys) {
+    for (const auto each : wanted.keys) {
         prefixes.push_back(root_tag + std::string(each));
         prefixes.push_back(piece_tag + id_of(prefixes.back()));
     }
@@ -44,7 +44,8 @@ store_result<peeked_state> peek_entries(changelog_reader& changelog, const std::
         }
         return last.version == format_version;
     };
-    const auto range = changelog.range();
+    auto range = changelog.range();
+    if (range) range->begin = std::max(range->begin, range->end - wanted.offsets_max);
     const auto done = range ? changelog.read(*range, take) : std::unexpected(range.error());
     if (!done) return std::unexpected(done.error());
     if (last.version != format_version) {
@@ -52,7 +53,7 @@ store_result<peeked_state> peek_entries(changelog_reader& changelog, const std::
             store_errc::refused, base::unknown_format(topic, last.version, format_version)});
     }
     peeked_state out{.entries = {}, .usage = std::move(last.usage)};
-    for (const auto each : keys) {
+    for (const auto each : wanted.keys) {
         const auto cell_key = root_tag + std::string(each);
         if (const auto head = committed[cell_key])
             out.entries.emplace(each, whole_value(committed, cell_key, *head));

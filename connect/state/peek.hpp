@@ -13,8 +13,14 @@ struct peeked_state {
     usage_map usage;  // of the whole store
 };
 
-// As of the last commit that it reads. No key may be longer than `chunk_bytes`.
+struct peek_request {
+    std::span<const std::string_view> keys;  // none is longer than `chunk_bytes`
+    // Entries that have not changed within so many offsets are missed.
+    std::int64_t offsets_max = INT64_MAX;
+};
+
+// As of the last commit that it reads.
 store_result<peeked_state> peek_entries(changelog_reader& changelog, const std::string& topic,
-                                        std::span<const std::string_view> keys);
+                                        const peek_request& wanted);
 
 }  // namespace weir::connect::state

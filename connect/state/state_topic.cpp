@@ -185,13 +185,13 @@ store_result<std::unique_ptr<durable_store>> restore_store(store_options options
 }
 
 store_result<peeked_state> peek_store(const store_options& options, topic_access access,
-                                      std::span<const std::string_view> keys) {
+                                      const peek_request& wanted) {
     const auto topic = state_topic_name(options.group);
     if (const auto fits = check_settings(topic, access); !fits)
         return std::unexpected(fits.error());
     topic_reader reader({.topic = topic, .is_stopping = options.is_stopping, .open_wait_ms = 200},
                         std::move(access));
-    return peek_entries(reader, topic, keys);
+    return peek_entries(reader, topic, wanted);
 }
 
 store_result<bool> scan_partition(partition_scan scan, topic_access access,

@@ -24,7 +24,7 @@ store_result<std::unique_ptr<durable_store>> restore_store(store_options options
 
 // The same checks, for a store that may be in use.
 store_result<peeked_state> peek_store(const store_options& options, topic_access access,
-                                      std::span<const std::string_view> keys);
+                                      const peek_request& wanted);
 
 struct partition_scan {
     std::string topic;

@@ -49,7 +49,7 @@ class view_rehearsal {
         if ((*made)->stateful() == nullptr) return without_state(has_state);
         if (auto copied = has_state ? copy_state(topic) : read_result(); !copied)
             return std::unexpected(copied.error());
-        return rehearse(*(*made)->stateful());
+        return rehearse(*(*made)->stateful(), *topics);
     }
 
   private:
@@ -76,7 +76,7 @@ class view_rehearsal {
             access.rules = *rules;
         auto peeked = state::peek_store(
             {.data_dir = {}, .group = group_of(setup_), .send = {}, .is_stopping = is_stopping()},
-            std::move(access), data::summary_keys);
+            std::move(access), {data::summary_keys});
         if (!peeked) return std::unexpected(store_failure_end(setup_, peeked.error(), {}));
         for (const auto& [key, value] : peeked->entries)
             store_.put(key, value);
@@ -84,10 +84,12 @@ class view_rehearsal {
         return {};
     }
 
-    std::expected<view_forecast, run_end> rehearse(data::stateful_transform& transform) {
+    std::expected<view_forecast, run_end> rehearse(data::stateful_transform& transform,
+                                                   const std::vector<kafka::topic_info>& topics) {
         transform.set_owner(owner_of(setup_));
         if (const auto opened = transform.open(store_, listener_); !opened)
             return failed(opened.error());
+        find_former_name(setup_, transform, cluster_.cluster(), topics);
         view_topics inputs(setup_, transform, cluster_);
         auto missing = inputs.assign_existing();
         if (!missing) return std::unexpected(missing.error());

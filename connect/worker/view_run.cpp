@@ -67,6 +67,7 @@ class view_run {
         if (auto opened = checked(result_of(transform_.open(*store_, output_))); !opened)
             return opened;
         is_open_ = true;
+        find_former_name(setup_, transform_, client.cluster(), *topics);
         report();
         output_.begin(*topics);
         // A reset has changed the store already.

@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
+#include "connect/kafka/offsets.hpp"
 #include "connect/worker/group_reader.hpp"
 
 namespace weir::connect::worker {
@@ -40,6 +42,37 @@ std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
         std::move(access));
     if (!store) return std::unexpected(store_failure_end(setup, store.error(), {}));
     return std::move(*store);
+}
+
+// It only improves a message, so it reads little and ignores failures.
+void find_former_name(const task_setup& setup, data::stateful_transform& transform,
+                      kafka::consumer& cluster, const std::vector<kafka::topic_info>& topics) {
+    constexpr std::int64_t offsets_max = 20'000;
+    constexpr std::int64_t search_ms_max = 3000;
+    const auto has_records = [&](const data::stream_route& route) {
+        if (std::ranges::count(topics, route.to, &kafka::topic_info::name) == 0) return false;
+        const auto ends =
+            kafka::offsets_at_times(cluster, {{route.to}}, milliseconds(search_ms_max));
+        return setup.component->partitions > 1 || (ends && ends->front().offset > 0);
+    };
+    const auto& view = *setup.component;
+    if (transform.status().has_published || !view.shared_outputs.empty()) return;
+    if (std::ranges::none_of(view.routes, has_records)) return;
+    const auto until_ms = base::steady_ms() + search_ms_max;
+    const auto is_stopping = [&] {
+        return setup.control->is_ending() || base::steady_ms() > until_ms;
+    };
+    const auto prefix = state::state_topic_name("connect-");
+    for (const auto& each : topics) {
+        if (!each.name.starts_with(prefix) || is_stopping()) continue;
+        const auto name = each.name.substr(prefix.size());
+        if (name == view.state_name()) continue;
+        const auto peeked = state::peek_store(
+            {.data_dir = {}, .group = "connect-" + name, .send = {}, .is_stopping = is_stopping},
+            topic_access_of(setup, cluster), {{&data::outputs_key, 1}, offsets_max});
+        if (peeked && !peeked->entries.empty())
+            transform.compare_outputs(name, peeked->entries.begin()->second);
+    }
 }
 
 view_gauges gauges_of(const data::stateful_transform& transform, const data::state_store& store) {

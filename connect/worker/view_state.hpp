@@ -16,6 +16,10 @@ std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
     const task_setup& setup, view_output& output, kafka::consumer& cluster,
     std::function<bool()> is_stopping);
 
+// If a new state finds that its output exists, looks for the state that has written it.
+void find_former_name(const task_setup& setup, data::stateful_transform& transform,
+                      kafka::consumer& cluster, const std::vector<kafka::topic_info>& topics);
+
 view_gauges gauges_of(const data::stateful_transform& transform, const data::state_store& store);
 run_end store_failure_end(const task_setup& setup, const state::store_failure& failure,
                           const view_gauges& gauges);

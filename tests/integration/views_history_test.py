@@ -48,7 +48,7 @@ def renamed_without_was(views):
     views.records("items", 6)
     renamed = views.add("totals", "kind", SUMS, to="sums")
     views.run()
-    assert "weir reset totals" in views.blocked(renamed, 'was = "OLD_NAME"')
+    assert "weir reset totals" in views.blocked(renamed, 'was = "sums"')
     del views.views["totals"]
     view.rows, views.views["sums"] = {b'{"kind":"b"}': {}}, view
     view.take = lambda record: view.rows.update({record.key(): record.value()})

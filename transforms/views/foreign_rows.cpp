@@ -141,10 +141,9 @@ result<loss_list> foreign_rows::judge() const {
             repeats   ? "it would write the results of earlier events again"
             : shrinks ? "retention has removed events that they may count"
                       : "those that it does not compute again stay there");
-        const auto remedy = fmt::format(
-            "if the transform was renamed, set was = \"OLD_NAME\"; otherwise run {} to start "
-            "anew{}",
-            definition.reset_command(), repeats ? "" : " and delete them");
+        const auto remedy =
+            fmt::format("{}; otherwise run {} to start anew{}", state_.rename_advice(),
+                        definition.reset_command(), repeats ? "" : " and delete them");
         const bool is_wanted =
             state_.ledger.is_reset || definition.accepts_gaps() || definition.owner.has_own_group;
         if ((repeats || shrinks) && !is_wanted) return refuse(-1, what + "; " + remedy);
@@ -182,9 +181,10 @@ void foreign_rows::finish_step() {
             const auto key = row->key.substr(prefix.size());
             if (!is_history && !is_reset) {
                 leftover_problem_ = fmt::format(
-                    "\"{}\" has rows that this transform has not written{}; if it was renamed, set "
-                    "was = \"OLD_NAME\"; otherwise run {}, which deletes them",
-                    each.topic, example_of(key), state_.definition.reset_command());
+                    "\"{}\" has rows that this transform has not written{}; {}; otherwise run {}, "
+                    "which deletes them",
+                    each.topic, example_of(key), state_.rename_advice(),
+                    state_.definition.reset_command());
                 break;
             }
             if (!is_history)

@@ -11,10 +11,8 @@ result<data::change_loss> judge_loss(const view_state& state, std::string what,
     if (definition.accepts_gaps())
         return data::change_loss{std::move(what), "without on_gap = \"accept\", this is refused"};
     const bool is_edit = state.built_statements != definition.statements_text;
-    const auto* undo = !state.has_published
-                           ? "if the transform was renamed, set was = \"OLD_NAME\"; "
-                       : is_edit ? "undo the edit to continue as before; "
-                                 : "";
+    std::string undo = is_edit ? "undo the edit to continue as before; " : "";
+    if (!state.has_published) undo = state.rename_advice() + "; ";
     return refuse(-1, fmt::format("{}; {}set on_gap = \"accept\" to build it without them, or run "
                                   "{} to start anew{}",
                                   what, undo, definition.reset_command(), advice));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 
 namespace weir::transforms::views {
 namespace {
@@ -128,8 +129,7 @@ result<void> view_state::read_stored(std::string_view description) {
                                   "otherwise set another `group`, or run {1} to replace the state",
                                   ledger.owner, definition.reset_command()));
     const auto is_written = [this](const result_table& each) {
-        return std::ranges::count(definition.statements, each.topic, &sql::select_statement::into) >
-               0;
+        return definition.writes(each.topic);
     };
     // The name is used again for something else, whose windows are all open.
     if (!shares_input && std::ranges::none_of(results.tables(), is_written)) {
@@ -203,6 +203,20 @@ void view_state::store() {
     if (bytes == stored_progress_) return;
     context.store.put(space_prefix(space::description, progress_key), bytes);
     stored_progress_ = std::move(bytes);
+}
+
+void view_state::compare_outputs(const std::string& name, std::string_view outputs) {
+    bool is_damaged = false;
+    for (const auto& [topic, history] : read_histories(outputs, is_damaged)) {
+        const auto end = std::reduce(history.ends.begin(), history.ends.end(), std::uint64_t{0});
+        if (!history.has_published || !definition.writes(topic) || end < former_end_) continue;
+        former_name_ = name;
+        former_end_ = end;
+    }
+}
+
+std::string view_state::rename_advice() const {
+    return fmt::format("if the transform was renamed, set was = \"{}\"", former_name_);
 }
 
 std::string view_state::space_name(std::uint16_t space) const {

@@ -18,6 +18,9 @@ struct view_definition {
     query_output query = {};
     data::state_owner owner = {};
 
+    bool writes(std::string_view topic) const {
+        return std::ranges::count(statements, topic, &sql::select_statement::into) > 0;
+    }
     bool accepts_gaps() const { return options.definition.accepts_gaps; }
     std::string reset_command() const { return "`weir reset " + owner.name + '`'; }
 };
@@ -61,6 +64,9 @@ struct view_state {
     // What the operators hold in memory must be in the store, unless a rebuild is due.
     void store();
     void warn(const std::string& text) { add_name(warnings, text); }
+    // See stateful_transform::compare_outputs().
+    void compare_outputs(const std::string& name, std::string_view outputs);
+    std::string rename_advice() const;
     std::string space_name(std::uint16_t space) const;
 
     const view_definition& definition;
@@ -88,6 +94,8 @@ struct view_state {
     void start_anew(std::string_view description);
 
     std::string stored_progress_;
+    std::string former_name_ = "<former name>";
+    std::uint64_t former_end_ = 0;  // the sum of its offsets, to find the last writer
 };
 
 }  // namespace weir::transforms::views

@@ -33,6 +33,10 @@ class view_transform final : public data::stateful_transform {
         return loaded ? run_->check_state() : fatal(loaded.error());
     }
 
+    void compare_outputs(const std::string& name, std::string_view outputs) override {
+        run_->state.compare_outputs(name, outputs);
+    }
+
     std::expected<std::vector<data::input_partition*>, data::stream_error> assign(
         std::span<const data::partition_facts> partitions) override {
         auto out = run_->builder.assign(partitions);

@@ -8,7 +8,6 @@ namespace weir::transforms::views {
 namespace {
 
 constexpr std::size_t event_bytes_max = std::size_t{15} << 20;
-constexpr std::string_view history_key = "o";
 
 }  // namespace
 
@@ -41,19 +40,14 @@ void result_topics::store_history() {
         for (const auto end : each.history.ends)
             append_number(end, bytes);
     }
-    in_.store.put(space_prefix(space::description, history_key), bytes);
+    in_.store.put(data::outputs_key, bytes);
 }
 
-void result_topics::load_history() {
-    const auto bytes = in_.store.get(space_prefix(space::description, history_key));
-    if (!bytes) {
-        for (auto& each : tables_)
-            each.history = {.ends = {}, .has_published = true, .is_adopted = true};
-        return;
-    }
-    value_reader from(*bytes, in_.is_damaged);
+std::map<std::string, output_history> read_histories(std::string_view bytes, bool& is_damaged) {
+    std::map<std::string, output_history> out;
+    value_reader from(bytes, is_damaged);
     for (auto count = from.count(); count > 0; --count) {
-        auto& into = table(from.bytes()).history;
+        auto& into = out[std::string(from.bytes())];
         into.has_published = from.number() != 0;
         into.has_foreign_results = from.number() != 0;
         into.is_adopted = from.number() != 0;
@@ -61,6 +55,18 @@ void result_topics::load_history() {
         for (auto& each : into.ends)
             each = from.number();
     }
+    return out;
+}
+
+void result_topics::load_history() {
+    const auto bytes = in_.store.get(data::outputs_key);
+    if (!bytes) {
+        for (auto& each : tables_)
+            each.history = {.ends = {}, .has_published = true, .is_adopted = true};
+        return;
+    }
+    for (auto& [topic, history] : read_histories(*bytes, in_.is_damaged))
+        table(topic).history = std::move(history);
 }
 
 result_table& result_topics::table(std::string_view topic) {

@@ -8,6 +8,9 @@
 
 namespace weir::transforms::views {
 
+// What store_history() has written, by topic.
+std::map<std::string, output_history> read_histories(std::string_view bytes, bool& is_damaged);
+
 class result_topics {
   public:
     explicit result_topics(run_context& in) : in_(in) {}

@@ -154,7 +154,7 @@ TEST_F(recovery, a_peek_sees_long_values_as_of_the_last_commit) {
     ASSERT_TRUE(store->send_changes());
     topic.records.pop_back();
     constexpr std::string_view keys[] = {"kk1", "kk2"};
-    const auto peeked = peek_entries(topic, "topic", keys).value();
+    const auto peeked = peek_entries(topic, "topic", {keys}).value();
     EXPECT_EQ(peeked.entries, (std::map<std::string, std::string>{{"kk1", value}}));
     EXPECT_EQ(peeked.usage.at('k' << 8 | 'k').keys, 1);
 }

@@ -48,7 +48,7 @@ TEST_F(ownership, rows_of_an_earlier_writer_are_a_problem_until_a_reset) {
     EXPECT_THAT(view.put("s", "", "{'k':'a'}"), ElementsAre("a {'n':1}"));
     view.restart(counts);
     view.step();
-    EXPECT_THAT(problem(), HasSubstr("such as b; if it was renamed, set was"));
+    EXPECT_THAT(problem(), HasSubstr("such as b; if the transform was renamed, set was"));
     reset(counts);
     EXPECT_THAT(view.step(), ElementsAre("b -"));
     EXPECT_THAT(problem(), IsEmpty());
@@ -77,7 +77,7 @@ TEST_F(ownership, results_that_are_events_are_not_repeated_unasked) {
     view.add("s", "", "{'k':1}");
     view.restart(lookup);
     show_output({"a"}, data::record_role::result);
-    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("was = 'OLD_NAME'")));
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("was = '<former name>'")));
     reset(lookup);
     show_output({"a"}, data::record_role::result);
     EXPECT_THAT(view.step(), ElementsAre("- {'k':1}"));
