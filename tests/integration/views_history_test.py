@@ -1,5 +1,6 @@
 """Goal: what operators do to a view, its source and its topics gives the right result, or a problem
 whose remedy works. Method: each action in a running pipeline, compared with Postgres."""
+from pipeline_process import weir
 from sync_pair import full_scenario, scenario
 from views_pipeline import main
 from views_shop import ITEMS, SUMS
@@ -58,6 +59,22 @@ def renamed_without_was(views):
 
 
 @full_scenario
+def reset_after_the_state_topic_was_deleted(views):
+    views.source(ITEMS)
+    view, topic = views.add("sums", "kind", SUMS), "weir-state.connect-sums"
+    views.run()
+    views.agree()
+    views.admin.delete_topics([topic])[topic].result()
+    views.source("update items set n = 5 where id = 1")
+    views.fails(view, "weir reset sums")
+    views.source("update items set kind = 'a'")
+    done = weir("reset", "sums", "--yes", "--file", views.weir.file)
+    assert done.returncode == 0, done
+    views.agree()
+    assert views.settings(topic)["cleanup.policy"] == "compact"
+
+
+@full_scenario
 def two_transforms_on_one_output(views):
     views.source(ITEMS)
     first = views.add("first", "kind", SUMS + " having kind = 'a'", to="both")
@@ -106,7 +123,7 @@ def unwrapped_table(views):
     views.capture = {"transforms.row.type": "ExtractNewRecordState"}
     view = views.add("sums", "kind", SUMS)
     views.run()
-    views.commit("select", "update items set kind = 'b' where id = 1; delete from items where id = 2")
+    views.commit("select", "update items set kind = 'b' where id = 1", "delete from items")
     views.capture["transforms.row.delete.tombstone.handling.mode"] = "drop"
     restart(views)
     views.blocked(view, "writes no tombstones")

@@ -111,6 +111,12 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     if (progress.needs_rewind || record.offset < from.next_offset) return {};
     const data::arena::scope temporary(state.context.memory);
     auto& input = state.inputs[from.input];
+    // The converter "json" writes the tombstone of an unwrapped delete as this text.
+    if (input.is_unwrapped && record.value == "null") [[unlikely]] {
+        auto tombstone = record;
+        tombstone.value.reset();
+        return take(from, tombstone, now_us);
+    }
     const auto decoded = decode(from, record);
     if (record.offset < from.deletes.check_offset) return mark_found(from, decoded);
     const auto counts = learn(from.input, decoded);
