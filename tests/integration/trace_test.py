@@ -96,8 +96,8 @@ def follow_row(worker, database):
     database(f"delete from orders where id = {KEY}")
     usual = {"paid": "written", "share": "written", "masked": "delivered", "signed": "delivered"}
     changes = await_statuses(worker, KEY, [
-        {"paid": "dropped"}, usual, usual | {"share": "dead_letter"}, usual | {"masked": "dropped"},
-        {"paid": "dropped"}])
+        {"paid": "dropped"}, usual, usual | {"share": "dead_letter"},
+        usual | {"masked": "dropped", "signed": "passed"}, {"paid": "dropped"}])
     assert [each["change"] for each in changes] == ["insert", "update", "update", "delete",
                                                     "tombstone"]
     assert '"amount":2.50' in changes[1]["value"] and changes[2]["before"] == changes[1]["value"]
