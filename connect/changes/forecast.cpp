@@ -11,6 +11,7 @@
 #include "connect/pipeline/difference.hpp"
 #include "connect/state/durable_store.hpp"
 #include "connect/worker/group_offsets.hpp"
+#include "connect/worker/state_owner.hpp"
 #include "connect/worker/view_plan.hpp"
 
 namespace weir::connect::changes {
@@ -55,6 +56,14 @@ void add_abandoned_state(const component& before, const component* now, componen
 
 void add_unknown(const offsets::failure& cause, component_plan& into) {
     into.add({effect_kind::unknown, cause.text});
+}
+
+bool is_foreign(const offsets::target& component, component_plan& into) {
+    const auto free = worker::check_claim(offsets::access(component).setup());
+    if (free) return false;
+    const bool is_final = free.error().how == worker::core::end_kind::cannot_heal;
+    into.add({is_final ? effect_kind::refusal : effect_kind::unknown, free.error().reason});
+    return is_final;
 }
 
 struct input_size {
@@ -206,6 +215,7 @@ component_plan outline(const component_edit& edit) {
 component_plan forecast(const component_edit& edit) {
     auto out = outline(edit);
     if (out.outcome == action::kept) return out;
+    if (edit.now && is_foreign(*edit.now, out)) return out;
     const auto effects = call_plan(edit);
     if (!effects) add_unknown(effects.error(), out);
     for (const auto& each : effects.value_or(std::vector<effect>()))

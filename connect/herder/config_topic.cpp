@@ -130,8 +130,8 @@ core::decision config_topic::apply_unstored(const core::change& change) {
     const std::lock_guard lock(mutex_);
     auto decided = core_.lock()->decide(change);
     if (!decided) return decided;
-    const bool must_last =
-        change.kind == core::change_kind::set_target || change.kind == core::change_kind::forget;
+    const bool must_last = change.kind != core::change_kind::restart &&
+                           change.kind != core::change_kind::set_log_level;
     for (const auto& each : decided->writes) {
         core_.lock()->apply_unstored(each);
         if (!must_last) continue;
@@ -149,13 +149,13 @@ void config_topic::set_needs_plan(bool needs_plan) {
     if (needs_plan) changed_.notify_all();
 }
 
-void config_topic::forget(const std::string& name) {
+void config_topic::commit_later(core::change change) {
     if (core_.is_alone()) {
-        (void)apply_unstored({.kind = core::change_kind::forget, .name = name});
+        (void)apply_unstored(change);
         return;
     }
     const std::lock_guard lock(mutex_);
-    forgotten_.push_back(name);
+    queued_.push_back(std::move(change));
     changed_.notify_all();
 }
 
@@ -198,13 +198,13 @@ kafka::client_result<void> config_topic::load() {
 kafka::client_result<void> config_topic::write_pending() {
     std::unique_lock lock(mutex_);
     if (!has_work()) return {};
-    const auto names = forgotten_;
+    const auto changes = queued_;
     lock.unlock();
     const auto decide = [&] {
         const auto core = core_.lock();
         auto records = core->plan();
-        for (const auto& name : names) {
-            const auto decided = core->decide({.kind = core::change_kind::forget, .name = name});
+        for (const auto& change : changes) {
+            const auto decided = core->decide(change);
             if (!decided) continue;
             records.insert(records.end(), decided->writes.begin(), decided->writes.end());
         }
@@ -213,7 +213,7 @@ kafka::client_result<void> config_topic::write_pending() {
     auto done = transact(decide, background_write_max);
     lock.lock();
     if (!done) return done;
-    forgotten_.erase(forgotten_.begin(), forgotten_.begin() + std::ssize(names));
+    queued_.erase(queued_.begin(), queued_.begin() + std::ssize(changes));
     needs_plan_ = false;  // the next round sets it again if necessary
     return done;
 }

@@ -30,7 +30,8 @@ class config_topic {
 
     // These return at once.
     void set_needs_plan(bool needs_plan);
-    void forget(const std::string& name);
+    // For a change of the kind forget or rename. Does not wait until it is stored.
+    void commit_later(core::change change);
     void offer(std::vector<std::string> keys);
     // Whether this member has nothing to write, or does not need the topic.
     bool is_idle() const;
@@ -50,7 +51,7 @@ class config_topic {
     kafka::client_result<void> transact(const std::function<core::records()>& decide,
                                         milliseconds time_max);
     core::decision apply_unstored(const core::change& change);
-    bool has_work() const { return needs_plan_ || !forgotten_.empty() || !unstored_.empty(); }
+    bool has_work() const { return needs_plan_ || !queued_.empty() || !unstored_.empty(); }
     void run();
     kafka::client_result<void> load();
     kafka::client_result<void> write_pending();
@@ -68,7 +69,7 @@ class config_topic {
     std::condition_variable changed_;
     bool needs_plan_ = false;
     bool is_closed_ = false;
-    std::vector<std::string> forgotten_;
+    std::vector<core::change> queued_;
     std::optional<std::vector<std::string>> offer_;
     core::records unstored_;  // target states that hold here, and go with the next write
     std::string failure_;

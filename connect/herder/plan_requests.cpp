@@ -168,12 +168,17 @@ result<changes::plan> requests::plan(const std::string& name,
     auto loaded = load_request(name, given);
     if (!loaded) return refused(loaded.error());
     const bool is_same = before && before->component->same_as(loaded->component);
+    auto warnings = problem_lines(loaded->warnings);
+    if (!is_same) {
+        if (const auto tried = try_server({.name = name}, *loaded, warnings); !tried)
+            return refused(tried.error());
+    }
     auto component =
         is_same ? loaded->component : self_.components.graph()->linked(loaded->component);
     auto now = target_for(std::make_shared<const pipeline::component>(std::move(component)),
                           loaded->connector, loaded->hidden);
     return changes::plan{.components = plan_edit(before, std::move(now), until),
-                         .warnings = problem_lines(loaded->warnings)};
+                         .warnings = std::move(warnings)};
 }
 
 result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) {

@@ -30,6 +30,7 @@ bool is_same_file(const std::string& one, const std::string& other) {
 
 void removals::find_absent(const file_content& file) {
     const auto seen = worker_.seen();
+    note_renames(file);
     stores::component_files before;
     stores::component_files now;
     for (const auto& each : file.components) {
@@ -42,7 +43,7 @@ void removals::find_absent(const file_content& file) {
         added_.erase(key);
         if (!now.contains(key) && add_rename({each.id.kind, each.id.name, each.was}, file))
             continue;
-        if (!each.file.starts_with(rest_origin)) {
+        if (!each.file.starts_with(rest_origin) && !each.type.empty()) {
             before[key] = each.file;
         } else if (!now.contains(key)) {
             pending_.push_back(
@@ -55,6 +56,21 @@ void removals::find_absent(const file_content& file) {
         const auto key = key_of(each.id);
         const auto found = std::ranges::find(absent, key, &stores::absent_component::key);
         if (found != absent.end()) add_absent(each, *found, file);
+    }
+    for (const auto& each : file.components) {
+        const auto is_predecessor = [&](const pending& entry) {
+            return entry.removal.successor == each.name;
+        };
+        const bool is_new = added_.contains(stores::component_key(each.kind, each.name));
+        if (is_new && !each.was.empty() && std::ranges::none_of(pending_, is_predecessor))
+            add_rename({each.kind, each.was, {}}, file);
+    }
+}
+
+// Each node must notice when `was` is dropped, also one that has never run the component.
+void removals::note_renames(const file_content& file) {
+    for (const auto& each : file.components) {
+        if (auto kept = worker_.note_rename(each); !kept) base::log_warn("{}", kept.error());
     }
 }
 
@@ -106,6 +122,7 @@ void removals::add_absent(const worker::seen_id& seen, const stores::absent_comp
 }
 
 void removals::compare(const std::vector<local_ptr>& before, const file_content& file) {
+    note_renames(file);
     std::map<std::string, std::string> types;
     // Components that were added earlier may still be waiting for a cleanup.
     if (is_idle()) added_.clear();
@@ -176,14 +193,33 @@ void removals::advance(pending& entry) {
     entry.is_postponed = false;
     if (defined) return;
     core_.lock()->reset_topics(id.name);
-    configs_.forget(id.name);
+    configs_.commit_later({.kind = core::change_kind::forget, .name = id.name});
+}
+
+// A paused component stays paused under its new name. The answer lags by a round, so that the core
+// has ordered that state before the successor may start.
+bool removals::has_passed_target(pending& entry) {
+    const auto& id = entry.removal.id;
+    const auto& successor = entry.removal.successor;
+    if (successor.empty()) return true;
+    if (core_.lock()->target_of(id.name) != target_state::running) {
+        if (!std::exchange(entry.has_asked, true))
+            configs_.commit_later(
+                {.kind = core::change_kind::rename, .name = id.name, .successor = successor});
+        return false;
+    }
+    if (entry.has_passed) return true;
+    entry.has_passed = true;
+    core_.wake();
+    return false;
 }
 
 void removals::poll() {
     if (!configs_.allows_start()) return;
     for (auto& each : pending_) {
         if (!each.has_begun && !each.is_done) advance(each);
-        if (each.has_begun) each.is_done = !worker_.status(each.removal.id).is_removing;
+        if (each.has_begun)
+            each.is_done = has_passed_target(each) && !worker_.status(each.removal.id).is_removing;
     }
     std::erase_if(pending_, [](const pending& each) { return each.is_done; });
 }

@@ -34,6 +34,8 @@ class removals {
         bool is_postponed = false;  // for other nodes
         bool has_begun = false;
         bool is_done = false;
+        bool has_asked = false;  // for the target state to be passed on
+        bool has_passed = false;
         std::int64_t due_ms = 0;  // if postponed
     };
 
@@ -41,6 +43,8 @@ class removals {
     void add_absent(const worker::seen_id& seen, const stores::absent_component& absent,
                     const file_content& file);
     static void postpone(pending& entry);
+    bool has_passed_target(pending& entry);
+    void note_renames(const file_content& file);
     void advance(pending& entry);
 
     shared_core& core_;

@@ -35,6 +35,8 @@ struct seen_component {
     std::string was = {};          // the option
     std::string former_name = {};  // until the first run after a rename
 
+    // Otherwise only its names are known.
+    bool has_run() const { return !type.empty(); }
     // What its connector was told of.
     bool tells_same_as(const seen_component& other) const {
         return kind == other.kind && type == other.type && settings == other.settings &&

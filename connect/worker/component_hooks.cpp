@@ -81,7 +81,7 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
     if (!removed.successor.empty()) {
         end = hand_over(*stored, removed);
     } else if (removed.id.kind != pipeline::component_kind::transform) {
-        if (!removed.is_local) end = announce_removal(setup, removed, *stored);
+        if (!removed.is_local && stored->has_run()) end = announce_removal(setup, removed, *stored);
     } else if (is_state_unused(stored->group)) {
         (removed.is_local ? delete_local_state : release_state)(setup, stored->group);
     }
@@ -91,7 +91,7 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
 // The successor's first run then sees a changed component, not a new one.
 call_end component_hooks::hand_over(const stores::seen_component& stored, const removal& removed) {
     const auto key = stores::component_key(removed.id.kind, removed.successor);
-    if (store_.find(key)) return {};
+    if (const auto own = store_.find(key); own && own->has_run()) return {};
     auto renamed = stored;
     if (renamed.was.empty()) renamed.was = removed.id.name;
     renamed.former_name = removed.id.name;

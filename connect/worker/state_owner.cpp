@@ -21,6 +21,13 @@ run_end foreign_state(const task_setup& setup, const std::string& rival) {
         component.name));
 }
 
+std::expected<void, run_end> without_rival(const task_setup& setup,
+                                           const stores::owner_store::owner_result& rival) {
+    if (!rival) return std::unexpected(may_heal(rival.error().text));
+    if (!rival->empty()) return std::unexpected(foreign_state(setup, *rival));
+    return {};
+}
+
 // The source of an earlier release may be running, so its transactional id must not be taken yet.
 std::expected<void, run_end> check_positions(const task_setup& setup) {
     const auto& options = *setup.options;
@@ -51,19 +58,22 @@ std::vector<std::string> owner_keys(const std::shared_ptr<const pipeline::compon
     return {group};
 }
 
-std::expected<void, run_end> claim_state(const task_setup& setup) {
+std::expected<void, run_end> check_claim(const task_setup& setup) {
     const auto& owners = setup.options->owners;
     if (!owners) return {};
     const auto keys = owner_keys(setup.component);
     if (owners->holds(keys)) return {};
-    auto rival = owners->find_rival(keys);
-    if (rival && rival->empty() && !owners->holds(keys)) {
-        if (auto checked = check_positions(setup); !checked) return checked;
-        rival = owners->claim(keys);
-    }
-    if (!rival) return std::unexpected(may_heal(rival.error().text));
-    if (!rival->empty()) return std::unexpected(foreign_state(setup, *rival));
-    return {};
+    const auto rival = owners->find_rival(keys);
+    if (rival && rival->empty() && !owners->holds(keys)) return check_positions(setup);
+    return without_rival(setup, rival);
+}
+
+std::expected<void, run_end> claim_state(const task_setup& setup) {
+    if (auto checked = check_claim(setup); !checked) return checked;
+    const auto& owners = setup.options->owners;
+    const auto keys = owner_keys(setup.component);
+    if (!owners || owners->holds(keys)) return {};
+    return without_rival(setup, owners->claim(keys));
 }
 
 bool is_foreign_state(const task_setup& setup) {

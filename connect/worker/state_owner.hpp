@@ -14,6 +14,8 @@ std::vector<std::string> owner_keys(const std::shared_ptr<const pipeline::compon
 // Makes this group the owner if there is none. Call it before anything that could disturb another
 // owner. The error cannot heal if there is one. Blocks.
 std::expected<void, run_end> claim_state(const task_setup& setup);
+// What claim_state() would return. Changes nothing.
+std::expected<void, run_end> check_claim(const task_setup& setup);
 // Whether another group is known to own the state. Blocks.
 bool is_foreign_state(const task_setup& setup);
 // The group that the source's positions must name; empty if they need not be checked.

@@ -16,8 +16,8 @@ namespace {
 bool await_origin(task_setup& setup, component_hooks& hooks) {
     const auto& sink = *setup.component;
     std::optional<bool> began_earlier;
-    if (const auto known = hooks.store().find(stores::component_key(sink.kind, sink.name)))
-        began_earlier = known->began_earlier;
+    const auto known = hooks.store().find(stores::component_key(sink.kind, sink.name));
+    if (known && known->has_run()) began_earlier = known->began_earlier;
     for (auto& control = *setup.control; !control.is_ending(); control.wait(idle_poll)) {
         auto found = find_origin(setup, began_earlier);
         control.set_trouble(found ? std::string() : found.error());

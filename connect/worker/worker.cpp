@@ -162,6 +162,19 @@ std::string worker::last_was(const pipeline::component& component) const {
     return known && !known->was.empty() ? known->was : component.was;
 }
 
+worker::outcome worker::note_rename(const pipeline::component& component) {
+    if (component.was.empty()) return {};
+    const auto key = stores::component_key(component.kind, component.name);
+    auto& store = supervisor_->hooks().store();
+    const auto known = store.find(key);
+    if (known &&
+        (known->has_run() || known->was == component.was || known->former_name == component.was))
+        return {};
+    return store.put(
+        key,
+        {.kind = component.kind, .settings = "[]", .file = component.file, .was = component.was});
+}
+
 worker::outcome worker::assign(const component_id& which, std::string file) {
     const auto key = stores::component_key(which.kind, which.name);
     auto& store = supervisor_->hooks().store();

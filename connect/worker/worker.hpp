@@ -85,7 +85,7 @@ struct component_status {
 // One that connectors were told of.
 struct seen_id {
     component_id id;
-    std::string type;
+    std::string type;  // empty if it is known only from note_rename()
     std::string file;  // the pipeline file that has it; empty: not known
     std::string was;
 };
@@ -116,6 +116,8 @@ class worker {
     std::vector<seen_id> seen() const;
     // The option `was` with which the component last ran here; its own if that was none.
     std::string last_was(const pipeline::component& component) const;
+    // Remembers the option `was` of a component that has not run here.
+    outcome note_rename(const pipeline::component& component);
     // The component is of this pipeline file from now on.
     outcome assign(const component_id& which, std::string file);
 

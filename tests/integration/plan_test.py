@@ -137,9 +137,12 @@ def a_file_needs_the_key_and_a_connector_does_not(site):
 def renamed_components_continue(site):
     start_log_copy(site)
     first, second, third = (("tail", "filter", "archive"), ("t2", "f2", "a2"), ("t3", "f3", "a3"))
+    site.weir.ask("PUT", "/connectors/filter/pause")
     assert actions(plan(site, log_copy(second, first), 3)) == dict.fromkeys(second, "restarted")
     site.weir.reload()
     append(site, 3)
+    site.until(lambda: site.weir.state("f2") == "PAUSED", "f2 is paused")
+    site.weir.ask("PUT", "/connectors/f2/resume")
     archives(site, 1, 2, 3)
 
     site.may_fail = {*second, *third}

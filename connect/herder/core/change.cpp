@@ -30,6 +30,7 @@ class decider {
         const auto kind = request_.kind;
         if (kind == change_kind::set_log_level) return set_log_level();
         if (kind == change_kind::forget) return forget();
+        if (kind == change_kind::rename) return rename();
         if (kind == change_kind::create || kind == change_kind::put) return store();
         if (defined_ == nullptr) return not_found();
         if (kind == change_kind::remove) return remove();
@@ -135,6 +136,16 @@ class decider {
 
     decision forget() {
         if (defined_ == nullptr) drop_state();
+        return std::move(accepted_);
+    }
+
+    // Only the first member that asks finds a state to pass on.
+    decision rename() {
+        if (component_.target != target_state::running) {
+            add_record(accepted_.writes, {.type = record_type::target, .name = request_.successor},
+                       write_target(component_.target));
+        }
+        set_target(target_state::running);
         return std::move(accepted_);
     }
 

@@ -15,6 +15,7 @@ enum class change_kind : std::uint8_t {
     promote,        // makes the definition in this member's file the newest
     set_log_level,  // `name` is the logger; uses `level`
     forget,         // drops the target state of a component that has left every file
+    rename,         // passes the target state on to `successor`
 };
 
 struct change {
@@ -28,6 +29,7 @@ struct change {
     std::optional<std::int32_t> task;  // nothing: all tasks
     bool only_failed = false;
     std::string level;
+    std::string successor;
 };
 
 struct accepted_change {
