@@ -66,6 +66,10 @@ offsets::result<std::vector<effect>> call(weir_plan_function hook, const compone
         });
     });
     if (!end.is_ok()) return offsets::connector_failure(to, end);
+    for (auto& each : effects) {
+        for (auto* text : {&each.text, &each.remedy})
+            *text = worker::with_current_name(std::move(*text), to.component());
+    }
     return effects;
 }
 

@@ -2,6 +2,7 @@
 
 #include "connect/changes/connector_hooks.hpp"
 #include "connect/offsets/access.hpp"
+#include "connect/sdk/host_settings.hpp"
 #include "connect/worker/view_plan.hpp"
 
 namespace weir::connect::changes {
@@ -14,7 +15,11 @@ offsets::result<void> reset(const offsets::target& of) {
     }
     // The hook comes first, because a source finds what it owns through its positions.
     if (auto done = call_reset(of); !done) return done;
-    if (const auto done = offsets::reset(of); !done) return std::unexpected(done.error());
+    auto marked = std::make_shared<pipeline::component>(*of.component);
+    marked->settings.set_list(sdk::reset_setting, {});
+    auto target = of;
+    target.component = std::move(marked);
+    if (const auto done = offsets::reset(target); !done) return std::unexpected(done.error());
     return {};
 }
 

@@ -82,7 +82,7 @@ void warn_of_kept_position(const pipeline::component& before, const pipeline::co
     if (before.settings.text("topic.prefix") == now.settings.text("topic.prefix")) return;
     warnings.emplace_back(
         "topic.prefix: the source continues at its offset, so the new topics lack the existing "
-        "rows; to add them, run weir snapshot, or stop the source and delete its offsets");
+        "rows until it has back-filled them, which it does unless snapshot.mode forbids snapshots");
 }
 
 void warn_of_kept_slot(const local_component& before, const pipeline::component& now,

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/shared_options.hpp"
 
 #include "base/crc32c.hpp"
@@ -16,6 +17,8 @@
 
 namespace weir::connect::pipeline {
 namespace {
+
+constexpr const char* skipped_files_key = "files of sinks that it skips";
 
 // A key of a component: what is compared, and what is shown of it.
 struct described {
@@ -55,9 +58,12 @@ class describer {
                                          of.errors.retry_backoff_max.count()));
         add("log_errors", of.errors.log ? "true" : "false");
         add("log_records", of.errors.log_with_message ? "true" : "false");
-        const auto& own_files = of.settings.own_files();
-        const std::set<std::string_view> sorted(own_files.begin(), own_files.end());
-        add("own_files", fmt::format("{}", fmt::join(sorted, ",")));
+        // Only output that its paths may match is a reason to restart a source.
+        std::set<std::string_view> skipped;
+        for (const auto& each : of.settings.own_files()) {
+            if (may_read_files(of, each)) skipped.insert(each);
+        }
+        add(skipped_files_key, fmt::format("{}", fmt::join(skipped, ",")));
         add("assignment", of.assignment);
         add("types_header", of.types_header ? fmt::to_string(*of.types_header) : "");
         if (of.kind == component_kind::transform) add_stream(of.stream);
@@ -241,7 +247,7 @@ bool component::same_as(const component& other) const {
 
 std::string checksum_of(const component& of, const std::vector<std::string>& secrets) {
     auto keys = describe(of);
-    keys.erase("own_files");
+    keys.erase(skipped_files_key);
     // These are shown only in part.
     for (const auto* name : {"sql", "smt", "topic.creation"})
         keys[name].shown = keys[name].identity;

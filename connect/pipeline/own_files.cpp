@@ -124,13 +124,17 @@ bool files_meet(std::string_view input, std::string_view output) {
     return read.size() == written.size();
 }
 
+// The * stands for the names of rotated files.
+bool may_read_files(const component& reader, std::string_view output) {
+    return std::ranges::any_of(reader.input_files, [&](const std::string& input) {
+        return files_meet(input.ends_with('*') ? input : input + '*', output);
+    });
+}
+
 void skip_files_of(const component& writer, component& reader) {
     for (const auto& output : writer.output_files) {
-        // The * stands for the names of rotated files.
-        const auto meets = [&](const std::string& input) {
-            return files_meet(input.ends_with('*') ? input : input + '*', output);
-        };
-        if (std::ranges::any_of(reader.input_files, meets)) reader.settings.add_own_file(output);
+        const bool is_known = std::ranges::count(reader.settings.own_files(), output) > 0;
+        if (!is_known && may_read_files(reader, output)) reader.settings.add_own_file(output);
     }
 }
 
@@ -148,7 +152,6 @@ void set_own_files(const reading_options& options, pipeline& of) {
                                  &plugin::option_row::reads_files))
             continue;
         each.settings.set_own_files(own);
-        if (is_shared) continue;
         for (const auto& writer : of.components)
             skip_files_of(writer, each);
     }

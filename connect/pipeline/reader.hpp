@@ -120,6 +120,8 @@ void find_capturing_sources(const pipeline& of, component& reader);
 void list_files(const reading_options& options, component& of);
 // Whether some file matches both patterns.
 bool files_meet(std::string_view input, std::string_view output);
+// Whether its paths could match files of this pattern.
+bool may_read_files(const component& reader, std::string_view output);
 // Makes `reader` skip the files of `writer`, if its paths could match them.
 void skip_files_of(const component& writer, component& reader);
 // Tells the components that read files which ones Weir writes.

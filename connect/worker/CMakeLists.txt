@@ -3,6 +3,7 @@ weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/
   core/stream_order.cpp
   COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
        core/commit_mark.cpp
+       core/topic_ledger.cpp core/offset_note.cpp
   LINK weir_base)
 weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp
@@ -13,7 +14,8 @@ weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
        topic_watch.cpp topic_subscription.cpp task_memory.cpp memory_budget.cpp given_offsets.cpp
-       group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp
+       group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp sink_group.cpp
+       missing_inputs.cpp
        cut_input_queries.cpp snapshot_calls.cpp signal_topic.cpp
        transform_warnings.cpp view_state.cpp view_topics.cpp task_figures.cpp
        record_tools.cpp registry_wait.cpp task_admission.cpp transform_avro.cpp

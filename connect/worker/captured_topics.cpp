@@ -1,10 +1,117 @@
 #include "connect/worker/captured_topics.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "base/time/clock.hpp"
+#include "connect/kafka/builtin/admin.hpp"
+#include "connect/kafka/offsets.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
+#include "connect/worker/topic_watch.hpp"
 
 namespace weir::connect::worker {
+namespace {
+
+constexpr std::int64_t topic_check_interval_ms = 3000;
+constexpr milliseconds range_timeout{3000};
+
+// Without snapshots, a topic has only changes, and nothing could bring them back. A router
+// that uses the time spreads a table over many topics.
+bool keeps_tables(const pipeline::component& source) {
+    const auto mode = source.settings.text("snapshot.mode");
+    return mode != "never" && mode != "no_data" &&
+           std::ranges::none_of(
+               source.smt, [](const auto& each) { return each.type.contains("TimestampRouter"); });
+}
+
+}  // namespace
+
+void captured_topics::take_position(stores::positions& stored) {
+    is_first_run_ = stored.empty();
+    if (auto own = stored.extract(core::ledger_partition))
+        ledger_ = core::topic_ledger::parse(own.mapped());
+}
+
+void captured_topics::add_position(std::vector<core::position>& positions) {
+    auto offset = ledger_.take_offset();
+    if (!offset) return;
+    positions.push_back({core::ledger_partition, std::move(*offset)});
+}
+
+// A broker that does not answer must not hold up the records, so another thread asks.
+void captured_topics::check_ids() {
+    if (question_ && question_->is_answered) {
+        ledger_.compare(question_->ids);
+        describe_problem();
+        question_.reset();
+    }
+    const bool is_due = !question_ && base::steady_ms() >= check_at_ms_;
+    if (!is_due) return;
+    check_at_ms_ = base::steady_ms() + topic_check_interval_ms;
+    auto topics = ledger_.topics();
+    if (topics.empty() || !kafka::builtin::supports_admin(setup_.options->client_settings)) return;
+    question_ = std::make_shared<id_question>();
+    auto thread = limits::try_start_thread([question = question_, topics = std::move(topics),
+                                            client = client_options_of(*setup_.options, "admin")] {
+        const auto found = kafka::builtin::admin(client).topic_ids(topics);
+        for (std::size_t index = 0; found && index < topics.size(); ++index)
+            question->ids[topics[index]] = (*found)[index];
+        question->is_answered = true;
+    });
+    if (!thread) return question_.reset();
+    thread->detach();
+}
+
+// A router may merge the tables of several sources on purpose.
+write_result captured_topics::find_inherited() {
+    if (!setup_.component->smt.empty() || loading_.empty() || !setup_.topics) return {};
+    const auto listing = setup_.topics->list([&] { return setup_.control->is_ending(); });
+    if (!listing) return std::unexpected(asked());
+    if (listing->error) return std::unexpected(may_heal(listing->error->text));
+    std::unique_ptr<kafka::consumer> client;
+    const auto followed = ledger_.topics();
+    for (const auto& topic : listing->topics) {
+        if (!std::ranges::binary_search(followed, topic.name)) continue;
+        if (!client) {
+            auto made =
+                kafka::consumer::create(query_client_options(*setup_.options, "weir-topics"), {});
+            if (!made) return std::unexpected(may_heal(made.error().text));
+            client = std::move(*made);
+        }
+        for (const auto partition : topic.partitions) {
+            const auto range =
+                kafka::offset_range_of(*client, topic.name, partition, range_timeout);
+            if (!range) return std::unexpected(may_heal(range.error().text));
+            if (range->end == 0) continue;
+            ledger_.set_inherited_topic(topic.name);
+            return {};
+        }
+    }
+    return {};
+}
+
+void captured_topics::describe_problem() {
+    const auto& source = *setup_.component;
+    const auto* repairs = source.settings.find("snapshot.repair");
+    if (repairs != nullptr && repairs->integer == 0) ledger_.set_inherited_topic({});
+    problem_.clear();
+    if (const auto lost = ledger_.lost_topic(); !lost.empty()) {
+        problem_ = fmt::format(
+            "the topic {0} lacks the rows of its table, because it was deleted or `smt` has "
+            "changed; "
+            "run `weir reset {1}`, or `weir snapshot {1} TABLE` for that table alone. If the table "
+            "is gone, restart the source",
+            lost, source.name);
+    } else if (!ledger_.inherited_topic().empty()) {
+        problem_ = fmt::format(
+            "the topic {} had records before this source's first snapshot, so views and copies may "
+            "have rows that the table lacks; run `weir reset {}`. If other sources share the "
+            "topic, "
+            "or to accept those rows, run it once with snapshot.repair = false",
+            ledger_.inherited_topic(), source.name);
+    }
+}
 
 void captured_topics::add_routed(std::span<const weir_text> topics, core::topic_list& routed) {
     for (const auto each : topics) {
@@ -21,11 +128,17 @@ write_result captured_topics::take(const weir_batch& batch) {
     }
     add_routed({batch.topics, batch.topic_count}, wanted_);
     if ((batch.flags & WEIR_BATCH_CUTS) == 0) return {};
+    for (const auto each : std::span(batch.topics, batch.topic_count)) {
+        const std::string topic(encoder_.routed_topic(each));
+        if (pipeline::is_topic_name(topic) && keeps_tables(*setup_.component))
+            ledger_.follow({std::string(data::view(each)), topic});
+    }
     const std::span loading(batch.loading, batch.loading_count);
     const auto is_same = [](weir_text now, const auto& before) {
         return data::view(now) == before;
     };
-    if (!cuts_.has_loading() || !std::ranges::equal(loading, loading_, is_same)) {
+    const bool is_other = !cuts_.has_loading() || !std::ranges::equal(loading, loading_, is_same);
+    if (is_other) {
         loading_.clear();
         for (const auto each : loading)
             loading_.emplace_back(data::view(each));
@@ -33,6 +146,14 @@ write_result captured_topics::take(const weir_batch& batch) {
         add_routed(loading, routed);
         cuts_.set_loading(std::move(routed));
     }
+    if (!is_other && batch.topic_count == 0) return {};
+    ledger_.set_loading(loading_);
+    if (batch.topic_count > 0 && std::exchange(is_first_run_, false)) {
+        if (auto found = find_inherited(); !found) return found;
+    }
+    describe_problem();
+    question_.reset();  // its answer may be older than the load
+    check_at_ms_ = 0;
     return {};
 }
 
@@ -46,6 +167,7 @@ write_result captured_topics::create(const pipeline::component& source, topic_wr
         if (auto made = out.make_topic({.topic = topic, .key = base::bytes_view()}); !made)
             return made;
     }
+    check_ids();
     return {};
 }
 

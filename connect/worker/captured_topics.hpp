@@ -1,7 +1,10 @@
 // captured_topics: follows the lists `loading` and `topics` in the batches of a source, under the
-// names that its transforms give them. Belongs to the thread of its run.
+// names that its transforms give them, and reports a topic that has lost its table's rows. Belongs
+// to the thread of its run.
 #pragma once
 
+#include "connect/worker/core/offset_tracker.hpp"
+#include "connect/worker/core/topic_ledger.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/record_encoder.hpp"
 
@@ -10,7 +13,13 @@ namespace weir::connect::worker {
 class captured_topics {
   public:
     // All arguments outlive it.
-    captured_topics(record_encoder& encoder, cut_writer& cuts) : encoder_(encoder), cuts_(cuts) {}
+    captured_topics(const task_setup& setup, record_encoder& encoder, cut_writer& cuts)
+        : setup_(setup), encoder_(encoder), cuts_(cuts) {}
+
+    // Removes its own position, which the connector does not know.
+    void take_position(stores::positions& stored);
+    void add_position(std::vector<core::position>& positions);
+    const std::string& problem() const { return problem_; }
 
     // Call it when the batch is certain to be part of the next commit.
     write_result take(const weir_batch& batch);
@@ -20,10 +29,25 @@ class captured_topics {
   private:
     void add_routed(std::span<const weir_text> topics, core::topic_list& routed);
 
+    void check_ids();
+    write_result find_inherited();
+    void describe_problem();
+
+    struct id_question {
+        core::topic_ledger::id_map ids;  // empty after an error
+        std::atomic<bool> is_answered = false;
+    };
+
+    const task_setup& setup_;
     record_encoder& encoder_;
     cut_writer& cuts_;
     core::topic_list loading_;  // as the connector lists them
     core::topic_list wanted_;
+    core::topic_ledger ledger_;
+    std::shared_ptr<id_question> question_;
+    bool is_first_run_ = false;  // until its first list of tables
+    std::int64_t check_at_ms_ = 0;
+    std::string problem_;
 };
 
 }  // namespace weir::connect::worker

@@ -3,23 +3,50 @@
 #include <algorithm>
 
 #include "base/scope_exit.hpp"
+#include "connect/kafka/builtin/admin.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/sdk/host_settings.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
 
+// With its positions, a source can tell whether the slot that it would drop is still its own.
+call_end add_positions(const task_setup& setup, const std::string& state_name,
+                       plugin::component_settings& into) {
+    const auto* drops = into.find("slot.drop_on_delete");
+    if (drops == nullptr || drops->integer == 0) return {};
+    const auto client = client_options_of(setup, "positions");
+    const bool has_none =
+        kafka::builtin::supports_admin(client.settings) &&
+        kafka::builtin::admin(client).lacks_topic(std::string(stores::positions_topic));
+    const auto stored =
+        has_none ? stores::positions()
+                 : stores::read_positions({.client = client, .component = state_name, .stop = [&] {
+                                               return setup.control->is_ending();
+                                           }});
+    if (!stored) return {WEIR_RETRY, "cannot read its positions: " + stored.error().text};
+    std::vector<std::string> items;
+    for (const auto& [partition, offset] : *stored)
+        items.insert(items.end(), {partition, offset});
+    into.set_list(sdk::positions_setting, std::move(items));
+    return {};
+}
+
 // The stored settings are outdated if the component was changed while it ran on another worker.
 call_end announce_removal(const task_setup& setup, const removal& removed,
                           const stores::seen_component& stored) {
     if (setup.connector == nullptr) return {WEIR_FATAL, "the connector is not installed"};
     const auto& name = removed.id.name;
-    auto end = removed.component && removed.component->was == stored.was
-                   ? call_deleted(setup, removed.component->settings)
-                   : call_deleted(setup, stores::from_text(stored, name, setup.options->resolve));
+    const auto& state_name = stored.was.empty() ? name : stored.was;
+    auto settings = removed.component && removed.component->was == stored.was
+                        ? removed.component->settings
+                        : stores::from_text(stored, name, setup.options->resolve);
+    auto end = add_positions(setup, state_name, settings);
+    if (end.is_ok()) end = call_deleted(setup, settings);
     if (end.is_ok() && removed.id.kind == pipeline::component_kind::source)
-        delete_cut(setup, source_transactional_id(stored.was.empty() ? name : stored.was));
+        delete_cut(setup, source_transactional_id(state_name));
     return end;
 }
 

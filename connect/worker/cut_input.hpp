@@ -61,7 +61,9 @@ class cut_input {
     // An error that the client has recently reported and retries, or a long wait for awaited().
     std::string problem(std::int64_t waited_ms) const;
     // Shows the owner's stored offsets in the lag metrics, and commits them to the group.
-    void publish(std::span<const weir_partition> stored);
+    // `note` gets a partition with its end, and returns words to append to its offset's mark.
+    using note_function = std::function<std::string(const weir_partition&, std::int64_t)>;
+    void publish(std::span<const weir_partition> stored, const note_function& note = {});
 
     // The size of the queues of a side_input, which may hold twice as much.
     std::size_t event_bytes_max() const;

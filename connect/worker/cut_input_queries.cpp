@@ -225,7 +225,8 @@ cut_input::answer cut_input::answer_query() {
     return true;
 }
 
-void cut_input::publish(std::span<const weir_partition> stored) {
+void cut_input::publish(std::span<const weir_partition> stored, const note_function& note) {
+    std::vector<std::string> notes;
     core::partition_offsets read_ends;
     std::vector<partition_lag> lags;
     std::vector<kafka::group_offset> offsets;
@@ -241,10 +242,13 @@ void cut_input::publish(std::span<const weir_partition> stored) {
             core::offset_in(published_.offsets, name) == each.offset)
             continue;
         offsets.push_back({topic, index, each.offset, {}});
+        if (note) notes.push_back(note(each, end));
     }
     setup_.metrics->set_lags(std::move(lags));
     if (base::steady_ms() < published_.retry_at_ms) return;
     published_.marks.stamp(offsets, read_ends);
+    for (std::size_t index = 0; index < notes.size(); ++index)
+        offsets[index].metadata += notes[index];
     if (const auto done = consumer_->commit(offsets, publish_timeout); !done) {
         published_.retry_at_ms = base::steady_ms() + publish_backoff_ms;
         if (done.error().kind == kafka::client_errc::timed_out) return;

@@ -4,10 +4,12 @@
 
 #include "base/time/clock.hpp"
 #include "connect/worker/cut_input.hpp"
+#include "connect/worker/missing_inputs.hpp"
 #include "connect/worker/queued_message.hpp"
 #include "connect/worker/record_failure.hpp"
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/side_thread.hpp"
+#include "connect/worker/sink_group.hpp"
 #include "connect/worker/sink_reader.hpp"
 #include "connect/worker/task_memory.hpp"
 
@@ -24,6 +26,13 @@ struct put_call {
     std::optional<call_end> end;
 };
 
+// What a session publishes and checks about once a second.
+struct input_reports {
+    sink_group group;
+    missing_inputs missing;
+    std::int64_t at_ms = 0;
+};
+
 // The life of one task of the connector. What it has not committed when it ends is rolled back.
 class sink_session {
   public:
@@ -35,7 +44,8 @@ class sink_session {
           plugin_(plugin),
           decoder_(decoder),
           letters_(setup),
-          input_(setup, [this](auto partitions) { return resume(partitions); }) {
+          input_(setup, [this](auto partitions) { return resume(partitions); }),
+          reports_{.group = sink_group(setup, input_), .missing = missing_inputs(setup)} {
         batch_.count_max = wish.records_max;
         if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
@@ -52,9 +62,10 @@ class sink_session {
         (void)plugin_.close(stored_);
         plugin_.destroy();
         decoder_.clear();
-        if (!stored_.empty()) input_.publish(stored_);
+        if (!stored_.empty()) reports_.group.publish_last(stored_);
         metrics_.partitions = 0;
         control_.set_write_trouble({});
+        control_.set_read_trouble({});
         return went ? asked() : went.error();
     }
 
@@ -87,6 +98,12 @@ class sink_session {
         if (auto done = open_sink_partitions(setup_, plugin_, opened); !done) return done;
         for (std::size_t index = 0; index < opened.size(); ++index)
             partitions[index].topic_id = opened[index].topic_id;
+        const std::vector<weir_partition> firsts(partitions.begin(), partitions.end());
+        if (auto done = result_of(plugin_.resume(partitions)); !done) return done;
+        const auto has_moved = reports_.group.open(partitions);
+        if (!has_moved) return std::unexpected(has_moved.error());
+        if (!*has_moved) return {};
+        std::ranges::copy(firsts, partitions.begin());
         return result_of(plugin_.resume(partitions));
     }
 
@@ -99,7 +116,9 @@ class sink_session {
     read_result turn() {
         const auto now_ms = base::steady_ms();
         const auto interval_ms = setup_.options->sink_commit_interval.count();
-        if (now_ms - reported_at_ms_ >= interval_ms) report(now_ms);
+        if (now_ms - reports_.at_ms >= interval_ms) {
+            if (auto reported = report(now_ms); !reported) return reported;
+        }
         const auto count_before = batch_.records.size();
         batch_.bytes_max = std::min(wished_bytes_max_, setup_.memory->limits().table_bytes);
         input_.queues().take(batch_);
@@ -271,11 +290,14 @@ class sink_session {
         return {};
     }
 
-    void report(std::int64_t now_ms) {
-        input_.publish(stored_);
-        reported_at_ms_ = base::steady_ms();
+    read_result report(std::int64_t now_ms) {
+        if (auto published = reports_.group.publish(stored_); !published) return published;
+        const auto missing = reports_.missing.check();
+        control_.set_read_trouble(missing.empty() ? reports_.group.problem() : missing);
+        reports_.at_ms = base::steady_ms();
         if (input_.awaited().empty()) advanced_at_ms_ = now_ms;
         control_.set_write_trouble(input_.problem(now_ms - advanced_at_ms_));
+        return {};
     }
 
     const task_setup& setup_;
@@ -285,6 +307,7 @@ class sink_session {
     record_decoder& decoder_;
     dead_letter_writer letters_;
     cut_input input_;
+    input_reports reports_;
     core::record_batch batch_;
     std::size_t wished_bytes_max_ = SIZE_MAX;
     std::vector<core::input_step> steps_;              // begun since the last commit
@@ -299,7 +322,6 @@ class sink_session {
     std::int64_t advanced_at_ms_ = put_at_ms_;
     std::int64_t began_at_ms_ = 0;  // of the first of `steps_`
     std::int64_t committed_at_ms_ = 0;
-    std::int64_t reported_at_ms_ = 0;
     put_call call_;  // belongs to writer_ while that runs
     data::arena call_memory_;
     side_thread writer_;

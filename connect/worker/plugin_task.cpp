@@ -371,6 +371,13 @@ call_end call_deleted(const task_setup& setup, const plugin::component_settings&
     return end_of_call(status, error, "plan or reset");
 }
 
+[[gnu::cold]] std::string with_current_name(std::string advice, const pipeline::component& of) {
+    const auto known = fmt::format("`weir reset {}`", plugin::plain_name(of.state_name()));
+    if (const auto at = advice.find(known); at != advice.npos)
+        advice.replace(at, known.size(), fmt::format("`weir reset {}`", of.name));
+    return advice;
+}
+
 std::vector<weir_position> abi_positions(const stores::positions& positions) {
     std::vector<weir_position> out;
     for (const auto& [partition, offset] : positions)

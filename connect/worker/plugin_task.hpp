@@ -119,6 +119,9 @@ call_end call_set_offsets(const task_setup& setup, std::span<const weir_partitio
 call_end call_change_hook(const task_setup& setup, weir_plan_function hook,
                           const weir_change& change);
 
+// A connector knows only the name that owns its state, but `weir reset` takes the current one.
+std::string with_current_name(std::string advice, const pipeline::component& of);
+
 // The result points into `positions`.
 std::vector<weir_position> abi_positions(const stores::positions& positions);
 

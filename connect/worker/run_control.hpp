@@ -128,6 +128,8 @@ class run_control : public std::enable_shared_from_this<run_control> {
         return trouble_.empty() ? partial_trouble_ : trouble_;
     }
 
+    // The source cannot reach its input, so the task is shown as RESTARTING while it tries again.
+    std::atomic<bool> is_blocked{false};
     // When the run called its connector, by base::steady_ms(); 0 outside such a call.
     std::atomic<std::int64_t> call_began_ms{0};
     // Set before the run begins: it is at work.

@@ -25,6 +25,8 @@ using clock = std::chrono::steady_clock;
 
 constexpr milliseconds paused_wait{1000};
 constexpr milliseconds positions_wait{5};
+// The capture of a database stays RUNNING through a shorter outage.
+constexpr std::int64_t blocked_ms_min = 5000;
 // The least time from one small transaction, or one small batch, to the next (README.md).
 constexpr std::chrono::microseconds transaction_pace{5500};
 constexpr std::chrono::microseconds batch_pace{1000};
@@ -40,7 +42,7 @@ class source_run {
           out_(setup),
           cuts_(setup, out_),
           encoder_(setup, std::move(tools), out_, cuts_),
-          topics_(encoder_, cuts_),
+          topics_(setup, encoder_, cuts_),
           writer_(setup, out_, cuts_),
           plugin_(setup) {}
 
@@ -70,6 +72,7 @@ class source_run {
         if (!found) return std::unexpected(may_heal(found.error().text));
         if (auto started = writer_.store_start(*found); !started) return started;
         writer_.check_retention();
+        topics_.take_position(*found);
         const auto made = plugin_.create(*found, out_.content_bytes_max());
         add(made.is_ok() ? setup_.metrics->startups : setup_.metrics->startup_failures);
         if (!made.is_ok()) return std::unexpected(end_of(made));
@@ -93,7 +96,9 @@ class source_run {
         // Nothing of this run counts any more.
         if (control_.is_given_up()) return std::unexpected(asked());
         if (!polled.is_ok()) return handle_trouble(polled);
-        control_.set_trouble({});
+        control_.set_trouble(topics_.problem());
+        control_.is_blocked = false;
+        polled_at_ms_ = base::steady_ms();
         retries_.succeeded();
         const auto polled_at = clock::now();
         count_poll(batch, began);
@@ -157,6 +162,9 @@ class source_run {
             base::log_warn("{}: cannot read: {}; retrying", task_name(setup_), polled.reason);
         }
         control_.set_trouble(polled.reason);
+        const bool is_capture = source_table(*setup_.connector).snapshot != nullptr;
+        control_.is_blocked =
+            is_capture && (!polled_at_ms_ || now + pause - *polled_at_ms_ >= blocked_ms_min);
         control_.wait(milliseconds(pause));
         return {};
     }
@@ -193,6 +201,7 @@ class source_run {
                            .offset = std::string(data::view(each.offset))});
         }
         signals_.add_position(out);
+        if ((batch.flags & WEIR_BATCH_OPEN) == 0) topics_.add_position(out);
         return out;
     }
 
@@ -356,8 +365,9 @@ class source_run {
     source_writer writer_;
     source_plugin plugin_;
     signal_topic signals_;
-    clock::time_point pace_until_;  // no transaction begins before
-    std::int64_t commit_ms_ = 0;    // of the last one
+    clock::time_point pace_until_;              // no transaction begins before
+    std::int64_t commit_ms_ = 0;                // of the last one
+    std::optional<std::int64_t> polled_at_ms_;  // last, without an error
     bool has_committed_ = false;
 };
 

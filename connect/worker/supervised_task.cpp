@@ -4,6 +4,7 @@
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "connect/worker/plugin_task.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -45,9 +46,10 @@ std::string backlog_text(const task_list& tasks) {
 }  // namespace
 
 std::string supervised_task::reason() const {
-    if (!supervision.reason().empty() || !supervision.is_present()) return supervision.reason();
+    if (!supervision.reason().empty() || !supervision.is_present())
+        return with_current_name(supervision.reason(), *setup.component);
     if (auto trouble = control->trouble(); !trouble.empty())
-        return limits::explain_shortage(std::move(trouble));
+        return limits::explain_shortage(with_current_name(std::move(trouble), *setup.component));
     if (time_in_put(*setup.metrics) > setup.options->request_timeout)
         return "the connector has not finished writing a batch";
     if (time_in_call(control->call_began_ms) > setup.options->request_timeout)
@@ -78,7 +80,7 @@ std::vector<task_status> task_statuses(const task_list& tasks) {
                            .records_out = each->setup.metrics->records_out,
                            .metrics = each->setup.metrics};
         // A client that waits for RUNNING after a change means the task that replaces this one.
-        if (each->is_leaving && status.state == task_state::running)
+        if (status.state == task_state::running && (each->is_leaving || each->control->is_blocked))
             status.state = task_state::restarting;
         if (!status.reason.empty())
             status.problem = each->problem.describe(status.reason, now, backlog);

@@ -21,7 +21,7 @@ set(cold_files
   source/family.cpp source/generations.cpp source/lineage.cpp source/match.cpp source/missing.cpp
   source/options.cpp source/own_files.cpp source/reader_rotation.cpp source/reader_start.cpp
   source/name_filter.cpp source/relocation.cpp source/tracker_links.cpp source/watcher.cpp
-  source/written_path.cpp)
+  source/written_path.cpp sink/plan.cpp source/plan.cpp)
 
 weir_connector(file ${source_files} ${sink_files} COLD ${cold_files}
   LINK ZLIB::ZLIB LibLZMA::LibLZMA BZip2::BZip2 ${ZSTD_LIBRARY} weir_regex)

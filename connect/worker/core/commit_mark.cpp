@@ -26,8 +26,7 @@ std::string write_mark(const commit_mark& mark) {
 
 commit_mark read_mark(std::string_view metadata, std::int64_t offset) {
     commit_mark out{.has_origin = has_origin_mark(metadata)};
-    if (!out.has_origin && first_word(metadata) != without_origin)
-        return {.delivered_from = offset};
+    if (!is_mark(metadata)) return {.delivered_from = offset};
     for (const auto word : base::split(metadata, ' ')) {
         const auto value = word.substr(word.find('=') + 1);
         const auto number = base::parse_number<std::int64_t>(value).value_or(offset);
@@ -35,6 +34,10 @@ commit_mark read_mark(std::string_view metadata, std::int64_t offset) {
         if (word.starts_with("rejected=")) out.rejected_below = number;
     }
     return out;
+}
+
+bool is_mark(std::string_view metadata) {
+    return has_origin_mark(metadata) || first_word(metadata) == without_origin;
 }
 
 bool has_origin_mark(std::string_view metadata) {

@@ -21,6 +21,8 @@ std::string write_mark(const commit_mark& mark);
 // Any other metadata means that somebody else has committed `offset`, so nothing below it counts
 // as delivered.
 commit_mark read_mark(std::string_view metadata, std::int64_t offset);
+// Whether write_mark() has made it.
+bool is_mark(std::string_view metadata);
 bool has_origin_mark(std::string_view metadata);
 
 }  // namespace weir::connect::worker::core

@@ -31,6 +31,7 @@ class file_sink final : public sdk::sink {
     static sdk::outcome create(const sdk::host& host, const sdk::settings& settings,
                                weir_sink_wish& wish, std::unique_ptr<sdk::sink>& task);
     static void check(const sdk::settings& settings, bool reach, sdk::problems& into);
+    static sdk::outcome plan(const sdk::host& host, const sdk::change& change);
     static sdk::outcome set_offsets(const sdk::host& host, const sdk::settings& settings,
                                     std::span<const weir_partition> partitions);
 

@@ -16,6 +16,24 @@ sdk::outcome file_source::create(const sdk::host& host, const sdk::settings& giv
                                  std::span<const weir_position> positions,
                                  std::unique_ptr<sdk::source>& task) {
     auto settings = read_settings(given);
+    std::vector<position> known;
+    std::vector<watch_mark> marks;
+    if (auto read = read_start(settings, positions, known, marks); !read.is_ok()) return read;
+    auto resolved = resolve_named_positions(settings, positions, known);
+    if (!resolved) return sdk::restart(std::move(resolved.error()));
+    // What the topic does not take is cut here, where lines are known.
+    if (const auto most = given.record_bytes_max(); most > 0)
+        settings.line_bytes_max = std::min<std::size_t>(settings.line_bytes_max, most);
+    auto made = std::make_unique<file_source>(host, std::move(settings));
+    made->tracker_.adopt(known, marks);
+    made->tracker_.store_first(std::move(*resolved));
+    task = std::move(made);
+    return sdk::ok();
+}
+
+sdk::outcome file_source::read_start(const settings_of_source& settings,
+                                     std::span<const weir_position> positions,
+                                     std::vector<position>& known, std::vector<watch_mark>& marks) {
     if (settings.paths.empty()) return sdk::fatal("paths: must list at least one file");
     const auto encoding = text_encoding(settings.encoding).problem();
     if (!encoding.empty()) return sdk::fatal("encoding: " + encoding);
@@ -23,8 +41,6 @@ sdk::outcome file_source::create(const sdk::host& host, const sdk::settings& giv
         const auto problem = line_start(settings.start_pattern).problem();
         if (!problem.empty()) return sdk::fatal("multiline.start: " + problem);
     }
-    std::vector<position> known;
-    std::vector<watch_mark> marks;
     for (const auto& each : positions) {
         const auto partition = sdk::view(each.partition);
         const auto offset = sdk::view(each.offset);
@@ -43,15 +59,6 @@ sdk::outcome file_source::create(const sdk::host& host, const sdk::settings& giv
                               std::string(partition));
         }
     }
-    auto resolved = resolve_named_positions(settings, positions, known);
-    if (!resolved) return sdk::restart(std::move(resolved.error()));
-    // What the topic does not take is cut here, where lines are known.
-    if (const auto most = given.record_bytes_max(); most > 0)
-        settings.line_bytes_max = std::min<std::size_t>(settings.line_bytes_max, most);
-    auto made = std::make_unique<file_source>(host, std::move(settings));
-    made->tracker_.adopt(known, marks);
-    made->tracker_.store_first(std::move(*resolved));
-    task = std::move(made);
     return sdk::ok();
 }
 

@@ -19,6 +19,7 @@ class file_source : public sdk::source {
                                std::span<const weir_position> positions,
                                std::unique_ptr<sdk::source>& task);
     static void check(const sdk::settings& given, bool reach, sdk::problems& into);
+    static sdk::outcome plan(const sdk::host& host, const sdk::change& change);
     static sdk::outcome serve_offsets(const sdk::host& host, const sdk::settings& given,
                                       const sdk::offsets_request& request);
 
@@ -27,6 +28,10 @@ class file_source : public sdk::source {
     void request_stop() override;
 
   private:
+    // Fails if a task cannot start with these settings and positions.
+    static sdk::outcome read_start(const settings_of_source& settings,
+                                   std::span<const weir_position> positions,
+                                   std::vector<position>& known, std::vector<watch_mark>& marks);
     void show(steady_time now);
     void warn_of_old_records();
 

@@ -48,6 +48,14 @@ bool has_file(const glob& pattern) {
     });
 }
 
+void visit_files(const glob& pattern,
+                 const std::function<void(const std::string&, std::uint64_t)>& visit) {
+    any_below(pattern, [&](const std::string& path, const file_facts& facts) {
+        if (facts.regular && pattern.matches(path)) visit(path, facts.size);
+        return false;
+    });
+}
+
 std::string why_missing(std::span<const glob> patterns) {
     if (patterns.empty()) return "the pattern is empty";
     const auto& first = patterns.front();

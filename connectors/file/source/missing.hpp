@@ -2,6 +2,8 @@
 // disk.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 
@@ -12,6 +14,10 @@ namespace weir::connectors::file {
 // Whether there is a file for it; `**` is followed into a few hundred directories only, and then
 // there may be one.
 bool has_file(const glob& pattern);
+
+// Calls `visit` with the path and size of each file that has_file() would find.
+void visit_files(const glob& pattern,
+                 const std::function<void(const std::string&, std::uint64_t)>& visit);
 
 // A clause: "there is no directory logs/ngnix". Of several patterns the first one is explained.
 std::string why_missing(std::span<const glob> patterns);

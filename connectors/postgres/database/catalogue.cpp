@@ -32,8 +32,9 @@ string slot_query(std::int32_t version) {
     out += "pg_wal_lsn_diff(" + now + ", s.confirmed_flush_lsn)::int8 AS lag_bytes, ";
     out += version >= 170000 ? "s.failover, s.invalidation_reason, s.synced, "
                              : "NULL AS failover, NULL AS invalidation_reason, false AS synced, ";
-    out += version >= 140000 ? "t.spill_txns, t.spill_bytes, s.two_phase "
-                             : "0 AS spill_txns, 0 AS spill_bytes, false AS two_phase ";
+    out += version >= 140000
+               ? "t.spill_txns, t.spill_bytes, s.two_phase, t.total_txns "
+               : "0 AS spill_txns, 0 AS spill_bytes, false AS two_phase, 1 AS total_txns ";
     out += "FROM pg_replication_slots s ";
     out += "LEFT JOIN pg_stat_replication r ON r.pid = s.active_pid ";
     if (version >= 140000) out += "LEFT JOIN pg_stat_replication_slots t USING (slot_name) ";
@@ -64,6 +65,7 @@ slot_facts slot_from(const named_row& row) {
     out.sender_state = row.text("state");
     out.two_phase = row.is_true("two_phase");
     out.synced = row.is_true("synced");
+    out.may_have_been_read = row.number<std::int64_t>("total_txns") > 0;
     return out;
 }
 
@@ -75,6 +77,7 @@ database_result<server_facts> read_server_facts(sql_session& on) {
         "in_recovery, " +
         wal_now() +
         " AS wal_now, current_database() AS database, current_setting('wal_level') AS wal_level, "
+        "(SELECT oid FROM pg_database WHERE datname = current_database()) AS database_id, "
         "current_setting('max_replication_slots') AS slots_max, "
         "(SELECT count(*) FROM pg_replication_slots) AS slots_used, "
         "current_setting('max_wal_senders') AS senders_max, "
@@ -91,6 +94,7 @@ database_result<server_facts> read_server_facts(sql_session& on) {
     out.in_recovery = row.is_true("in_recovery");
     out.now = row.log_position("wal_now");
     out.database = row.text("database");
+    out.database_id = row.number<oid>("database_id");
     out.wal_level = row.text("wal_level");
     out.lacks_encoding = row.text("encoding") == "SQL_ASCII";
     out.slots_max = row.number<std::int32_t>("slots_max");
@@ -139,6 +143,17 @@ database_result<std::optional<slot_facts>> read_slot(sql_session& on, const stri
 
 database_result<void> drop_slot(sql_session& on, const string& name) {
     return on.execute("SELECT pg_drop_replication_slot($1)", {name});
+}
+
+// The messages are Delete, Truncate, and Update with an old key or row.
+bool may_hold_deletes(sql_session& on, const string& slot, const string& publication) {
+    const auto got = on.query_row(
+        "SELECT count(*) >= 100000 OR bool_or(CASE chr(get_byte(data, 0)) WHEN 'D' THEN true "
+        "WHEN 'T' THEN true WHEN 'U' THEN chr(get_byte(data, 5)) <> 'N' END) AS may "
+        "FROM pg_logical_slot_peek_binary_changes($1, NULL, 100000, 'proto_version', '1', "
+        "'publication_names', $2)",
+        {slot, connection::identifier(publication)});
+    return !got || got->is_true("may");
 }
 
 database_result<user_rights> read_rights(sql_session& on) {

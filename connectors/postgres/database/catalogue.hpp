@@ -29,6 +29,7 @@ struct server_facts {
     bool in_recovery = false;     // a standby
     lsn now;                      // of the write position; of a standby: replayed
     std::string database;
+    oid database_id = 0;
     std::string wal_level;
     bool lacks_encoding = false;  // SQL_ASCII: text may contain any bytes
     std::int32_t slots_max = 0;   // max_replication_slots
@@ -74,12 +75,17 @@ struct slot_facts {
     std::string sender_state;  // pg_stat_replication: streaming, catchup ...; empty: no walsender
     std::int64_t spilled_transactions = 0;  // pg_stat_replication_slots, PG14
     std::int64_t spilled_bytes = 0;
+    bool may_have_been_read = true;  // PG14: false if its statistics count no transaction
 };
 database_result<std::vector<slot_facts>> read_slots(sql_session& on);
 // Nothing when there is no such slot.
 database_result<std::optional<slot_facts>> read_slot(sql_session& on, const std::string& name);
 // Fails with SQLSTATE 42704 if there is no such slot.
 database_result<void> drop_slot(sql_session& on, const std::string& name);
+
+// Whether the slot's unread changes remove a row or a key. True if that cannot be found out
+// quickly.
+bool may_hold_deletes(sql_session& on, const std::string& slot, const std::string& publication);
 
 struct user_rights {
     std::string user;
@@ -112,6 +118,9 @@ struct publication_facts {
     bool has_generated = false;       // PG18: publish_generated_columns = stored
     std::uint32_t written_by = 0;     // the transaction that created or last altered it
     std::uint32_t other_options = 0;  // checksum of all but the three row operations
+    // The slots whose consumers may use it. Postgres does not record that, so these are all slots
+    // of the database, except those for which another publication is named.
+    std::vector<std::string> slots = {};
 };
 inline constexpr std::string_view publication_comment = "made by Weir";
 database_result<std::optional<publication_facts>> read_publication(sql_session& on,

@@ -128,7 +128,9 @@ database_result<std::optional<publication_facts>> read_publication(sql_session& 
         "pubupdate, pubdelete, pubtruncate, oid, obj_description(oid, 'pg_publication') AS "
         "comment, xmin, to_jsonb(p) ->> 'pubgencols' = 's' AS has_generated, "
         "hashtext((to_jsonb(p) - '{pubinsert,pubupdate,pubdelete}'::text[])::text) & 2147483647 "
-        "AS other_options, "
+        "AS other_options, ARRAY(SELECT slot_name FROM pg_replication_slots WHERE database = "
+        "current_database() AND plugin = 'pgoutput' AND NOT temporary AND slot_name NOT IN "
+        "(SELECT pubname FROM pg_publication WHERE oid <> p.oid) ORDER BY 1) AS slots, "
         "ARRAY(SELECT prrelid FROM pg_publication_rel WHERE prpubid = p.oid) AS members "
         "FROM pg_publication p WHERE pubname = $1",
         {name});
@@ -150,6 +152,7 @@ database_result<std::optional<publication_facts>> read_publication(sql_session& 
                              .has_generated = row.is_true("has_generated"),
                              .written_by = row.number<std::uint32_t>("xmin"),
                              .other_options = row.number<std::uint32_t>("other_options")};
+    out.slots = row.array("slots");
     for (const auto& each : row.array("members"))
         out.members.push_back(static_cast<oid>(std::stoul(each)));
     if (const auto read = read_lists(on, out); !read) return std::unexpected(read.error());

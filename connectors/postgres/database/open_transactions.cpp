@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/json/value.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -31,6 +33,24 @@ std::string text_of(const open_transaction& of) {
            " or ROLLBACK PREPARED " + name + " in that database ends it)";
 }
 
+database_result<holders> holders_from(const database_result<std::vector<named_row>>& got) {
+    if (!got) return std::unexpected(got.error());
+    holders out;
+    for (const auto& row : *got) {
+        out.in_recovery = row.is_true("in_recovery");
+        if (!row.at("pid")) break;  // none
+        out.some.push_back({.process = row.number<std::int32_t>("pid"),
+                            .prepared = row.string("gid"),
+                            .user = row.string("usr"),
+                            .application = row.string("app"),
+                            .database = row.string("db"),
+                            .state = row.string("state"),
+                            .since = row.string("since")});
+        out.count = row.number<std::int64_t>("total");
+    }
+    return out;
+}
+
 }  // namespace
 
 database_result<holders> read_holders(sql_session& on, const std::optional<std::string>& before) {
@@ -55,21 +75,21 @@ database_result<holders> read_holders(sql_session& on, const std::optional<std::
             began_before("transaction", "prepared") +
             ") t RIGHT JOIN (SELECT) one ON true ORDER BY age DESC NULLS LAST LIMIT 5",
         parameters);
-    if (!got) return std::unexpected(got.error());
-    holders out;
-    for (const auto& row : *got) {
-        out.in_recovery = row.is_true("in_recovery");
-        if (!row.at("pid")) break;  // none
-        out.some.push_back({.process = row.number<std::int32_t>("pid"),
-                            .prepared = row.string("gid"),
-                            .user = row.string("usr"),
-                            .application = row.string("app"),
-                            .database = row.string("db"),
-                            .state = row.string("state"),
-                            .since = row.string("since")});
-        out.count = row.number<std::int64_t>("total");
-    }
-    return out;
+    return holders_from(got);
+}
+
+database_result<holders> read_lock_holders(sql_session& on,
+                                           const std::vector<std::string>& tables) {
+    return holders_from(on.query(
+        "SELECT pid, usename AS usr, application_name AS app, state, count(*) OVER () AS total, "
+        "to_char(xact_start AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS \"UTC\"') AS since "
+        "FROM pg_stat_activity WHERE datname = current_database() AND "
+        "coalesce(xact_start < now() - interval '50 ms', true) AND pid IN (SELECT pid "
+        "FROM pg_locks JOIN pg_class c ON c.oid = relation JOIN pg_namespace n "
+        "ON n.oid = relnamespace WHERE granted AND pid <> pg_backend_pid() AND "
+        "(nspname::text, relname::text) IN (SELECT name[1], name[2] FROM "
+        "json_array_elements_text($1::json) t, parse_ident(t) name)) ORDER BY xact_start LIMIT 3",
+        {base::json::value::array_of(tables).dump()}));
 }
 
 std::string text_of(const holders& from) {

@@ -32,6 +32,9 @@ struct holders {
 // Transactions that write and began before transaction `before` (an xid8), or some seconds ago.
 database_result<holders> read_holders(sql_session& on, const std::optional<std::string>& before);
 
+// Transactions of this database that hold a lock on one of the tables, given by their quoted names.
+database_result<holders> read_lock_holders(sql_session& on, const std::vector<std::string>& tables);
+
 // Their names and how to end them; one line. Pure.
 std::string text_of(const holders& from);
 

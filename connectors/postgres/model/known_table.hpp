@@ -59,6 +59,8 @@ struct known_tables {
     std::vector<oid> added;  // members of the publication that Weir has added
     publication_shape publication = {};
     std::uint32_t rules = 0;  // checksum of the source's column rules; 0: not known
+    // How the source names its topics, and then how it did before (topic_naming.hpp).
+    std::vector<std::string> namings = {};
 
     bool operator==(const known_tables&) const = default;
     bool has(std::string_view name) const {

@@ -89,6 +89,9 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     if (auto released = release(topic); !released) return released;
     if (!feed) return std::unexpected(feed.error());
     const routed input{record, index, **feed};
+    const auto& note = input.feed.noted->note;
+    if (op == 'r' && note.flawed_ms != 0 && record.timestamp_ms >= note.flawed_ms)
+        tables_.notes().mend(*input.feed.noted);
     if (op == 's') return tables_.define(input.feed, record);
     if (op == 't')
         return options_.truncates ? tables_.truncate(input.feed, record) : database_result<void>();

@@ -55,6 +55,8 @@ sdk::outcome postgres_sink::set_offsets(const sdk::host&, const sdk::settings& s
 sdk::outcome postgres_sink::outcome_of(const database_result<void>& result) {
     if (result) return sdk::ok();
     failure_ = result.error().text;
+    if (result.error().sqlstate == "55P03")  // lock_not_available
+        failure_ += database_.lock_holders(tables_.quoted_names());
     return sdk::restart(failure_);
 }
 
@@ -69,8 +71,14 @@ sdk::outcome postgres_sink::resume(std::span<weir_partition> partitions) {
     if (auto connected = connect(); !connected) return outcome_of(connected);
     auto stored = database_.claim(partitions);
     if (!stored) return outcome_of(std::unexpected(stored.error()));
+    std::set<std::string> topics;
+    std::set<std::string> begun_topics;
+    for (const auto& [partition, offset] : *stored) {
+        if (offset.next >= 0) begun_topics.insert(partition.first);
+    }
     for (auto& each : partitions) {
         const std::string topic(sdk::view(each.topic));
+        topics.insert(topic);
         const auto offset = (*stored)[{topic, each.partition}];
         const auto name = topic + "-" + std::to_string(each.partition);
         std::string gap;
@@ -82,9 +90,9 @@ sdk::outcome postgres_sink::resume(std::span<weir_partition> partitions) {
                   ", but retention has removed the records before " + std::to_string(each.offset);
         if (!gap.empty())
             return sdk::fatal(
-                gap +
-                ". To continue with the records that the topic has, restart the sink after: DELETE "
-                "FROM " +
+                gap + ". To load the tables again, run `weir reset " + options_.name +
+                "`. To keep their rows and continue with the records that the topic has, restart "
+                "the sink after: DELETE FROM " +
                 (options_.state_schema == "weir" ? "weir"
                                                  : connection::identifier(options_.state_schema)) +
                 ".offsets WHERE sink = " + connection::literal(options_.name) +
@@ -96,9 +104,14 @@ sdk::outcome postgres_sink::resume(std::span<weir_partition> partitions) {
             host_.warn(name + " begins at offset " + std::to_string(each.offset) +
                        ", so the target will lack earlier records; for a captured table, run weir "
                        "snapshot");
+        const bool begins = !begun_topics.contains(topic) && !open_topics_.contains(topic);
+        // set_offsets() stores no topic id.
+        const bool is_rewound = offset.next == each.offset && offset.topic_id != each.topic_id;
+        if (begins || is_rewound) tables_.notes().begin_topic(topic, each.offset);
         each.offset = offset.next;
     }
-    return sdk::ok();
+    open_topics_.insert(topics.begin(), topics.end());
+    return outcome_of(tables_.find_notes(topics));
 }
 
 sdk::outcome postgres_sink::close(std::span<const weir_partition> partitions) {
@@ -168,9 +181,10 @@ database_result<void> postgres_sink::settle(std::span<weir_result> results) {
 
 // Notices a restored target without waiting for the next record.
 database_result<void> postgres_sink::idle() {
-    if (database_.is_in_transaction() || !router_.has_overdue_deletes())
-        return database_.verify_offsets();
-    return commit_cut();
+    if (database_.is_in_transaction()) return database_.verify_offsets();
+    if (router_.has_overdue_deletes()) return commit_cut();
+    if (auto same = database_.verify_offsets(); !same) return same;
+    return tables_.notes().check_some();
 }
 
 sdk::outcome postgres_sink::commit(const weir_cut& cut) {
@@ -199,9 +213,11 @@ database_result<void> postgres_sink::commit_cut() {
     }
     if (loading_.empty()) tables_.check_field_lists();
     if (auto ended = tables_.end_transaction(); !ended) return ended;
+    if (auto noted = tables_.notes().store(loading_); !noted) return noted;
     auto offsets = cut_;
     router_.hold_back(offsets);
-    return database_.commit(offsets, loading_);
+    if (auto committed = database_.commit(offsets, loading_); !committed) return committed;
+    return tables_.notes().check_some();
 }
 
 }  // namespace weir::connectors::postgres

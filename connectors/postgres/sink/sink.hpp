@@ -11,6 +11,8 @@ class postgres_sink final : public sdk::sink {
     static void check(const sdk::settings& given, bool reach, sdk::problems& into);
     static sdk::outcome set_offsets(const sdk::host& host, const sdk::settings& settings,
                                     std::span<const weir_partition> partitions);
+    static sdk::outcome plan(const sdk::host& host, const sdk::change& change);
+    static sdk::outcome reset(const sdk::host& host, const sdk::change& change);
     static sdk::outcome verify(const sdk::settings& given, const sdk::verifier& host);
     static sdk::outcome create(sdk::host host, const sdk::settings& given, weir_sink_wish& wish,
                                std::unique_ptr<sdk::sink>& task);
@@ -40,6 +42,7 @@ class postgres_sink final : public sdk::sink {
     record_router router_;
     bool is_connected_ = false;
     std::string failure_;  // why the transaction must never commit
+    std::set<std::string> open_topics_;
     stored_offsets cut_;
     std::vector<std::string> loading_;
     std::uint64_t unmatched_ = 0;

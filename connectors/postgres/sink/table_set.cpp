@@ -21,14 +21,15 @@ bool is_shared(const table_feed& feed) {
 }  // namespace
 
 database_result<void> table_set::load() {
-    auto found = database_.read_tables();
+    if (auto loaded = notes_.load(); !loaded) return loaded;
+    auto found = read_stored_tables(database_.session(), options_, "tables");
     if (!found) return std::unexpected(found.error());
     for (auto& each : *found) {
         const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
         if (target != each.target)
             host_.warn("topic " + each.topic + " was written to table " + each.target.text() +
                        " so far; " + target.text() +
-                       " will lack its earlier rows unless you run weir snapshot");
+                       " will lack its earlier rows unless you run weir snapshot or weir reset");
         auto outline =
             read_outline(base::json::value::parse(each.definition).value_or(base::json::value()));
         if (!outline) return obstacle(options_.state_schema + ".tables: " + outline.error());
@@ -38,6 +39,34 @@ database_result<void> table_set::load() {
         add_feed(std::move(each), has_events).outline = std::move(*outline);
     }
     return {};
+}
+
+database_result<void> table_set::find_note(table_feed& feed) {
+    if (feed.noted != nullptr) return {};
+    auto stored = feed.stored;
+    if (stored.definition.empty() && feed.outline && !feed.has_events)
+        stored.definition = outline_json(*feed.outline);
+    const auto found = notes_.find(stored);
+    if (!found) return std::unexpected(found.error());
+    feed.noted = *found;
+    return {};
+}
+
+database_result<void> table_set::find_notes(const std::set<std::string>& topics) {
+    for (const auto& topic : topics) {
+        for (auto& each : feeds_of(topic)) {
+            if (auto found = find_note(each); !found) return found;
+        }
+    }
+    return {};
+}
+
+std::vector<std::string> table_set::quoted_names() const {
+    std::vector<std::string> out;
+    out.reserve(tables_.size());
+    for (const auto& each : tables_)
+        out.push_back(each.first);
+    return out;
 }
 
 std::list<table_feed>& table_set::feeds_of(std::string_view topic) {
@@ -76,6 +105,7 @@ database_result<table_feed*> table_set::feed_for(const record_origin& origin, bo
                 "several source tables or topics write to table " + feed->table->name.text() +
                 ", so rows with the same key overwrite each other, and columns are only added");
     }
+    if (auto found = find_note(*feed); !found) return std::unexpected(found.error());
     if (auto done = refresh(*feed->table); !done) return std::unexpected(done.error());
     return feed;
 }
@@ -87,6 +117,10 @@ database_result<void> table_set::refresh(sink_table& table) {
         const auto version = read_table_version(database_.session(), table.name);
         if (!version) return std::unexpected(version.error());
         if (*version == table.writer->table().version) return {};
+    }
+    for (auto* each : table.feeds) {
+        if (each->noted == nullptr) continue;
+        if (auto checked = notes_.check(*each->noted); !checked) return checked;
     }
     return reload(table);
 }
@@ -180,6 +214,8 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                                                     table.writer->table().reference + " LIMIT 1");
         if (!rows) return std::unexpected(rows.error());
         is_empty = rows->empty();
+        // The sink has asked the user to delete the rows with the old key.
+        if (is_empty) notes_.mend(*feed.noted);
     }
     const auto changed = evolve(database_,
                                 {table.name,
@@ -216,7 +252,8 @@ database_result<void> table_set::remember(table_feed& feed, table_outline outlin
     const bool is_stored = feed.has_events || feed.outline->is_view;
     if (!is_stored || definition == feed.stored.definition) return {};
     feed.stored.definition = std::move(definition);
-    return database_.store_table(feed.stored);
+    feed.noted->is_copy = is_copy(feed.stored, options_);
+    return database_.store_table(feed.stored, "tables");
 }
 
 database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_shape shape,
@@ -286,22 +323,29 @@ database_result<void> table_set::define(table_feed& feed, const weir_record& rec
 
 database_result<void> table_set::truncate(table_feed& feed, const weir_record& record) {
     auto& table = *feed.table;
+    notes_.mend(*feed.noted);
     if (!table.writer) return {};
     if (is_shared(feed))
-        return obstacle("a truncate in topic " + feed.stored.topic +
-                        " would also delete the rows that other topics wrote to table " +
-                        table.name.text() +
-                        "; set truncate.enabled = false, or delete the other topics from " +
-                        options_.state_schema + ".tables");
+        return obstacle(
+            "a truncate in topic " + feed.stored.topic +
+            " would also delete the rows that other topics wrote to table " + table.name.text() +
+            "; set truncate.enabled = false, or if the sink no longer reads those topics, run "
+            "`weir reset " +
+            options_.name + "` or delete them from " + options_.state_schema + ".tables");
     const auto obstacles = table.writer->table().obstacles({.has_events = true}, options_);
     if (!obstacles.empty()) return obstacle(base::join(obstacles, " "));
     if (auto checked = refuse_loop(feed, record); !checked) return checked;
     table.waiting.writes.clear();
+    table.has_deleted = true;
     return table.writer->delete_all();
 }
 
 database_result<void> table_set::flush(sink_table& table) {
     if (table.waiting.writes.empty()) return {};
+    table.has_deleted =
+        table.has_deleted || std::ranges::any_of(table.waiting.writes, [](const row_write& each) {
+            return each.after.empty();
+        });
     auto done = table.writer->write(table.waiting, report_);
     table.waiting.writes = std::vector<row_write>();
     if (done || done.error().sqlstate != "42501") return done;
@@ -319,8 +363,14 @@ database_result<void> table_set::flush_all() {
 database_result<void> table_set::end_transaction() {
     savepoints_.used = 0;
     savepoints_.has_committed = savepoints_.has_committed || !current_.empty();
-    for (auto* each : std::exchange(current_, {}))
+    for (auto* each : std::exchange(current_, {})) {
         each->is_current = false;
+        const bool has_deleted = std::exchange(each->has_deleted, false);
+        for (auto* feed : each->feeds) {
+            if (feed->noted == nullptr) continue;
+            if (auto done = notes_.update(*feed->noted, has_deleted); !done) return done;
+        }
+    }
     for (const auto& [sequence, largest] : std::exchange(report_.sequences, {})) {
         if (auto done = database_.advance_sequence(sequence, largest); !done) return done;
     }

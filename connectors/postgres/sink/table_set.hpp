@@ -5,8 +5,8 @@
 #include <list>
 
 #include "connectors/postgres/sink/row_mapping.hpp"
+#include "connectors/postgres/sink/table_notes.hpp"
 #include "connectors/postgres/sink/table_writer.hpp"
-#include "connectors/postgres/sink/target_database.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -17,13 +17,15 @@ struct sink_table {
     std::optional<table_writer> writer;  // nothing: the table does not exist
     write_run waiting;
     std::vector<table_feed*> feeds;
-    bool is_current = false;  // the catalog was checked in this transaction
+    bool is_current = false;   // the catalog was checked in this transaction
+    bool has_deleted = false;  // in this transaction
 };
 
 // The events of one source table in a topic, or all other records of the topic.
 struct table_feed {
     stored_table stored;
     sink_table* table = nullptr;
+    noted_table* noted = nullptr;              // null until the task uses the feed
     std::optional<table_outline> outline;      // what the table was last fitted to
     std::list<row_mapping> mappings;           // the most recently used one first
     const weir_schema* last_schema = nullptr;  // for tombstones, which have no types
@@ -41,9 +43,17 @@ class table_set {
   public:
     table_set(target_database& database, const sink_options& options, sdk::host host,
               bool tolerates)
-        : database_(database), options_(options), host_(host), tolerates_(tolerates) {}
+        : database_(database),
+          options_(options),
+          host_(host),
+          tolerates_(tolerates),
+          notes_(database, options, host) {}
 
     database_result<void> load();
+    // Makes the notes watch the tables of these topics, before their next record.
+    database_result<void> find_notes(const std::set<std::string>& topics);
+    table_notes& notes() { return notes_; }
+    std::vector<std::string> quoted_names() const;
     std::list<table_feed>& feeds_of(std::string_view topic);
     // Also reads the feed's table if it may have changed.
     database_result<table_feed*> feed_for(const record_origin& origin, bool has_events);
@@ -66,6 +76,7 @@ class table_set {
 
   private:
     table_feed& add_feed(stored_table stored, bool has_events);
+    database_result<void> find_note(table_feed& feed);
     void warn_once(const std::string& text);
     database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
     database_result<std::string> parent_for(const table_outline& outline);
@@ -78,6 +89,7 @@ class table_set {
     const sink_options& options_;
     sdk::host host_;
     bool tolerates_;
+    table_notes notes_;
     std::map<std::string, sink_table> tables_;                         // by quoted name
     std::map<std::string, std::list<table_feed>, std::less<>> feeds_;  // by topic
     std::vector<sink_table*> current_;  // in the order of their first use in this transaction

@@ -2,6 +2,7 @@
 
 #include "base/text/lists.hpp"
 #include "connectors/postgres/database/failure.hpp"
+#include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/sink/value_text.hpp"
 
 namespace weir::connectors::postgres {
@@ -137,7 +138,27 @@ database_result<void> target_database::open() {
     if (main_->server_version() < 140000) process_to_cancel_ = main_->process();
     const auto exist = check_state_rights(*main_, options_.state_schema);
     if (!exist) return std::unexpected(exist.error());
-    if (*exist) return {};
+    if (!*exist) {
+        if (auto made = create_tables(); !made) return made;
+    }
+    return open_notes();
+}
+
+database_result<void> target_database::open_notes() {
+    auto usable = can_use_notes(*main_, options_.state_schema);
+    if (usable && !*usable &&
+        check_schema_right(*main_, options_.state_schema, schema_right::create)) {
+        auto made = define("CREATE TABLE IF NOT EXISTS " + state_ + "notes (LIKE " + state_ +
+                           "tables INCLUDING INDEXES)");
+        if (!made) return made;
+        usable = can_use_notes(*main_, options_.state_schema);
+    }
+    if (!usable) return std::unexpected(usable.error());
+    has_notes_ = *usable;
+    return {};
+}
+
+database_result<void> target_database::create_tables() {
     if (auto made = create_schema(options_.state_schema); !made) return made;
     const auto create = "CREATE TABLE IF NOT EXISTS " + state_;
     return define(
@@ -223,8 +244,15 @@ database_result<void> target_database::set_offsets(std::span<const weir_partitio
     for (const auto& each : partitions)
         wanted[{std::string(sdk::view(each.topic)), each.partition}].next = each.offset;
     const auto table = state_ + "offsets";
+    // A topic that `offsets` lacks has got its name from a router.
+    const auto notes =
+        "notes AS (UPDATE " + state_ +
+        "notes SET definition = (definition::jsonb - 'flaw' - 'has_rows')::json "
+        "WHERE sink = $1 AND (topic = ANY ($2::text[]) OR topic NOT IN (SELECT topic FROM " +
+        table + " WHERE sink = $1))), ";
     auto done = main_->execute(
-        "WITH deleted AS (DELETE FROM " + table + " USING " + given_offsets +
+        "WITH " + (has_notes_ ? notes : "") + "deleted AS (DELETE FROM " + table + " USING " +
+            given_offsets +
             " WHERE sink = $1 AND topic = t AND partition = p AND s.next < 0) INSERT INTO " +
             table + " SELECT $1, * FROM " + given_offsets +
             " WHERE s.next >= 0 ON CONFLICT (sink, topic, partition) DO UPDATE SET topic_id = 0, "
@@ -310,9 +338,26 @@ database_result<void> target_database::commit(const stored_offsets& offsets,
     return done;
 }
 
-database_result<std::vector<stored_table>> target_database::read_tables() {
-    const auto found =
-        main_->query("SELECT * FROM " + state_ + "tables WHERE sink = $1", {options_.name});
+std::string state_table(const sink_options& options, std::string_view name) {
+    return connection::identifier(options.state_schema).append(".").append(name);
+}
+
+database_result<bool> can_use_notes(sql_session& on, const std::string& schema) {
+    const auto found = on.query(
+        "SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND "
+        "relname = 'notes' AND has_table_privilege(c.oid, 'SELECT') AND "
+        "has_table_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid, 'UPDATE') AND EXISTS "
+        "(SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = 'target_schema')",
+        {schema});
+    if (!found) return std::unexpected(found.error());
+    return !found->empty();
+}
+
+database_result<std::vector<stored_table>> read_stored_tables(sql_session& on,
+                                                              const sink_options& options,
+                                                              std::string_view from) {
+    const auto found = on.query("SELECT * FROM " + state_table(options, from) + " WHERE sink = $1",
+                                {options.name});
     if (!found) return std::unexpected(found.error());
     std::vector<stored_table> out;
     for (const auto& row : *found) {
@@ -324,13 +369,23 @@ database_result<std::vector<stored_table>> target_database::read_tables() {
     return out;
 }
 
-database_result<void> target_database::store_table(const stored_table& table) {
-    return main_->execute("INSERT INTO " + state_ +
-                              "tables VALUES ($1, $2, $3, $4, $5, $6, $7) "
+database_result<void> target_database::store_table(const stored_table& table,
+                                                   std::string_view into) {
+    return main_->execute("INSERT INTO " + state_table(options_, into) +
+                              " VALUES ($1, $2, $3, $4, $5, $6, $7) "
                               "ON CONFLICT (sink, topic, source_schema, source_table) DO UPDATE "
                               "SET target_schema = $5, target_table = $6, definition = $7",
                           {options_.name, table.topic, table.source.schema, table.source.table,
                            table.target.schema, table.target.table, table.definition});
+}
+
+// The failed transaction may still hold locks, so it ends first.
+std::string target_database::lock_holders(std::vector<std::string> tables) {
+    if (!main_ || !main_->execute("ROLLBACK")) return {};
+    for (const auto* each : {"offsets", "sinks", "tables"})
+        tables.push_back(state_ + each);
+    const auto found = read_lock_holders(*main_, tables);
+    return found && !found->some.empty() ? "; its tables are locked by " + text_of(*found) : "";
 }
 
 }  // namespace weir::connectors::postgres

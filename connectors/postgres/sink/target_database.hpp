@@ -26,6 +26,15 @@ struct stored_table {
     std::string definition;
 };
 
+// The quoted name of one of the sink's own tables.
+std::string state_table(const sink_options& options, std::string_view name);
+// `from` is "tables" or "notes", which have the same columns.
+database_result<std::vector<stored_table>> read_stored_tables(sql_session& on,
+                                                              const sink_options& options,
+                                                              std::string_view from);
+// Earlier releases had no table `notes`, so the role may lack the rights to create or use it.
+database_result<bool> can_use_notes(sql_session& on, const std::string& schema);
+
 // Opens a session with the settings that the sink's statements rely on.
 database_result<std::unique_ptr<sql_session>> open_target(const sink_options& options);
 // Fails with the GRANT that the role needs for the sink's own tables. True if they exist.
@@ -64,11 +73,16 @@ class target_database {
     database_result<void> commit(const stored_offsets& offsets,
                                  const std::vector<std::string>& loading);
 
-    database_result<std::vector<stored_table>> read_tables();
-    database_result<void> store_table(const stored_table& table);
+    database_result<void> store_table(const stored_table& table, std::string_view into);
+    bool has_notes() const { return has_notes_; }
+
+    // After a lock timeout: who holds locks on the sink's own tables or on these. Empty if unknown.
+    std::string lock_holders(std::vector<std::string> tables);
 
   private:
     database_result<void> open_into(std::unique_ptr<sql_session>& session);
+    database_result<void> create_tables();
+    database_result<void> open_notes();
     database_result<stored_offsets> read_offsets(const stored_offsets& of);
 
     const sink_options& options_;
@@ -81,6 +95,7 @@ class target_database {
     std::int32_t process_to_cancel_ = 0;  // libpq forgets it when the connection breaks
     bool is_in_transaction_ = false;
     bool defers_ = false;
+    bool has_notes_ = false;
 };
 
 }  // namespace weir::connectors::postgres

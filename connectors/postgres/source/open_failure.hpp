@@ -14,6 +14,8 @@ struct open_failure {
     bool retriable = false;
     bool is_in_use = false;          // somebody else reads the slot
     bool lacks_publication = false;  // at that place of the stream there was none of that name
+    bool awaits_user = false;        // retriable, but somebody must change the server first
+    bool stops_stream = false;       // an open stream would deliver nothing either
 };
 
 // With advice (explain()) where the error is a usual one.
@@ -27,7 +29,8 @@ inline std::unexpected<open_failure> for_good(std::string text) {
 }
 // The source waits and continues once somebody has changed the server.
 inline std::unexpected<open_failure> for_administrator(std::string text) {
-    return std::unexpected(open_failure{.text = std::move(text), .retriable = true});
+    return std::unexpected(
+        open_failure{.text = std::move(text), .retriable = true, .awaits_user = true});
 }
 
 }  // namespace weir::connectors::postgres

@@ -10,6 +10,7 @@
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/database/open_transactions.hpp"
 #include "connectors/postgres/source/check.hpp"
+#include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
 #include "connectors/postgres/source/slot/verdict.hpp"
@@ -46,13 +47,15 @@ given_pages sight_of(const std::optional<visible_transactions>& seen) {
     return out;
 }
 
-std::string standing_in_the_way(const std::string& slot) {
+std::string standing_in_the_way(const source_settings& settings) {
+    const auto& slot = settings.slot.name;
     return "replication slot \"" + slot +
-           "\" already exists and was not created by this source. A snapshot would have to "
-           "recreate it, which would discard changes that another consumer has not read. Set "
-           "slot.name to another name; or drop the slot if it is unused: " +
-           drop_slot_statement(slot) +
-           "; or set snapshot.mode = \"never\" to continue from the slot without a snapshot";
+           "\" already exists and was not created by this source, or the source has lost its "
+           "position. A snapshot would discard the slot's unread changes. If no other consumer "
+           "needs them, " +
+           reset_advice(settings) + ", which includes " + drop_slot_statement(slot) +
+           "; or keep the slot with slot.mode = \"existing\". Otherwise set another slot.name, or "
+           "snapshot.mode = \"never\" to continue from the slot without a snapshot";
 }
 
 class opener {
@@ -122,7 +125,10 @@ class opener {
         find_owner();
         auto slot = await_slot();
         if (!slot) return failed(slot.error(), "cannot read the state of the slot");
+        if (is_forecast()) assume_stopped(*slot);
         has_slot_ = slot->has_value();
+        is_slot_usable_ = has_slot_ && (*slot)->wal_status != "lost";
+        if (auto known = find_whether_given(*slot); !known) return known;
         if (has_slot_) out_.flushed = (*slot)->confirmed_flush;
         server_situation now = {.system_id = out_.server.system_id,
                                 .timeline = out_.server.timeline,
@@ -131,20 +137,25 @@ class opener {
                                 .database = out_.server.database,
                                 .timeline_end = {},
                                 .slot = std::move(*slot),
-                                .publication_gap = {}};
+                                .publication_gap = {},
+                                .database_id = out_.server.database_id};
         if (auto known = read_timeline_end(now); !known) return known;
         if (auto chosen = find_publication(now); !chosen) return chosen;
+        // The stream will begin at the snapshot, which is newer than the publication.
+        if (is_given_ && !stored_ && settings_.snapshot.mode != snapshot_mode::never)
+            now.publication_gap.clear();
         const auto verdict = judge_slot(settings_, stored_, now);
         using kind = slot_verdict::kind;
         if (verdict.is == kind::refuse) return for_good(verdict.text);
         // Also while somebody reads it: to wait for its end would not make it ours.
         const bool snapshots = settings_.snapshot.mode != snapshot_mode::never;
-        if (!stored_ && has_slot_ && !is_ours_ && snapshots)
-            return for_good(standing_in_the_way(settings_.slot.name));
+        if (!stored_ && has_slot_ && !is_ours_ && !is_given_ && snapshots)
+            return for_good(standing_in_the_way(settings_));
         if (verdict.is == kind::wait || verdict.is == kind::promote)
             return std::unexpected(open_failure{
                 .text = verdict.text, .retriable = true, .is_in_use = verdict.is == kind::wait});
         if (!verdict.text.empty()) host_.warn(verdict.text);
+        out_.gap = verdict.text;
         out_.skips_changes = !now.publication_gap.empty() && verdict.is == kind::restart;
         out_.continues = stored_ && verdict.is == kind::go_on;
         out_.at = stored_.value_or(position());
@@ -152,6 +163,7 @@ class opener {
         if (request_.at) out_.at.records = request_.at->records;
         out_.at.system_id = out_.server.system_id;
         out_.at.timeline = out_.server.timeline;
+        out_.at.database = out_.server.database_id;
         out_.at.slot = settings_.slot.name;
         use(streamed_);
         const auto decision = decide(verdict);
@@ -165,12 +177,35 @@ class opener {
         return {};
     }
 
+    bool is_forecast() const { return request_.history.is_forecast; }
+
+    // The running task has read on since its position was fetched, and stops before the change.
+    void assume_stopped(std::optional<slot_facts>& slot) const {
+        if (request_.ignores_slot) slot.reset();
+        if (!slot || !slot->active || !is_ours_) return;
+        slot->active = false;
+        if (stored_) slot->confirmed_flush = std::min(slot->confirmed_flush, stored_->at);
+    }
+
+    // An administrator has made the slot for this source if the user names it and nobody has read
+    // it. Weir makes its publication before its slot, so a slot after that publication is Weir's.
+    step find_whether_given(const std::optional<slot_facts>& slot) {
+        is_given_ = settings_.slot.is_existing;
+        if (is_given_ || is_ours_ || request_.at || !settings_.slot.is_named_by_user) return {};
+        if (!is_slot_usable_ || slot->active || slot->may_have_been_read) return {};
+        const auto& publication = out_.captured.publication;
+        const auto is_newer = may_be_newer(*out_.catalogue, publication, slot->name);
+        if (!is_newer) return failed(is_newer.error(), "cannot read the publications");
+        is_given_ = !publication.is_weirs || *is_newer;
+        return {};
+    }
+
     // The host's backoff grows, and would leave a free slot unused for up to a minute.
     std::expected<std::optional<slot_facts>, database_error> await_slot() {
         const auto until = std::chrono::steady_clock::now() + slot_wait_max;
         for (;;) {
             auto slot = read_slot(*out_.catalogue, settings_.slot.name);
-            if (!slot || !*slot || !(*slot)->active || !is_ours_) return slot;
+            if (!slot || !*slot || !(*slot)->active || !is_ours_ || is_forecast()) return slot;
             end_silent_reader((*slot)->active_pid);
             if (!request_.waits_for_slot || request_.stop.stop_requested()) return slot;
             if (std::chrono::steady_clock::now() >= until) return slot;
@@ -288,11 +323,58 @@ class opener {
         if (exported) {
             if (auto readable = check_grants(); !readable) return readable;
         }
-        if (has_slot_ && !is_ours_) return for_good(standing_in_the_way(settings_.slot.name));
-        out_.replaces_slot = has_slot_;
+        if (is_given_ && !is_slot_usable_) {
+            return for_administrator(
+                "replication slot \"" + settings_.slot.name +
+                "\" is missing or lost, and slot.mode is \"existing\"; a DBA must " +
+                (has_slot_ ? "drop it and " : "") +
+                "run: SELECT pg_create_logical_replication_slot(" +
+                connection::literal(settings_.slot.name) + ", 'pgoutput')");
+        }
+        if (has_slot_ && !is_ours_ && !is_given_) return for_good(standing_in_the_way(settings_));
+        out_.replaces_slot = has_slot_ && !is_given_;
+        out_.reads_all = exported;
+        if (is_forecast()) return {};
+        if (exported && (request_.at || follows_reset())) out_.flaw = find_flaw();
+        if (is_given_) return export_for_given_slot();
         if (!exported) return replace_slot(false);
         out_.claim = claim();
         return {};
+    }
+
+    bool follows_reset() const { return request_.earlier.next != earlier_events::snapshot::none; }
+
+    // Why a snapshot alone does not make the topics equal to their tables.
+    std::string find_flaw() const {
+        if (request_.earlier.next == earlier_events::snapshot::replaces) return {};
+        for (const auto* each : captured_tables(out_.captured.tables, out_.captured.via_root)) {
+            if (record_key(each->of, settings_.events).empty())
+                return "a new snapshot has repeated the rows of " + each->name() +
+                       ", which has no key";
+        }
+        const bool has_all =
+            is_slot_usable_ && out_.gap.empty() &&
+            !may_hold_deletes(*out_.catalogue, settings_.slot.name, streamed_.name);
+        if (has_all) return {};
+        return "rows that were deleted before a new snapshot may have got no event";
+    }
+
+    // The slot stays. The stream skips its changes up to the snapshot of a temporary one.
+    step export_for_given_slot() {
+        const auto begin = create(*out_.replication, statement_for_reading(), true);
+        if (!begin) return std::unexpected(begin.error());
+        begin_at(*begin, true);
+        use_current();
+        out_.at.slot_begin = {};
+        out_.has_temporary_slot = true;
+        return {};
+    }
+
+    // A new stream begins behind all that was changed before the publication was made.
+    void use_current() {
+        const auto& now = out_.captured.publication;
+        use({.id = now.id, .name = now.name, .is_former = false, .until = {}, .gap = {}});
+        out_.continues = false;
     }
 
     step replace_slot(bool exported) {
@@ -304,12 +386,9 @@ class opener {
                             create_slot(settings_.slot, out_.server.version, exported), exported);
         if (!begin) return std::unexpected(std::move(begin.error()));
         begin_at(*begin, exported);
-        // It begins behind all that was changed before the publication was made.
-        const auto& now = out_.captured.publication;
-        use({.id = now.id, .name = now.name, .is_former = false, .until = {}, .gap = {}});
+        use_current();
         out_.at.slot_begin = *begin;
         out_.flushed = *begin;
-        out_.continues = false;
         return {};
     }
 
@@ -356,6 +435,7 @@ class opener {
     // The stream goes on from the slot; a second one, which nobody streams, has the snapshot.
     step export_beside() {
         if (auto readable = check_grants(); !readable) return readable;
+        if (is_forecast()) return {};
         auto exporter = connect_for_replication();
         if (!exporter) return failed(exporter.error(), "no replication connection");
         out_.exporter = std::move(*exporter);
@@ -368,6 +448,9 @@ class opener {
     // A slot that stayed would hold back WAL for nobody.
     step read_without_stream() {
         if (auto readable = check_grants(); !readable) return readable;
+        out_.reads_all = true;
+        if (is_forecast()) return {};
+        if (follows_reset()) out_.flaw = find_flaw();
         auto begin = create(*out_.replication, statement_for_reading(), true);
         if (!begin) return std::unexpected(std::move(begin.error()));
         out_.at.system_id = out_.server.system_id;
@@ -410,7 +493,9 @@ class opener {
     std::optional<position> stored_;
     streamed_publication streamed_;
     bool has_slot_ = false;
+    bool is_slot_usable_ = false;
     bool is_ours_ = false;
+    bool is_given_ = false;  // by an administrator, so it is not dropped for this snapshot
 };
 
 }  // namespace
@@ -429,7 +514,8 @@ connection_options server_of(const source_settings& settings, std::stop_token st
 open_failure failure_from(const database_error& error, std::string_view doing) {
     return {.text = std::string(doing) + ": " + explain(error),
             .retriable = error.retriable || awaits_administrator(error),
-            .lacks_publication = error.sqlstate == sqlstate_of_no_publication};
+            .lacks_publication = error.sqlstate == sqlstate_of_no_publication,
+            .awaits_user = awaits_administrator(error)};
 }
 
 std::expected<opened_stream, open_failure> open_stream(const sdk::host& host,

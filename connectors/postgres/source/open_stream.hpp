@@ -29,6 +29,9 @@ struct open_request {
     bool lacks_publication = false;  // the server did not know the publication at the position
     bool waits_for_slot = false;     // if an earlier run of this source still holds it
     std::stop_token stop;
+    earlier_events earlier = {};
+    // With history.is_forecast: `weir reset` will have dropped the slot.
+    bool ignores_slot = false;
 };
 
 struct opened_stream {
@@ -56,8 +59,13 @@ struct opened_stream {
     // Set if the slot does not exist yet: commit this claim, then call make_claimed_slot().
     std::optional<slot_claim> claim;
     bool replaces_slot = false;
+    bool reads_all = false;           // a snapshot starts from its first row
+    bool has_temporary_slot = false;  // `replication` holds it, so the stream needs another session
+    std::string gap;                  // why changes are missing, if that does not stop the source
+    std::string flaw;                 // of that snapshot; see earlier_events
 };
 
+// With history.is_forecast, it only decides: it changes nothing, and the result cannot be read.
 std::expected<opened_stream, open_failure> open_stream(const sdk::host& host,
                                                        const source_settings& settings,
                                                        const open_request& request);

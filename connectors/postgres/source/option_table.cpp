@@ -58,6 +58,10 @@ constexpr option rows[] = {
      .type = boolean,
      .initial = "false",
      .text = "Whether the slot is synchronized to standbys. Requires Postgres 17."},
+    {.name = "slot.mode",
+     .valid = "auto|existing",
+     .text = "auto (default): create the slot, and replace it for a new snapshot; existing: use "
+             "the slot that an administrator has made, and never create or drop it."},
     {.name = "slot.drop_on_delete",
      .type = boolean,
      .initial = "false",

@@ -219,6 +219,14 @@ class settings_reader {
         to.failover = from_.boolean("slot.failover");
         to.drop_on_stop = from_.boolean("slot.drop.on.stop");
         to.drop_on_delete = from_.boolean("slot.drop_on_delete");
+        to.is_named_by_user = from_.has("slot.name");
+        to.is_existing = from_.text("slot.mode") == "existing";
+        const bool drops =
+            to.drop_on_stop || to.drop_on_delete || to.on_max_lag == lag_action::drop_slot;
+        if (to.is_existing && drops)
+            wrong("slot.mode",
+                  "\"existing\" never drops the slot; remove slot.drop_on_delete, "
+                  "slot.drop.on.stop and slot.on_max_lag");
         if (from_.has("slot.max.retries")) to.retries = from_.integer("slot.max.retries");
         to.retry_delay = milliseconds("slot.retry.delay.ms");
         static constexpr std::array<std::pair<std::string_view, gap_action>, 3> actions = {
@@ -252,6 +260,7 @@ class settings_reader {
                   "publication.mode = existing");
         if (ours == "existing" || theirs == "disabled") to.mode = publication_mode::existing;
         if (ours == "all_tables" || theirs == "all_tables") to.mode = publication_mode::all_tables;
+        to.slot = out_.slot.name;
         to.is_named_by_slot = !from_.has("publication.name");
         to.name = to.is_named_by_slot ? out_.slot.name : from_.text("publication.name");
         if (to.name.empty() || to.name.size() > 63)

@@ -29,6 +29,8 @@ struct slot_settings {
     std::string name;
     std::int64_t max_lag_bytes = 0;  // 0: no limit
     lag_action on_max_lag = lag_action::alert;
+    bool is_named_by_user = false;
+    bool is_existing = false;  // slot.mode: Weir neither creates nor drops it
     bool failover = false;
     bool drop_on_stop = false;            // slot.drop.on.stop
     bool drop_on_delete = false;          // when the component leaves the file
@@ -44,6 +46,7 @@ struct publication_settings {
     std::string name;
     bool is_named_by_slot = true;  // the user gave no name
     bool via_partition_root = false;
+    std::string slot = {};  // the name of the source's
 };
 
 struct snapshot_settings {

@@ -6,6 +6,7 @@
 #include "base/time/clock.hpp"
 #include "connectors/postgres/source/check.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
+#include "connectors/postgres/source/slot/verdict.hpp"
 #include "connectors/postgres/source/table_reading.hpp"
 
 namespace weir::connectors::postgres {
@@ -34,12 +35,9 @@ sdk::outcome postgres_source::create(const sdk::host& host, const sdk::settings&
         wrong.append(wrong.empty() ? "" : "; ").append(option).append(": ").append(reason);
     });
     if (!wrong.empty()) return sdk::fatal(wrong);
-    stored_position stored;
-    for (const auto& each : positions) {
-        const auto taken = take_position(sdk::view(each.partition), sdk::view(each.offset), stored);
-        if (!taken) return sdk::fatal(taken.error());
-    }
-    task = std::make_unique<postgres_source>(host, std::move(settings), std::move(stored));
+    auto stored = take_positions(positions);
+    if (!stored) return sdk::fatal(stored.error());
+    task = std::make_unique<postgres_source>(host, std::move(settings), std::move(*stored));
     return sdk::ok();
 }
 
@@ -54,6 +52,7 @@ postgres_source::postgres_source(const sdk::host& host, source_settings settings
       watch_(host, settings_),
       given_(stored_.log),
       mark_(settings_) {
+    offsets_.earlier = offset_of(stored_.earlier);
     if (!given_) return;
     // While the server is away from the start, that is how far behind we are.
     metrics_.counts().last_commit_us = given_->committed_us;
@@ -119,6 +118,7 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
         return sdk::ok();
     }
     if (auto beyond = end_beyond_lag()) return *beyond;
+    if (lost_server_ && !unit_is_open_) return fail(*std::exchange(lost_server_, std::nullopt));
     if (phase_ == phase::closed) {
         if (auto opened = open(); !opened.is_ok()) return opened;
     }
@@ -194,8 +194,7 @@ void postgres_source::tell_notices() {
 
 sdk::outcome postgres_source::open() {
     loading_is_stale_ = true;
-    const bool complete = given_ && given_->snapshot == snapshot_state::complete;
-    if (settings_.snapshot.mode == snapshot_mode::initial_only && complete) {
+    if (has_finished(settings_, given_, stored_.tables)) {
         host_.info("the snapshot is complete: snapshot.mode is initial_only");
         phase_ = phase::ended;
         return sdk::ok();
@@ -208,12 +207,15 @@ sdk::outcome postgres_source::open() {
                                .is_first = !was_opened_,
                                .lacks_publication = lacks_publication_,
                                .waits_for_slot = slot_tries_ > 0 && !settings_.slot.retries,
-                               .stop = stop_.get_token()});
+                               .stop = stop_.get_token(),
+                               .earlier = stored_.earlier});
     if (!opened) return fail(count_try(std::move(opened.error())));
     opened_ = std::move(*opened);
     lacks_publication_ = false;
     slot_tries_ = 0;
     report(opened_.captured.findings);
+    note_flaw(opened_.flaw);
+    follow_topics();
     return opened_.claim ? await_claim() : begin_reading();
 }
 
@@ -232,10 +234,11 @@ void postgres_source::poll_claim(milliseconds timeout, sdk::source_batch& into) 
     if (opened_.claim == stored_.claim) return wait(std::min(timeout, claim_wait));
     stored_.claim = opened_.claim;
     claimed_in_ = batches_ + 1;
-    claim_offset_ = offset_of(*stored_.claim);
-    positions_.push_back({sdk::text(claim_partition), sdk::text(claim_offset_)});
+    offsets_.claim = offset_of(*stored_.claim);
+    positions_.push_back({sdk::text(claim_partition), sdk::text(offsets_.claim)});
     // A snapshot that starts over must produce the same keys.
     give_columns();
+    give_earlier();
 }
 
 sdk::outcome postgres_source::make_slot() {
@@ -392,17 +395,19 @@ void postgres_source::give(const position& at) {
     given_->signals = waiting_signals_;
     note_backfill_queue();
     position_given_at_ = clock::now();
-    log_offset_ = offset_of(*given_);
-    positions_.push_back({sdk::text(log_partition), sdk::text(log_offset_)});
+    offsets_.log = offset_of(*given_);
+    positions_.push_back({sdk::text(log_partition), sdk::text(offsets_.log)});
     // From now on the position identifies the slot. An empty offset deletes the claim.
     if (std::exchange(stored_.claim, std::nullopt))
         positions_.push_back({sdk::text(claim_partition), sdk::text("")});
     give_columns();
+    stored_.earlier.next = earlier_events::snapshot::none;
+    give_earlier();
     if (exact_) exact_->give_positions(positions_);
     if (!tables_are_due_ || !stored_.tables) return;
     tables_are_due_ = false;
-    tables_offset_ = offset_of(*stored_.tables);
-    positions_.push_back({sdk::text(tables_partition), sdk::text(tables_offset_)});
+    offsets_.tables = offset_of(*stored_.tables);
+    positions_.push_back({sdk::text(tables_partition), sdk::text(offsets_.tables)});
 }
 
 sdk::outcome postgres_source::committed(std::uint64_t batches) {
@@ -431,7 +436,9 @@ std::optional<sdk::outcome> postgres_source::end_beyond_lag() {
         return fail({.text = ended->reason + ": dropping the slot", .retriable = true});
     return fail({.text = ended->reason +
                          ": the slot was dropped to keep the server's disk from filling "
-                         "up. Set on_gap to \"resnapshot\" or \"accept\" to resume"});
+                         "up. To resume, " +
+                         reset_advice(settings_) +
+                         ", or set on_gap to \"resnapshot\" or \"accept\""});
 }
 
 }  // namespace weir::connectors::postgres

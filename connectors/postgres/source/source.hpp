@@ -51,6 +51,8 @@ class postgres_source : public sdk::source {
     static sdk::outcome updated(const sdk::host& host, const sdk::settings& before,
                                 const sdk::settings& now);
     static sdk::outcome deleted(const sdk::host& host, const sdk::settings& before);
+    static sdk::outcome plan(const sdk::host& host, const sdk::change& change);
+    static sdk::outcome reset(const sdk::host& host, const sdk::change& change);
     static sdk::outcome serve_offsets(const sdk::host& host, const sdk::settings& given,
                                       const sdk::offsets_request& request);
 
@@ -91,6 +93,12 @@ class postgres_source : public sdk::source {
     std::string current_problem() const;
     sdk::outcome choose_key_hash();
     void give_columns();
+    // In source_earlier.cpp.
+    void follow_topics();
+    void note_flaw(std::string flaw);
+    void begin_tables();
+    void give_earlier();
+    std::string flaw_problem() const;
     // In source_loading.cpp.
     void create_events();
     void suspect(const relation& table);
@@ -167,7 +175,8 @@ class postgres_source : public sdk::source {
     std::unique_ptr<heartbeat> heartbeat_;
     std::unique_ptr<on_stop> interrupts_;  // what is under way
 
-    std::optional<sdk::outcome> deferred_;  // trouble behind a batch that is good
+    std::optional<sdk::outcome> deferred_;     // trouble behind a batch that is good
+    std::optional<open_failure> lost_server_;  // a survey found that it cannot be captured any more
     bool unit_is_open_ = false;
     std::uint64_t batches_ = 0;  // that were given
     std::uint64_t committed_batches_ = 0;
@@ -196,10 +205,13 @@ class postgres_source : public sdk::source {
     std::vector<std::string> given_topics_;
 
     // Of the batch that was given last.
-    std::string log_offset_;
-    std::string tables_offset_;
-    std::string claim_offset_;
-    std::string columns_offset_;
+    struct {
+        std::string log;
+        std::string tables;
+        std::string claim;
+        std::string columns;
+        std::string earlier;
+    } offsets_;
     std::vector<weir_position> positions_;
     bool tables_are_due_ = false;
     clock::time_point position_given_at_;

@@ -1,7 +1,6 @@
 // Handles the slot and the publication when a source is reconfigured or removed.
-#include <algorithm>
-
-#include "connectors/postgres/source/publication/publication_plan.hpp"
+#include "connect/sdk/host_settings.hpp"
+#include "connectors/postgres/source/removal.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
 #include "connectors/postgres/source/source.hpp"
 
@@ -15,30 +14,30 @@ source_settings settings_from(const sdk::settings& given) {
 std::string by_hand(const source_settings& settings) {
     auto out = drop_slot_statement(settings.slot.name) + ";";
     if (settings.publication.mode != publication_mode::existing)
-        out += " DROP PUBLICATION " + connection::identifier(settings.publication.name) + ";";
+        out += " " + drop_publication_statement(settings) + ";";
     return out;
 }
 
-// Made by Weir, and without tables that another source may have added.
-bool is_this_sources_alone(const source_settings& settings, const publication_facts& found) {
-    return is_ours(settings.publication, found) &&
-           std::ranges::all_of(found.tables, [&](const auto& each) {
-               return settings.tables.captures(each.schema, each.name);
-           });
+// Nothing if the host passes no positions, or they are unreadable.
+std::optional<stored_position> positions_in(const sdk::settings& given) {
+    if (!given.has(sdk::positions_setting)) return std::nullopt;
+    stored_position out;
+    for (const auto& [partition, offset] : given.map(sdk::positions_setting)) {
+        if (!take_position(partition, offset, out)) return std::nullopt;
+    }
+    return out;
 }
 
-void drop_publication(const sdk::host& host, const source_settings& settings, sql_session& on) {
-    const auto& name = settings.publication.name;
-    if (settings.publication.mode == publication_mode::existing) return;
-    const auto found = read_publication(on, name);
-    if (found && !*found) return;
-    const auto statement = "DROP PUBLICATION " + connection::identifier(name);
-    if (found && !is_this_sources_alone(settings, **found))
-        return host.warn(
-            "publication " + name +
-            " was kept because other consumers may use it. If it is unused, run: " + statement);
-    const auto gone = found ? on.execute(statement) : std::unexpected(found.error());
-    if (!gone) host.warn("publication " + name + " could not be dropped: " + gone.error().text);
+void drop_publication(const sdk::host& host, const source_settings& settings,
+                      const removal_verdict& verdict, sql_session& on) {
+    if (!verdict.has_publication) return;
+    const auto name = "publication " + settings.publication.name;
+    const auto statement = drop_publication_statement(settings);
+    if (!verdict.keeps_publication.empty())
+        return host.warn(name + " was kept because " + verdict.keeps_publication +
+                         ". If it is unused, run: " + statement);
+    const auto gone = on.execute(statement);
+    if (!gone) host.warn(name + " could not be dropped: " + gone.error().text);
 }
 
 }  // namespace
@@ -66,10 +65,18 @@ sdk::outcome postgres_source::deleted(const sdk::host& host, const sdk::settings
     }
     auto session = sql_session::open(server_of(settings, {}));
     if (!session) return sdk::retry("cannot drop the slot: " + session.error().text);
+    const auto stored = positions_in(before);
+    const auto verdict = judge_removal(**session, settings, stored ? &*stored : nullptr);
+    if (!verdict) return sdk::retry("cannot drop the slot: " + verdict.error().text);
+    if (!verdict->keeps_slot.empty()) {
+        host.warn("replication slot " + settings.slot.name + " was kept, because " +
+                  verdict->keeps_slot + ". If it is unused, run: " + by_hand(settings));
+        return sdk::ok();
+    }
     const auto dropped = drop_slot(**session, settings.slot.name);
     if (!dropped && dropped.error().sqlstate != "42704")  // it is gone already
         return sdk::retry("cannot drop the slot: " + dropped.error().text);
-    drop_publication(host, settings, **session);
+    drop_publication(host, settings, *verdict, **session);
     host.info("dropped replication slot " + settings.slot.name);
     return sdk::ok();
 }

@@ -42,9 +42,7 @@ bool postgres_source::update_loading() {
     if (!std::exchange(loading_is_stale_, false) && queue == loading_queue_) return false;
     loading_queue_ = queue;
     // The writer's options are complete only once the slot exists.
-    auto names = settings_.events;
-    names.database = opened_.server.database;
-    names.form = settings_.form.value_or(static_cast<record_form>(opened_.at.records));
+    const auto names = events_of(settings_, opened_);
     const auto& captured = opened_.captured;
     const bool loads_all = opened_.claim || !opened_.exported.empty();
     auto loading = suspects_;

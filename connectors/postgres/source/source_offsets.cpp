@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json/value.hpp"
+#include "connect/sdk/host_settings.hpp"
 #include "connectors/postgres/source/source.hpp"
 
 namespace weir::connectors::postgres {
@@ -35,13 +36,19 @@ bool is_within_snapshot(const offset_json& offset) {
 
 // The claim lets the next task replace the slot for its snapshot. The memory of column rules stays,
 // so that a renamed column remains hidden and hashed keys remain the same.
-void reset_position(const sdk::offsets_request& request, const stored_position& stored) {
+void reset_position(const sdk::offsets_request& request, const stored_position& stored,
+                    bool replaces_rows) {
     for (const auto& each : request.stored()) {
         const auto partition = sdk::view(each.partition);
         // Without its offset, the signal topic's old signals would be performed again.
         const bool stays = partition == columns_partition || partition == signal_topic_partition;
         request.put(partition, stays ? sdk::view(each.offset) : "");
     }
+    using enum earlier_events::snapshot;
+    auto earlier = stored.earlier;
+    if (stored.log && earlier.next == none) earlier.next = follows;
+    if (replaces_rows) earlier = {.next = replaces, .flaw = {}};
+    if (earlier.next != none) request.put(earlier_partition, offset_of(earlier));
     auto claim = stored.claim;
     if (!claim && stored.log)
         claim = {.slot = stored.log->slot, .system_id = stored.log->system_id};
@@ -75,6 +82,7 @@ sdk::outcome bind_to_slot(const source_settings& settings, position& wanted) {
     if (wanted.slot != settings.slot.name) wanted.slot_begin = {};
     wanted.slot = settings.slot.name;
     if (server->system_id != 0) wanted.system_id = server->system_id;
+    wanted.database = server->database_id;
     wanted.timeline = server->timeline;
     return sdk::ok();
 }
@@ -126,7 +134,7 @@ sdk::outcome postgres_source::serve_offsets(const sdk::host&, const sdk::setting
         if (!taken && !resets) return sdk::fatal(taken.error());
     }
     if (resets) {
-        reset_position(request, stored);
+        reset_position(request, stored, given.has(sdk::reset_setting));
     } else if (!is_shown) {
         return move_position(request, settings, stored);
     } else if (stored.log) {

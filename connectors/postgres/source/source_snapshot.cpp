@@ -64,8 +64,7 @@ std::size_t postgres_source::records_max() const {
 sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_batch& into) {
     // Readers learn that the topics are loading before they get a row.
     if (update_loading() && !into.open) return sdk::ok();
-    if (exact_ && !undefined_.empty())
-        exact_->begin_snapshot(std::exchange(undefined_, {}), given_.has_value());
+    if (!undefined_.empty()) begin_tables();
     const auto until = clock::now() + timeout;
     const change_place at = {.at = opened_.at.at, .now_us = base::wall_us()};
     const transaction_context in = {.id = opened_.snapshot_transaction, .committed_us = at.now_us};
@@ -157,7 +156,7 @@ sdk::outcome postgres_source::end_snapshot(sdk::source_batch& into) {
     into.open = false;
     into.drained = true;
     events_->start(opened_.at);
-    if (is_done || opened_.exporter || has_left_out) {
+    if (is_done || opened_.exporter || opened_.has_temporary_slot || has_left_out) {
         give(opened_.at);
         close();
         // Else the next poll opens the stream of the slot that was there before, with the tables

@@ -44,7 +44,7 @@ std::string postgres_source::current_problem() const {
             return "cannot back-fill a table: " + trouble;
     }
     if (!problems_.empty()) return problems_.front() + and_more(problems_.size());
-    if (forbidden_.empty()) return {};
+    if (forbidden_.empty()) return flaw_problem();
     return "cannot read the existing rows of " + forbidden_.front() + and_more(forbidden_.size()) +
            ": the role lacks SELECT on the table or USAGE on its schema, or row security applies";
 }
@@ -67,8 +67,8 @@ sdk::outcome postgres_source::choose_key_hash() {
 void postgres_source::give_columns() {
     if (!columns_.has_changed()) return;
     columns_.mark_stored();
-    columns_offset_ = offset_of(columns_.state());
-    positions_.push_back({sdk::text(columns_partition), sdk::text(columns_offset_)});
+    offsets_.columns = offset_of(columns_.state());
+    positions_.push_back({sdk::text(columns_partition), sdk::text(offsets_.columns)});
 }
 
 // The mark is stored with the transaction's position, so the repair survives a restart.
@@ -177,6 +177,7 @@ bool postgres_source::adopt_survey() {
         const auto text = "cannot check the tables: " + now.error().text;
         warn_once(text);
         problems_ = {text};
+        if (now.error().stops_stream) lost_server_ = now.error();
         needs_survey_ = true;
         return false;
     }

@@ -65,6 +65,7 @@ void stream_events::attach(replication& stream, sql_session& catalogue,
     for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
         captured_.insert(each->of.id);
     reached_.system_id = opened.at.system_id;
+    reached_.database = opened.at.database;
     reached_.timeline = opened.at.timeline;
     reached_.slot = opened.at.slot;
     reached_.slot_begin = opened.at.slot_begin;

@@ -178,8 +178,58 @@ backfill_options options_of_backfill(const source_settings& settings, const open
     return out;
 }
 
+event_options events_of(const source_settings& settings, const opened_stream& opened) {
+    auto out = settings.events;
+    out.database = opened.server.database;
+    out.form = settings.form.value_or(static_cast<record_form>(opened.at.records));
+    return out;
+}
+
+std::vector<moved_table> forget_moved(const source_settings& settings, opened_stream& opened,
+                                      known_tables& known) {
+    const auto& captured = opened.captured;
+    auto moved = find_moved(known, captured_tables(captured.tables, captured.via_root),
+                            events_of(settings, opened));
+    known.namings = captured.listed.namings;
+    if (moved.empty()) return moved;
+    std::set<std::string> names;
+    for (const auto& each : moved)
+        names.insert(each.name);
+    std::erase_if(known.tables, [&](const known_table& each) { return names.contains(each.name); });
+    known.listed_at = 0;
+    opened.at.snapshot_at = {};
+    if (auto queue = backfill_state::from_text(opened.at.backfill, opened.at.backfill_kinds)) {
+        for (auto& each : queue->tables)
+            each.after.clear();
+        opened.at.backfill = queue->to_text();
+    }
+    return moved;
+}
+
+std::string flaw_of(const std::vector<moved_table>& moved, const source_settings& settings,
+                    const opened_stream& opened) {
+    if (moved.empty() || settings.snapshot.mode == snapshot_mode::never) return {};
+    const bool back_fills = opened.at.snapshot == snapshot_state::complete && !opened.reads_all;
+    if (back_fills && opened.server.version < version_with_ranges)
+        return "the topic " + moved.front().topic + " lacks the existing rows of its table";
+    const auto returning = std::ranges::find(moved, true, &moved_table::returns);
+    const bool truncates = settings.events.format == event_format::exact && back_fills;
+    if (returning == moved.end() || truncates) return {};
+    return "the topic " + returning->topic + " lacks the deletes of the time when " +
+           returning->name + " had another topic";
+}
+
+bool has_finished(const source_settings& settings, const std::optional<position>& at,
+                  const std::optional<known_tables>& known) {
+    if (settings.snapshot.mode != snapshot_mode::initial_only) return false;
+    const bool has_other_topics = known && !known->namings.empty() &&
+                                  known->namings != namings_with(settings.events, &*known);
+    return at && at->snapshot == snapshot_state::complete && !has_other_topics;
+}
+
 void pass_gap(const position& given, const opened_stream& opened, known_tables& known) {
-    const bool is_other_server = given.system_id != 0 && given.system_id != opened.at.system_id;
+    const bool is_other_server = (given.system_id != 0 && given.system_id != opened.at.system_id) ||
+                                 (given.database != 0 && given.database != opened.at.database);
     if (given.at == opened.at.at && !is_other_server) return;
     // No table was streamed whole, whenever it was made.
     known.listed_at = 0;

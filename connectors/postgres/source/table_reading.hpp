@@ -8,6 +8,7 @@
 #include "connectors/postgres/source/open_stream.hpp"
 #include "connectors/postgres/source/options.hpp"
 #include "connectors/postgres/source/publication/known_tables.hpp"
+#include "connectors/postgres/source/publication/topic_naming.hpp"
 #include "connectors/postgres/source/snapshot/backfill.hpp"
 #include "connectors/postgres/source/snapshot/plan.hpp"
 
@@ -36,6 +37,19 @@ const relation* table_to_survey(const source_settings& settings, const opened_st
                                 const known_tables& known, const table_facts& live);
 backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened,
                                      const column_memory& columns);
+
+// With the names that `opened` gives to topics.
+event_options events_of(const source_settings& settings, const opened_stream& opened);
+// Forgets the tables that have other topics now, and how far they were read, so that their rows are
+// read again. Returns them.
+std::vector<moved_table> forget_moved(const source_settings& settings, opened_stream& opened,
+                                      known_tables& known);
+// Why their topics will differ from these tables all the same; empty: they will not.
+std::string flaw_of(const std::vector<moved_table>& moved, const source_settings& settings,
+                    const opened_stream& opened);
+// Whether the task has nothing to do, because of snapshot.mode = "initial_only".
+bool has_finished(const source_settings& settings, const std::optional<position>& at,
+                  const std::optional<known_tables>& known);
 
 // What stays known of tables when the stream does not continue at `given`.
 void pass_gap(const position& given, const opened_stream& opened, known_tables& known);

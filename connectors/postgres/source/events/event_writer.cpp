@@ -88,6 +88,15 @@ class event_writer::state {
         return write_row(change);
     }
 
+    void force_truncate(const relation& table, const change_place& place) {
+        auto skipped = std::exchange(options_.skipped, {});
+        row_change change;
+        change.op = operation::truncate;
+        change.of = &table;
+        (void)row(change, nullptr, place);
+        options_.skipped = std::move(skipped);
+    }
+
     void begin(const transaction_context& in) {
         counts_.clear();
         total_ = 0;
@@ -558,6 +567,9 @@ void event_writer::on_unknown_label(std::function<bool()> refresh) {
 std::string_view event_writer::row(const row_change& change, const transaction_context* in,
                                    const change_place& place) {
     return state_->row(change, in, place);
+}
+void event_writer::truncate(const relation& table, const change_place& place) {
+    state_->force_truncate(table, place);
 }
 void event_writer::begin(const transaction_context& in) {
     state_->begin(in);

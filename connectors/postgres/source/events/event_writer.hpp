@@ -45,6 +45,8 @@ class event_writer {
     // `in` is null for rows of a snapshot. An empty text is good.
     std::string_view row(const row_change& change, const transaction_context* in,
                          const change_place& place);
+    // A truncate event that skipped.operations does not suppress. The format must not be flat.
+    void truncate(const relation& table, const change_place& place);
     // Around the rows of a transaction; without transaction metadata they write nothing.
     void begin(const transaction_context& in);
     void end(const transaction_context& in);

@@ -92,7 +92,6 @@ class exact_events {
     void repair(const relation& table, const table_definition& next, const change_place& place);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);
-    void write_truncate(const relation& table, const change_place& place);
     void add_label(defined_column& column, std::string_view label);
     bool can_back_fill(const relation& table) const;
     void owe(const relation& table, std::string_view reason);

@@ -108,7 +108,7 @@ void exact_events::begin_snapshot(const std::vector<oid>& tables, bool follows_e
         if (resumes && !next.key.empty()) {
             repair(each.of, next, place);
         } else if (follows_events || state.layout.id != 0) {
-            write_truncate(each.of, place);
+            with_.writer.truncate(each.of, place);
             set_owed(each.name(), owed_repair::none);
             state.layout.checksum.clear();
         }
@@ -135,7 +135,7 @@ void exact_events::define_streamed(const relation& table, const change_place& pl
     if (live != nullptr && live->name() == layout_name(table)) {
         repair(table, next, place);
     } else if (stored.id != before.id) {
-        write_truncate(table, place);
+        with_.writer.truncate(table, place);
     }
     live_.reset();
     adopt(table, std::move(next), place);
@@ -162,7 +162,8 @@ void exact_events::repair(const relation& table, const table_definition& next,
     const auto reason = reason_to_read(before, next);
     if (reason.empty()) return;
     const bool has_other_key = before.key != next.key && can_back_fill(table);
-    if (before.id != 0 && (before.id != next.id || has_other_key)) write_truncate(table, place);
+    if (before.id != 0 && (before.id != next.id || has_other_key))
+        with_.writer.truncate(table, place);
     owe(table, reason);
 }
 
@@ -197,13 +198,6 @@ void exact_events::write_definition(const relation& table, const change_place& p
     changed_.insert(name);
 }
 
-void exact_events::write_truncate(const relation& table, const change_place& place) {
-    row_change truncate;
-    truncate.op = operation::truncate;
-    truncate.of = &table;
-    (void)with_.writer.row(truncate, nullptr, place);
-}
-
 // A label that was renamed since the row was written stays listed, so that the row can be stored.
 void exact_events::add_label(defined_column& column, std::string_view label) {
     refresh_types();
@@ -224,7 +218,7 @@ void exact_events::surveyed() {
 void exact_events::catch_up(const change_place& place) {
     if (place.at >= truncate_at_) {
         for (const auto& each : to_truncate_) {
-            write_truncate(each, place);
+            with_.writer.truncate(each, place);
             set_owed(layout_name(each), owed_repair::none);
         }
         to_truncate_.clear();
@@ -324,7 +318,7 @@ void exact_events::write_chunk(const backfill& reading, const change_place& plac
         if (passing_ != &state || pass_.is_abandoned())
             return owe(table, "has no key and changed too much during its back-fill");
         if (chunk.begins_table) {
-            write_truncate(table, place);
+            with_.writer.truncate(table, place);
             pass_.begin_rows(chunk.seen);
         }
     }

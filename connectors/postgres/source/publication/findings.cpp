@@ -208,7 +208,16 @@ class capture_judgement {
     }
 
     void judge_root_option(const publication_facts& there) {
-        if (!settings_.publication.via_partition_root || via_root()) return;
+        if (settings_.publication.via_partition_root == via_root()) return;
+        if (is_ours(settings_.publication, there)) {
+            return out_.warn("publish.via.partition.root",
+                             "has no effect, because the consumers of other slots (" +
+                                 base::join(other_slots(settings_.publication, there), ", ") +
+                                 ") may use publication " + there.name +
+                                 "; set another publication.name",
+                             run_effect::problem);
+        }
+        if (via_root()) return;
         out_.warn("publish.via.partition.root",
                   "publication " + there.name +
                       " was not created by Weir and publishes partitions "

@@ -29,7 +29,8 @@ database_result<std::optional<streamed_publication>> find_former(sql_session& on
                                 .gap = {}};
 }
 
-// Whether the slot's place may lie before it was made (or altered: nothing tells them apart).
+}  // namespace
+
 database_result<bool> may_be_newer(sql_session& on, const publication_facts& now,
                                    const std::string& slot) {
     const auto got = on.query(
@@ -40,8 +41,6 @@ database_result<bool> may_be_newer(sql_session& on, const publication_facts& now
     if (!got) return std::unexpected(got.error());
     return !got->empty() && got->front().is_true("is_newer");
 }
-
-}  // namespace
 
 database_result<streamed_publication> choose_publication(sql_session& on,
                                                          const publication_facts& now,

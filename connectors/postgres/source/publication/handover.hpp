@@ -27,6 +27,10 @@ database_result<streamed_publication> choose_publication(sql_session& on,
                                                          const publication_facts& now,
                                                          const position& stored, bool is_missing);
 
+// Whether the slot's place may lie before `now` was made (or altered: nothing tells them apart).
+database_result<bool> may_be_newer(sql_session& on, const publication_facts& now,
+                                   const std::string& slot);
+
 // Where all transactions that began before `now` was made are over; none: one is not.
 database_result<std::optional<lsn>> place_behind(sql_session& on, const publication_facts& now);
 

@@ -89,8 +89,17 @@ std::unordered_set<oid> harmful_members(const publication_situation& now) {
     return out;
 }
 
+// A publication that is named after the slot is the source's by convention.
+bool may_set_root(const publication_settings& settings, const publication_facts& found) {
+    return is_ours(settings, found) &&
+           (settings.is_named_by_slot || other_slots(settings, found).empty());
+}
+
 // Members that we added and that are harmful, or not captured any more, also not as a partition.
-std::string unwanted(const publication_situation& now, std::vector<oid>& added) {
+// Harmless ones stay while another consumer may need them.
+std::string unwanted(const publication_settings& settings, const publication_situation& now,
+                     std::vector<oid>& added) {
+    const bool is_shared = !other_slots(settings, *now.found).empty();
     const auto harmful = harmful_members(now);
     std::unordered_set<oid> captured;
     for (const auto& each : now.captured) {
@@ -106,6 +115,10 @@ std::string unwanted(const publication_situation& now, std::vector<oid>& added) 
         }
         const auto each = std::ranges::find(now.listed.tables, id, &published_table::id);
         if (each == now.listed.tables.end()) continue;
+        if (is_shared && !each->lacks_identity && !harmful.contains(id)) {
+            added.push_back(id);
+            continue;
+        }
         const relation table = {.schema = each->schema, .table = each->name, .columns = {}};
         out += (out.empty() ? "" : ", ") + member_name(table, each->has_children);
     }
@@ -158,10 +171,10 @@ publication_plan plan_publication(const publication_settings& settings,
         if (settings.mode != publication_mode::existing) out.statements = create(settings, to_add);
     } else {
         const bool is_other_root = now.found->via_root != settings.via_partition_root;
-        if (is_other_root && now.found->owned && is_ours(settings, *now.found))
+        if (is_other_root && now.found->owned && may_set_root(settings, *now.found))
             out.statements.push_back(set_root(settings));
         if (!to_add.empty()) out.statements.push_back(add_to(settings, to_add));
-        const auto gone = may_alter ? unwanted(now, out.added) : std::string();
+        const auto gone = may_alter ? unwanted(settings, now, out.added) : std::string();
         if (!gone.empty())
             out.statements.push_back("ALTER PUBLICATION " + connection::identifier(settings.name) +
                                      " DROP TABLE " + gone);
@@ -193,7 +206,14 @@ void mark_published(const published_list& listed, std::vector<table_facts>& tabl
 
 bool publishes_via_root(const publication_settings& settings,
                         const std::optional<publication_facts>& found) {
-    return found && !is_ours(settings, *found) ? found->via_root : settings.via_partition_root;
+    return found && !may_set_root(settings, *found) ? found->via_root : settings.via_partition_root;
+}
+
+std::vector<std::string> other_slots(const publication_settings& settings,
+                                     const publication_facts& found) {
+    auto out = found.slots;
+    std::erase(out, settings.slot);
+    return out;
 }
 
 bool is_ours(const publication_settings& settings, const publication_facts& found) {

@@ -45,6 +45,10 @@ void mark_published(const published_list& listed, std::vector<table_facts>& tabl
 bool publishes_via_root(const publication_settings& settings,
                         const std::optional<publication_facts>& found);
 
+// The slots of other consumers that may use the publication.
+std::vector<std::string> other_slots(const publication_settings& settings,
+                                     const publication_facts& found);
+
 // Whether its options are ours to set.
 bool is_ours(const publication_settings& settings, const publication_facts& found);
 

@@ -9,6 +9,7 @@
 
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 #include "connectors/postgres/source/publication/table_drift.hpp"
+#include "connectors/postgres/source/publication/topic_naming.hpp"
 #include "connectors/postgres/source/rules/hashing.hpp"
 
 namespace weir::connectors::postgres {
@@ -102,8 +103,11 @@ class surveyor {
         step went;
         for (int round = 0; went && !is_settled_; ++round) {
             went = read();
-            if (went) went = alter(round + 1 == alter_tries);
+            if (went && !history_.is_forecast) went = alter(round + 1 == alter_tries);
+            is_settled_ |= history_.is_forecast;
         }
+        if (history_.is_forecast && !now_.publication)
+            now_.publication = {.name = settings_.publication.name};
         if (went && !now_.publication)
             went = for_administrator("the publication could not be created: " + for_owner());
         if (!went) return std::unexpected(std::move(went.error()));
@@ -123,7 +127,10 @@ class surveyor {
             if (!holds && each.in_run != run_effect::wait) continue;
             reasons += (reasons.empty() ? "" : ". ") + (holds ? each.text() : each.reason);
         }
-        return reasons.empty() ? step() : for_administrator(reasons);
+        if (reasons.empty()) return {};
+        auto failure = for_administrator(reasons);
+        failure.error().stops_stream = !now_.publication;
+        return failure;
     }
 
     // Done when there is nothing to alter any more.
@@ -188,6 +195,11 @@ class surveyor {
         out_.tables = std::move(now_.tables);
         out_.publication = std::move(*now_.publication);
         out_.via_root = out_.publication.via_root;
+        if (history_.is_forecast && (out_.publication.id == 0 || out_.publication.owned))
+            out_.via_root = out_.publication.id == 0
+                                ? settings_.publication.via_partition_root
+                                : publishes_via_root(settings_.publication, out_.publication);
+        out_.listed.namings = namings_with(settings_.events, history_.known);
         out_.listed.listed_at = now_.listed.listed_at;
         out_.listed.filter = short_digest(settings_.tables.text());
         out_.listed.rules = rules_checksum(settings_.events.columns);

@@ -37,6 +37,7 @@ struct survey_history {
     const known_tables* known = nullptr;  // null: none are stored
     column_memory* columns = nullptr;
     bool has_position = false;
+    bool is_forecast = false;  // the publication is neither created nor altered
 };
 
 // The tables of now, after those that came since were published. Fails with a retriable error while

@@ -14,9 +14,8 @@ namespace {
 namespace json = base::json;
 
 std::unexpected<std::string> wrong(std::string_view key) {
-    return std::unexpected(
-        "the stored position has no valid \"" + std::string(key) +
-        "\"; correct it, or delete the position and drop the slot to start over with a snapshot");
+    return std::unexpected("the stored position has no valid \"" + std::string(key) +
+                           "\"; correct it, or start over with a snapshot by `weir reset`");
 }
 
 // These return nothing for a member that is missing or of another kind.
@@ -128,6 +127,9 @@ std::expected<position, std::string> log_from(const json::value& from) {
     if (!publication) return wrong("publication_oid");
     out.publication_id = *publication;
     out.publication = from["publication"].string();
+    const auto database = small(from, "database_oid");
+    if (!database) return wrong("database_oid");
+    out.database = *database;
     out.distinct_keys = number_in(from["distinct_keys"]) == 1;
     return out;
 }
@@ -233,6 +235,7 @@ std::expected<known_tables, std::string> tables_from(const json::value& from) {
     if (!rules) return wrong("rules");
     out.rules = *rules;
     out.filter = from["filter"].string();
+    out.namings = texts_in(from["topics"]).value_or(std::vector<std::string>());
     for (const auto& each : texts_in(from["added"]).value_or(std::vector<std::string>())) {
         const auto id = base::parse_number<std::uint64_t>(each);
         if (!id) return wrong("added");
@@ -301,6 +304,7 @@ std::string offset_of(const position& from) {
     if (from.transaction != 0) out.set("txid", from.transaction);
     if (from.committed_us != 0) out.set("ts_usec", from.committed_us);
     if (from.system_id != 0) out.set("system_id", std::to_string(from.system_id));
+    if (from.database != 0) out.set("database_oid", from.database);
     if (from.timeline != 0) out.set("timeline", from.timeline);
     if (!from.slot.empty()) out.set("slot", from.slot);
     if (from.slot_begin.is_set()) out.set("slot_lsn", to_text(from.slot_begin));
@@ -336,6 +340,7 @@ std::string offset_of(const known_tables& tables) {
     out.set("ids", std::move(ids));
     out.set("listed_at", tables.listed_at);
     out.set("filter", tables.filter);
+    if (!tables.namings.empty()) out.set("topics", json::value::array_of(tables.namings));
     if (tables.rules != 0) out.set("rules", tables.rules);
     if (!tables.added.empty()) out.set("added", std::move(added));
     const auto has_shape = [](const known_table& each) { return each.shape != table_shape(); };
@@ -378,6 +383,23 @@ std::string offset_of(const slot_claim& claim) {
     return stored_text(out);
 }
 
+std::string offset_of(const earlier_events& events) {
+    if (events == earlier_events()) return {};
+    return stored_text(
+        json::value::object({{"version", offset_version},
+                             {"snapshot", std::int64_t{std::to_underlying(events.next)}},
+                             {"flaw", events.flaw}}));
+}
+
+std::expected<stored_position, std::string> take_positions(std::span<const weir_position> from) {
+    stored_position out;
+    for (const auto& each : from) {
+        const auto taken = take_position(sdk::view(each.partition), sdk::view(each.offset), out);
+        if (!taken) return std::unexpected(taken.error());
+    }
+    return out;
+}
+
 std::expected<bool, std::string> take_position(std::string_view partition, std::string_view offset,
                                                stored_position& into) {
     const auto which = parse_object(partition);
@@ -385,11 +407,20 @@ std::expected<bool, std::string> take_position(std::string_view partition, std::
     const bool is_claim = (*which)["source"].string() == "postgres-slot";
     const bool is_columns = (*which)["source"].string() == "postgres-columns";
     const bool is_layout = (*which)["source"].string() == "postgres-definition";
-    if (!is_claim && !is_columns && !is_layout && (*which)["source"].string() != "postgres")
-        return false;
+    const bool is_earlier = (*which)["source"].string() == "postgres-earlier";
+    const bool is_log = (*which)["source"].string() == "postgres";
+    if (!is_claim && !is_columns && !is_layout && !is_earlier && !is_log) return false;
     const auto given = parse_object(offset);
     if (given) {
         if (auto known = check_version(*given); !known) return std::unexpected(known.error());
+    }
+    if (is_earlier) {
+        const auto next = given ? small(*given, "snapshot") : std::nullopt;
+        if (!next || *next > std::to_underlying(earlier_events::snapshot::replaces))
+            return wrong("snapshot");
+        into.earlier = {.next = static_cast<earlier_events::snapshot>(*next),
+                        .flaw = std::string((*given)["flaw"].string())};
+        return true;
     }
     if (is_layout) {
         auto layout = given ? layout_from(*given) : std::nullopt;

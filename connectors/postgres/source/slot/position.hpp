@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <expected>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "connect/sdk/outcome.hpp"
 #include "connectors/postgres/model/known_table.hpp"
 #include "connectors/postgres/model/lsn.hpp"
 #include "connectors/postgres/model/table_layout.hpp"
@@ -43,6 +45,7 @@ struct position {
     bool distinct_keys = false;       // columns.distinct_keys
     std::string backfill_kinds = {};  // see backfill_state::kinds()
     std::string signals = {};         // that are not performed yet, one per line
+    oid database = 0;                 // 0: not known
 
     bool operator==(const position&) const = default;
 };
@@ -56,6 +59,19 @@ struct slot_claim {
     bool operator==(const slot_claim&) const = default;
 };
 
+// What a source knows about the events that its topics had before their rows were read again.
+struct earlier_events {
+    enum class snapshot : std::uint8_t {
+        none,
+        follows,   // the offsets were reset, so the next snapshot follows such events
+        replaces,  // `weir reset`: it begins with truncate events, whatever is skipped otherwise
+    };
+    snapshot next = snapshot::none;
+    std::string flaw;  // why the topics may differ from their tables; empty: they do not
+
+    bool operator==(const earlier_events&) const = default;
+};
+
 // The partitions' JSON.
 inline constexpr std::string_view log_partition = R"({"source":"postgres"})";
 inline constexpr std::string_view tables_partition = R"({"source":"postgres","part":"tables"})";
@@ -63,6 +79,8 @@ inline constexpr std::string_view tables_partition = R"({"source":"postgres","pa
 inline constexpr std::string_view claim_partition = R"({"source":"postgres-slot"})";
 // Earlier releases ignore it. It sorts before claim_partition.
 inline constexpr std::string_view columns_partition = R"({"source":"postgres-columns"})";
+// Earlier releases ignore it. It sorts before claim_partition.
+inline constexpr std::string_view earlier_partition = R"({"source":"postgres-earlier"})";
 // The worker stores its offset in the signal topic here.
 inline constexpr std::string_view signal_topic_partition = R"({"source":"signal-topic"})";
 // One per table, with format = "exact". Earlier releases ignore them.
@@ -73,6 +91,8 @@ std::string offset_of(const known_tables& tables);
 std::string offset_of(const slot_claim& claim);
 std::string offset_of(const ruled_columns& columns);
 std::string offset_of(const table_layout& layout);
+// Empty if there is nothing to store.
+std::string offset_of(const earlier_events& events);
 
 // What the host gave back.
 struct stored_position {
@@ -81,6 +101,7 @@ struct stored_position {
     std::optional<slot_claim> claim;
     ruled_columns columns = {};
     table_layouts layouts = {};
+    earlier_events earlier = {};
 
     bool operator==(const stored_position&) const = default;
 };
@@ -88,5 +109,6 @@ struct stored_position {
 // what of an offset is wrong: to go on without it would be a silent gap.
 std::expected<bool, std::string> take_position(std::string_view partition, std::string_view offset,
                                                stored_position& into);
+std::expected<stored_position, std::string> take_positions(std::span<const weir_position> from);
 
 }  // namespace weir::connectors::postgres

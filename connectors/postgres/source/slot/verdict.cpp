@@ -25,6 +25,15 @@ std::string between(lsn from, lsn to) {
     return "changes between " + to_text(from) + " and " + to_text(to) + " are missing";
 }
 
+// Empty unless the position is of another database of this server.
+std::string database_gap(const position& stored, const server_situation& now) {
+    const bool is_known = stored.database != 0 && now.database_id != 0;
+    if (!is_known || stored.system_id != now.system_id || stored.database == now.database_id)
+        return {};
+    return "the stored position " + to_text(stored.at) + " belongs to the database with OID " +
+           std::to_string(stored.database) + ", not to \"" + now.database + "\"";
+}
+
 // Why the server's log is not the one that the position is of; empty: it is.
 std::string history_gap(const position& stored, const server_situation& now) {
     const auto at = to_text(stored.at);
@@ -47,7 +56,7 @@ std::string history_gap(const position& stored, const server_situation& now) {
     if (!now.in_recovery && now.now.is_set() && stored.at > now.now)
         return "the server's WAL ends at " + to_text(now.now) + ", before the stored position " +
                at + ": it was restored from a backup";
-    return {};
+    return database_gap(stored, now);
 }
 
 std::string slot_gap(const source_settings& settings, const position& stored,
@@ -99,9 +108,9 @@ slot_verdict settle_gap(const source_settings& settings, const server_situation&
                 .text = std::move(gap)};
     }
     return {.is = kind::refuse,
-            .text = std::move(gap) +
-                    ". Set on_gap = \"resnapshot\" to read all tables again, or on_gap = "
-                    "\"accept\" to continue without the missing changes"};
+            .text = std::move(gap) + ". To read all tables again, " + reset_advice(settings) +
+                    " or set on_gap = \"resnapshot\"; to continue without the missing changes, "
+                    "set on_gap = \"accept\""};
 }
 
 // The slot has the changes, but the publication does not: the stream goes on behind them.
@@ -117,8 +126,11 @@ slot_verdict judge_slot(const source_settings& settings, const std::optional<pos
                         const server_situation& now) {
     using kind = slot_verdict::kind;
     if (now.slot) {
-        if (auto misfit = misfit_of(*now.slot, now.database); !misfit.empty())
+        if (auto misfit = misfit_of(*now.slot, now.database); !misfit.empty()) {
+            if (stored && stored->slot == now.slot->name && now.slot->logical)
+                misfit += ". If dsn names another database on purpose, " + reset_advice(settings);
             return {.is = kind::refuse, .text = std::move(misfit)};
+        }
         if (now.slot->active)
             return {.is = kind::wait,
                     .text = "replication slot \"" + settings.slot.name +
@@ -145,6 +157,37 @@ slot_verdict judge_slot(const source_settings& settings, const std::optional<pos
     }
     if (!now.publication_gap.empty()) return settle_publication_gap(settings, now);
     return {.is = kind::go_on, .from = stored->at};
+}
+
+std::string reset_advice(const source_settings& settings) {
+    return "run `weir reset " + settings.component + "`";
+}
+
+bool records_slot(const stored_position& stored, const std::string& slot, std::uint64_t system_id) {
+    const auto names_it = [&](const auto& record) {
+        return record && record->slot == slot &&
+               (record->system_id == 0 || system_id == 0 || record->system_id == system_id);
+    };
+    return names_it(stored.log) || names_it(stored.claim);
+}
+
+// A slot of this database is dropped even without a record, because the position may have been
+// lost.
+bool reset_drops(const source_settings& settings, const stored_position& stored,
+                 const server_facts& server, const slot_facts& slot) {
+    if (settings.slot.is_existing || settings.snapshot.mode == snapshot_mode::initial_only)
+        return false;
+    if (!misfit_of(slot, {}).empty()) return false;
+    return slot.database == server.database || records_slot(stored, slot.name, server.system_id);
+}
+
+std::string why_not_own(const stored_position& stored, const server_facts& server,
+                        const slot_facts& slot) {
+    if (!records_slot(stored, slot.name, server.system_id)) return "this source has not used it";
+    // A source confirms only what it has stored. With a claim, the slot is newer than the position.
+    if (!stored.claim && slot.confirmed_flush > stored.log->at)
+        return "another consumer has read it since";
+    return {};
 }
 
 std::optional<std::string> standby_problem(const source_settings& settings,

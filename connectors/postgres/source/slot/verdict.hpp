@@ -30,6 +30,7 @@ struct server_situation {
     std::optional<lsn> timeline_end;
     std::optional<slot_facts> slot;
     std::string publication_gap;  // streamed_publication::gap
+    oid database_id = 0;
 };
 
 struct slot_verdict {
@@ -50,6 +51,18 @@ struct slot_verdict {
 // Our slot's own settings are in `settings`; `stored` is what was committed, none for none.
 slot_verdict judge_slot(const source_settings& settings, const std::optional<position>& stored,
                         const server_situation& now);
+
+// "run `weir reset NAME`"
+std::string reset_advice(const source_settings& settings);
+
+// Whether the position or the claim names this slot of this server.
+bool records_slot(const stored_position& stored, const std::string& slot, std::uint64_t system_id);
+// Whether `weir reset` drops the slot that has the configured name.
+bool reset_drops(const source_settings& settings, const stored_position& stored,
+                 const server_facts& server, const slot_facts& slot);
+// Why the slot of a removed source is not its own any more; empty: it is.
+std::string why_not_own(const stored_position& stored, const server_facts& server,
+                        const slot_facts& slot);
 
 // Why a standby cannot be streamed from before it is promoted, as one that is met during a
 // failover; nothing when it is a primary, or has a slot of its own.

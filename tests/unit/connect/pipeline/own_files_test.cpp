@@ -71,6 +71,24 @@ TEST(own_files, are_the_data_the_log_and_what_sinks_write) {
     EXPECT_THAT(own_files_of("clock", text), testing::IsEmpty());
 }
 
+TEST(own_files, restart_only_a_source_that_could_read_them) {
+    auto connectors = test_connectors();
+    connectors.add(sdk::source_of<reads_files>("files", "1", "Reads.", source_options));
+    connectors.add(sdk::sink_of<writes_files>("files", "1", "Writes.", sink_options));
+    const auto source_beside = [&](const std::string& path) {
+        const auto text =
+            "[source.in]\ntype = 'files'\ntopic = 't'\npaths = '/d/*'\n"
+            "[sink.out]\ntype = 'files'\nfrom = ['u']\npath = '" +
+            path + "'\n";
+        const auto read = read_pipeline(read_files({{.name = "p", .text = text, .sources = {}}}),
+                                        {.connectors = connectors});
+        EXPECT_THAT(texts_of(read.errors), testing::IsEmpty());
+        return *std::ranges::find(read.result.components, "in", &component::name);
+    };
+    EXPECT_TRUE(source_beside("/e/a.log").same_as(source_beside("/f/a.log")));
+    EXPECT_FALSE(source_beside("/e/a.log").same_as(source_beside("/d/a.log")));
+}
+
 TEST(own_files, of_many_sinks_are_those_that_the_paths_can_match) {
     std::string text = "source.in = { type = 'files', topic = 't', paths = '7/**/*.{log,txt}' }\n";
     for (int number = 0; number < 80; ++number) {

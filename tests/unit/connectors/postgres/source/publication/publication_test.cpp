@@ -1,6 +1,7 @@
 // Goal: Weir adds what it captures to a publication, takes out what it added, and leaves alone what
 // others made. Method: tables of situations.
 #include "connectors/postgres/source/publication/publication_plan.hpp"
+#include "connectors/postgres/source/publication/topic_naming.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -44,6 +45,39 @@ class plan_of_publication : public testing::Test {
     std::vector<oid> added_;
     std::vector<known_table> known_;
 };
+
+TEST_F(plan_of_publication, leaves_tables_and_options_that_another_slot_may_need) {
+    find_it();
+    settings_.name = "p";
+    settings_.slot = "mine";
+    settings_.is_named_by_slot = false;
+    settings_.via_partition_root = true;
+    tables_.clear();
+    found_->is_weirs = true;
+    found_->members = added_ = {7};
+    found_->slots = {"mine", "other"};
+    listed_.tables = {{.id = 7, .schema = "public", .name = "former"}};
+    EXPECT_TRUE(plan().statements.empty());
+    EXPECT_EQ(plan().added, added_);
+    found_->slots = {"mine"};
+    EXPECT_EQ(plan().statements.size(), 2U);
+}
+
+TEST(topic_naming, finds_the_tables_whose_topics_change_or_return) {
+    table_facts orders;
+    orders.of = {.schema = "public", .table = "orders"};
+    known_tables known = {.tables = {{.name = "public.orders"}}};
+    event_options events = {.prefix = "a"};
+    EXPECT_TRUE(find_moved(known, {&orders}, events).empty());
+    known.namings = namings_with(events, &known);
+    events.topic = "a.public.{table}";
+    EXPECT_TRUE(find_moved(known, {&orders}, events).empty());
+    events = {.prefix = "b"};
+    EXPECT_EQ(find_moved(known, {&orders}, events).at(0).former_topic, "a.public.orders");
+    EXPECT_FALSE(find_moved(known, {&orders}, events).at(0).returns);
+    known.namings = namings_with(events, &known);
+    EXPECT_TRUE(find_moved(known, {&orders}, {.prefix = "a"}).at(0).returns);
+}
 
 TEST_F(plan_of_publication, makes_one_of_the_captured_tables) {
     EXPECT_THAT(plan().statements,

@@ -143,6 +143,26 @@ server_situation healthy() {
 
 using kind = slot_verdict::kind;
 
+TEST(verdict, a_position_of_another_database_is_refused) {
+    auto stored = sample();
+    auto now = healthy();
+    now.database_id = 16384;
+    EXPECT_EQ(judge_slot(settings_for_test(), stored, now).is, kind::go_on);
+    stored.database = 16385;
+    EXPECT_EQ(judge_slot(settings_for_test(), stored, now).is, kind::refuse);
+}
+
+TEST(verdict, a_slot_is_the_source_s_own_only_as_far_as_it_has_read) {
+    auto slot = *healthy().slot;
+    slot.name = sample().slot;
+    const stored_position stored = {.log = sample()};
+    EXPECT_EQ(why_not_own(stored, {}, slot), "");
+    EXPECT_NE(why_not_own({}, {}, slot), "");
+    EXPECT_NE(why_not_own(stored, {.system_id = 1}, slot), "");
+    ++slot.confirmed_flush.bytes;
+    EXPECT_NE(why_not_own(stored, {}, slot), "");
+}
+
 TEST(verdict, a_slot_at_or_before_the_position_goes_on) {
     auto now = healthy();
     EXPECT_EQ(judge_slot(settings_for_test(), sample(), now).is, kind::go_on);

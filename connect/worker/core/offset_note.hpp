@@ -1,0 +1,47 @@
+// offset_note: the words that a sink which follows cuts adds to its commit_mark (../FORMAT.md).
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace weir::connect::worker::core {
+
+struct offset_note {
+    // The sink has read all that the partition had at this time, or began at it; 0: unknown.
+    std::int64_t read_at_ms = 0;
+    bool may_lack_deletes = false;
+
+    static offset_note parse(std::string_view metadata);
+    // With a space before each word.
+    std::string text() const;
+
+    bool operator==(const offset_note&) const = default;
+};
+
+// Follows how far in time a sink has read one partition.
+class reading_clock {
+  public:
+    reading_clock() = default;
+    explicit reading_clock(offset_note note) : note_(note) {}
+
+    struct progress {
+        std::int64_t offset = 0;
+        std::int64_t end = 0;
+        std::int64_t now_ms = 0;
+    };
+    void advance(const progress& now);
+    // Whether an unread tombstone could have been written before this time.
+    bool is_behind(std::int64_t time_ms) const {
+        return !note_.may_lack_deletes && note_.read_at_ms != 0 && note_.read_at_ms < time_ms;
+    }
+    void note_missed_deletes() { note_.may_lack_deletes = true; }
+    const offset_note& note() const { return note_; }
+
+  private:
+    offset_note note_;
+    std::optional<progress> goal_;  // the partition's end at some moment
+};
+
+}  // namespace weir::connect::worker::core

@@ -1,0 +1,59 @@
+// topic_ledger: remembers which topic holds the rows of each captured table, and notices when that
+// topic is deleted or a router chooses another one. Pure. FORMAT.md describes its stored form.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace weir::connect::worker::core {
+
+inline constexpr const char* ledger_partition = R"({"source":"table-topics"})";
+
+class topic_ledger {
+  public:
+    // What cannot be read is left out, and so is adopted again.
+    static topic_ledger parse(std::string_view offset);
+    // The stored form, if it has changed since the last call.
+    std::optional<std::string> take_offset();
+
+    struct route {
+        std::string name;   // as the connector calls the topic
+        std::string topic;  // after the source's transforms
+    };
+    // The source captures this table in the current run.
+    void follow(const route& table);
+    // The names of all tables whose rows are incomplete. A load that begins replaces what was lost.
+    void set_loading(std::span<const std::string> names);
+
+    // Those of the current run.
+    std::vector<std::string> topics() const;
+    // By topic; 0 means that it is missing.
+    using id_map = std::map<std::string, std::uint32_t>;
+    void compare(const id_map& ids);
+    // A topic that lacks the rows of its table; empty if there is none.
+    std::string lost_topic() const;
+
+    // A topic that had records before the source's first snapshot; empty if there is none.
+    const std::string& inherited_topic() const { return inherited_topic_; }
+    void set_inherited_topic(std::string topic);
+
+  private:
+    struct entry {
+        std::string topic;
+        std::uint32_t id = 0;  // 0: not seen yet
+        bool is_loading = false;
+        bool is_lost = false;
+        bool is_followed = false;  // not stored
+        bool was_missing = false;  // at the last comparison; not stored
+    };
+
+    std::map<std::string, entry, std::less<>> entries_;
+    std::string inherited_topic_;
+    bool has_changed_ = false;
+};
+
+}  // namespace weir::connect::worker::core

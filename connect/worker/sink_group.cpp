@@ -1,0 +1,166 @@
+#include "connect/worker/sink_group.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "base/time/clock.hpp"
+#include "connect/kafka/offsets.hpp"
+#include "connect/worker/plugin_task.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+constexpr milliseconds group_timeout{2000};
+constexpr std::int64_t group_check_interval_ms = 5000;
+// A running sink has fetched records some time before it commits them.
+constexpr std::int64_t unfetched_ms_min = 60'000;
+
+core::partition_name partition_name_of(const weir_partition& partition) {
+    return {std::string(data::view(partition.topic)), partition.partition};
+}
+
+bool is_foreign(const kafka::group_offset& committed) {
+    return committed.offset >= 0 && !core::is_mark(committed.metadata);
+}
+
+}  // namespace
+
+// In the order of `partitions`.
+kafka::client_result<sink_group::offset_list> sink_group::read(
+    std::span<const weir_partition> partitions) {
+    offset_list wanted;
+    for (const auto& each : partitions)
+        wanted.push_back(
+            {.topic = std::string(data::view(each.topic)), .partition = each.partition});
+    return reader_.read_partitions(setup_, std::move(wanted));
+}
+
+// The offsets of a consumer that shares the group are no reset.
+bool sink_group::has_members() const {
+    if (!kafka::builtin::supports_admin(setup_.options->client_settings)) return false;
+    return kafka::builtin::admin(client_options_of(setup_, "lag"))
+        .has_members(group_of(setup_))
+        .value_or(false);
+}
+
+std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> stored) {
+    const auto is_stored = [](const weir_partition& each) { return each.offset >= 0; };
+    if (std::ranges::none_of(stored, is_stored)) return false;
+    const auto committed = read(stored);
+    if (!committed && committed.error().code == kafka::group_denied) return false;
+    if (!committed) return std::unexpected(may_heal(offsets_problem(setup_, committed.error())));
+    if (std::ranges::any_of(*committed, is_foreign) && has_members()) return false;
+    // An earlier release and Connect leave unmarked offsets too, which may lag after a crash.
+    const bool is_certain = !setup_.origin.began_earlier && setup_.component->start_offsets.empty();
+    offset_list moved;
+    offset_list marked;
+    for (std::size_t index = 0; index < stored.size(); ++index) {
+        if (!is_stored(stored[index])) continue;
+        auto group = (*committed)[index];
+        const auto name = partition_name_of(stored[index]);
+        const auto note = core::offset_note::parse(group.metadata);
+        clocks_[name] = core::reading_clock(note);
+        if (note.may_lack_deletes) report_missed_deletes(name);
+        if (!is_foreign(group) && !has_missed_deletes(stored[index])) continue;
+        const bool differs = is_foreign(group) && group.offset != stored[index].offset;
+        if (differs && !is_certain) {
+            problem_ = fmt::format(
+                "the group had offset {} of {}-{}, but the sink continues at its own offset {}; if "
+                "that was a reset, run `weir reset {}` or change the offsets by REST, and "
+                "otherwise restart the sink",
+                group.offset, name.first, name.second, stored[index].offset,
+                setup_.component->name);
+        }
+        if (differs && is_certain) {
+            moved.push_back(group);
+        } else {
+            group.offset = stored[index].offset;
+        }
+        auto mark = core::read_mark(group.metadata, group.offset);
+        mark.has_origin = !setup_.origin.began_earlier || !setup_.component->start_offsets.empty();
+        group.metadata = core::write_mark(mark) + clocks_[name].note().text();
+        marked.push_back(std::move(group));
+    }
+    if (auto done = move_destination(moved); !done) return std::unexpected(done.error());
+    // Otherwise a crash after the next commit would repeat the reset, or forget the missed deletes.
+    const auto done = marked.empty() ? kafka::client_result<void>()
+                                     : input_.consumer().commit(marked, group_timeout);
+    if (!done) return std::unexpected(may_heal("cannot commit offsets: " + done.error().text));
+    return !moved.empty();
+}
+
+read_result sink_group::move_destination(const offset_list& moved) {
+    if (moved.empty()) return {};
+    std::vector<weir_partition> partitions;
+    for (const auto& each : moved) {
+        partitions.push_back({data::text_of(each.topic), each.partition, 0, each.offset});
+        base::log_info("{}: its group was reset, so {}-{} continues at offset {}",
+                       task_name(setup_), each.topic, each.partition, each.offset);
+    }
+    const auto call = call_set_offsets(setup_, partitions);
+    if (!call.is_ok()) return std::unexpected(end_of(call));
+    return {};
+}
+
+// Compaction keeps a tombstone for at least delete.retention.ms. It may have removed one unread if
+// the sink has been behind for longer, and an unread offset is not among the recent ones.
+bool sink_group::has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min) {
+    const auto name = partition_name_of(stored);
+    const auto* deletes = setup_.component->settings.find("delete.enabled");
+    auto& clock = clocks_[name];
+    if (stored.offset <= 0 || (deletes != nullptr && deletes->integer == 0)) return false;
+    if (!clock.is_behind(base::wall_ms() - retention_ms_min)) return false;
+    if (!delete_retentions_ms_.contains(name.first)) {
+        const auto rules = input_.cluster().rules_of(name.first, group_timeout);
+        delete_retentions_ms_[name.first] =
+            rules && rules->is_compacted ? rules->delete_retention_ms : -1;
+    }
+    const auto retention_ms = delete_retentions_ms_[name.first];
+    const auto kept_since_ms = base::wall_ms() - retention_ms;
+    if (retention_ms < 0 || !clock.is_behind(kept_since_ms)) return false;
+    const auto end = input_.query({{name.first, name.second}}, cut_input::bound::stable);
+    if (!end || core::offset_in(*end, name) <= stored.offset) return false;
+    const auto recent = kafka::offsets_at_times(
+        input_.cluster(), {{name.first, name.second, kept_since_ms}}, group_timeout);
+    const auto first_recent = recent && !recent->empty() ? recent->front().offset : -1;
+    if (first_recent >= 0 && first_recent <= stored.offset) return false;
+    clock.note_missed_deletes();
+    report_missed_deletes(name);
+    return true;
+}
+
+void sink_group::report_missed_deletes(const core::partition_name& name) {
+    problem_ = fmt::format(
+        "the sink was behind in {}-{} for longer than delete.retention.ms, so compaction may have "
+        "removed deletes that it had not read; run `weir reset {}`",
+        name.first, name.second, setup_.component->name);
+}
+
+read_result sink_group::publish(std::span<const weir_partition> stored) {
+    if (base::steady_ms() >= check_at_ms_) {
+        const auto committed = read(stored);
+        // A group that does not answer must not hold up the records often.
+        check_at_ms_ = base::steady_ms() + group_check_interval_ms * (committed ? 1 : 12);
+        for (const auto& each : committed.value_or(offset_list())) {
+            const core::partition_name name(each.topic, each.partition);
+            if (!is_foreign(each)) marked_.insert(name);
+            if (is_foreign(each) && marked_.contains(name) && !has_members())
+                return std::unexpected(may_heal("its consumer group was reset; restarting"));
+        }
+    }
+    publish_last(stored);
+    return {};
+}
+
+void sink_group::publish_last(std::span<const weir_partition> stored) {
+    input_.publish(stored, [this](const weir_partition& each, std::int64_t end) {
+        auto& clock = clocks_[partition_name_of(each)];
+        clock.advance({.offset = each.offset, .end = end, .now_ms = base::wall_ms()});
+        if (each.offset < end) has_missed_deletes(each, unfetched_ms_min);
+        return clock.note().text();
+    });
+}
+
+}  // namespace weir::connect::worker

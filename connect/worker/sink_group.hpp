@@ -1,0 +1,49 @@
+// sink_group: the consumer group of a sink that keeps its offsets in its destination. The sink
+// marks the offsets that it commits there, so an unmarked one shows that a user has reset the
+// group. The marks also show when compaction may have removed a delete unread. Belongs to the
+// thread of its run.
+#pragma once
+
+#include <set>
+
+#include "connect/worker/core/offset_note.hpp"
+#include "connect/worker/cut_input.hpp"
+#include "connect/worker/group_offsets.hpp"
+
+namespace weir::connect::worker {
+
+class sink_group {
+  public:
+    // Both outlive it.
+    sink_group(const task_setup& setup, cut_input& input)
+        : setup_(setup), input_(input), reader_(*setup.options) {}
+
+    // Given the destination's offsets of new partitions, before any of their records is read. True
+    // if it has moved them after a reset of the group, so that they must be read again.
+    std::expected<bool, run_end> open(std::span<const weir_partition> stored);
+    // Commits the destination's offsets to the group. The run ends if a user has reset the group.
+    read_result publish(std::span<const weir_partition> stored);
+    // The same at the end of a run, without looking for a reset.
+    void publish_last(std::span<const weir_partition> stored);
+    const std::string& problem() const { return problem_; }
+
+  private:
+    using offset_list = std::vector<kafka::group_offset>;
+
+    kafka::client_result<offset_list> read(std::span<const weir_partition> partitions);
+    bool has_members() const;
+    read_result move_destination(const offset_list& moved);
+    bool has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min = 0);
+    void report_missed_deletes(const core::partition_name& name);
+
+    const task_setup& setup_;
+    cut_input& input_;
+    group_offsets_reader reader_;
+    std::map<core::partition_name, core::reading_clock> clocks_;
+    std::map<std::string, std::int64_t> delete_retentions_ms_;  // below 0: not compacted
+    std::set<core::partition_name> marked_;  // seen without an offset of another client
+    std::int64_t check_at_ms_ = 0;
+    std::string problem_;
+};
+
+}  // namespace weir::connect::worker

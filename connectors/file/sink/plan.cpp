@@ -1,0 +1,43 @@
+// The sink's part of `weir plan`. It has no hook `reset`: finished files belong to their readers,
+// and set_offsets() rewinds the indexes.
+#include "connectors/file/sink/file_sink.hpp"
+
+namespace weir::connectors::file::sink {
+
+sdk::outcome file_sink::plan(const sdk::host&, const sdk::change& change) {
+    const auto before = change.before();
+    const auto now = change.now();
+    std::vector<finding> wrong;
+    if (now) read_options(*now, wrong);
+    for (const auto& [option, reason] : wrong)
+        change.report(WEIR_EFFECT_REFUSAL, std::string(option).append(": ").append(reason));
+    if (!before || !wrong.empty()) return sdk::ok();
+    const auto files = "the files at " + before->text("path");
+    if (!now) {
+        change.report(WEIR_EFFECT_LEFTOVER, files + " stay", "delete them when nothing reads them");
+        return sdk::ok();
+    }
+    const auto has_other = [&](std::string_view option) {
+        return before->text(option) != now->text(option);
+    };
+    const auto reset = "run `weir reset " + now->component() + "`";
+    if (change.is_reset()) {
+        change.report(WEIR_EFFECT_LEFTOVER, files + " stay, so their records are written twice",
+                      "move or delete them first");
+    } else if (has_other("path")) {
+        change.report(WEIR_EFFECT_LEFTOVER,
+                      files + " stay, and the new path gets only later records",
+                      "to write the earlier ones there too, afterwards " + reset);
+    } else if (has_other("format") || before->list("columns") != now->list("columns")) {
+        change.report(WEIR_EFFECT_LEFTOVER, files + " keep their format and columns",
+                      "to write them again, afterwards delete them and " + reset);
+    }
+    const auto keep = now->integer("keep");
+    if (keep > 0 && (before->integer("keep") == 0 || before->integer("keep") > keep)) {
+        change.report(WEIR_EFFECT_LOSS, "all but the newest " + std::to_string(keep) +
+                                            " finished files of each partition are deleted");
+    }
+    return sdk::ok();
+}
+
+}  // namespace weir::connectors::file::sink

@@ -1,0 +1,267 @@
+// The sink's part of `weir plan` and `weir reset`.
+#include <algorithm>
+
+#include "base/text/glob.hpp"
+#include "base/text/lists.hpp"
+#include "connectors/postgres/database/failure.hpp"
+#include "connectors/postgres/sink/sink.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// A table that the sink has written, and what a reset does with it.
+struct written_table {
+    enum class fate : std::uint8_t {
+        emptied,
+        abandoned,  // no topic of the sink goes there any more
+        shared,     // with another sink
+        foreign,    // it had rows before the sink wrote it
+    };
+    target_name name;
+    fate is = fate::abandoned;
+    std::string other_sink;
+    std::vector<std::string> topics;  // that the sink still writes there
+};
+
+struct sink_state {
+    bool exists = false;  // the sink's own tables
+    bool has_notes = false;
+    std::set<std::string> read_topics;            // those with an offset
+    std::vector<std::string> dropped_topics;      // among them, which `from` no longer has
+    std::map<std::string, written_table> tables;  // by quoted name
+    std::vector<std::pair<target_name, target_name>> moves;  // because of the option `table`
+};
+
+// Another sink with the same topics, such as this one under a former name, has the same rows.
+database_result<void> find_other_sink(sql_session& on, const sink_options& options,
+                                      std::string_view from, written_table& table) {
+    const auto others = on.query("SELECT sink, topic FROM " + state_table(options, from) +
+                                     " WHERE target_schema = $1 AND target_table = $2",
+                                 {table.name.schema, table.name.table});
+    if (!others) return std::unexpected(others.error());
+    for (const auto& each : *others) {
+        if (each.text("sink") == options.name) continue;
+        if (std::ranges::count(table.topics, each.text("topic")) > 0) continue;
+        table.is = written_table::fate::shared;
+        table.other_sink = each.text("sink");
+    }
+    return {};
+}
+
+void add_feed(const stored_table& feed, bool is_owned, const sink_options& options,
+              sink_state& into) {
+    using enum written_table::fate;
+    into.tables[feed.target.quoted()].name = feed.target;
+    if (std::ranges::count(into.dropped_topics, feed.topic) > 0) return;
+    const auto target = options.target_of({feed.topic, feed.source.schema, feed.source.table});
+    const std::pair move(feed.target, target);
+    if (target != feed.target && std::ranges::count(into.moves, move) == 0)
+        into.moves.push_back(move);
+    auto& table = into.tables[target.quoted()];
+    table.name = target;
+    table.topics.push_back(feed.topic);
+    if (is_owned && target == feed.target) table.is = emptied;
+    if (table.is == abandoned) table.is = foreign;
+}
+
+database_result<sink_state> read_sink_state(sql_session& on, const sink_options& options,
+                                            const std::vector<std::string>& inputs) {
+    sink_state out;
+    const auto exists = check_state_rights(on, options.state_schema);
+    if (!exists) return std::unexpected(exists.error());
+    out.exists = *exists;
+    if (!out.exists) return out;
+    const auto topics = on.query(
+        "SELECT DISTINCT topic FROM " + state_table(options, "offsets") + " WHERE sink = $1",
+        {options.name});
+    if (!topics) return std::unexpected(topics.error());
+    for (const auto& row : *topics) {
+        const auto topic = row.string("topic");
+        const auto matches = [&](const auto& input) { return base::glob_matches(input, topic); };
+        out.read_topics.insert(topic);
+        if (!inputs.empty() && std::ranges::none_of(inputs, matches))
+            out.dropped_topics.push_back(topic);
+    }
+    const auto feeds = read_stored_tables(on, options, "tables");
+    if (!feeds) return std::unexpected(feeds.error());
+    out.has_notes = can_use_notes(on, options.state_schema).value_or(false);
+    const auto notes =
+        out.has_notes ? read_stored_tables(on, options, "notes") : std::vector<stored_table>();
+    if (!notes) return std::unexpected(notes.error());
+    for (const auto& each : *feeds)
+        add_feed(each, is_copy(each, options), options, out);
+    for (const auto& each : *notes)
+        add_feed(each, table_note::from_json(each.definition).is_owned, options, out);
+    for (auto& [name, table] : out.tables) {
+        if (table.is == written_table::fate::abandoned) continue;
+        auto found = find_other_sink(on, options, "tables", table);
+        if (found && out.has_notes) found = find_other_sink(on, options, "notes", table);
+        if (!found) return std::unexpected(found.error());
+    }
+    return out;
+}
+
+// Nothing if the table is missing. Counts up to a limit, so that a plan stays quick.
+std::optional<std::string> rows_in(sql_session& on, const target_name& table) {
+    constexpr std::int64_t counted_max = 100'000;
+    const auto found = on.query_row("SELECT count(*) FROM (SELECT FROM " + table.quoted() +
+                                    " LIMIT " + std::to_string(counted_max) + ") t");
+    if (!found) return found.error().sqlstate == "42P01" ? std::nullopt : std::optional("the rows");
+    const auto count = found->number<std::int64_t>("count");
+    if (count == 0) return std::nullopt;
+    return (count == counted_max ? "at least " : "") + std::to_string(count) + " rows";
+}
+
+void report_abandoned(const sdk::change& change, const target_name& table) {
+    change.report(WEIR_EFFECT_LEFTOVER,
+                  "table " + table.text() + " stays, and is no longer updated",
+                  "if nothing needs it, run: DROP TABLE " + table.quoted());
+}
+
+void report_reset(const sdk::change& change, sql_session& on, const sink_state& state) {
+    using enum written_table::fate;
+    for (const auto& [name, table] : state.tables) {
+        const auto rows = rows_in(on, table.name);
+        if (!rows) continue;
+        const auto subject = *rows + " of table " + table.name.text();
+        if (table.is == abandoned) {
+            report_abandoned(change, table.name);
+        } else if (table.is == emptied) {
+            change.report(WEIR_EFFECT_LOSS,
+                          subject + " are deleted; those that its topics still have return");
+        } else {
+            change.report(
+                WEIR_EFFECT_LEFTOVER,
+                subject + " stay, and may be stale or written twice, because " +
+                    (table.is == shared ? "the sink " + table.other_sink + " also writes it"
+                                        : "they may not all be this sink's"),
+                "delete this sink's rows there first");
+        }
+    }
+}
+
+void report_edit(const sdk::change& change, const sink_options& options, const sink_state& state) {
+    const auto reset = "run `weir reset " + options.name + "`";
+    if (!change.before()) {
+        if (state.read_topics.empty()) return;
+        return change.report(WEIR_EFFECT_LEFTOVER,
+                             "it continues at the offsets that the target has under its name",
+                             "to load the tables again instead, " + reset);
+    }
+    const auto before = read_sink_options(*change.before());
+    const bool has_other_target = before.connection.dsn != options.connection.dsn ||
+                                  before.state_schema != options.state_schema;
+    if (has_other_target && state.read_topics.empty()) {
+        change.report(WEIR_EFFECT_LOAD,
+                      "the target has no offsets of this sink, so it starts anew");
+        change.report(WEIR_EFFECT_LEFTOVER,
+                      "the tables that it has written so far keep their rows");
+    }
+    for (const auto& [from, to] : state.moves) {
+        change.report(WEIR_EFFECT_LOSS,
+                      "table " + to.text() + " does not get the earlier rows of " + from.text(),
+                      "rename the table, or afterwards " + reset);
+    }
+    for (const auto& [name, table] : state.tables) {
+        if (table.is == written_table::fate::abandoned) report_abandoned(change, table.name);
+    }
+    const auto adds = [](const auto& all, const auto& some) {
+        return std::ranges::any_of(
+            all, [&](const auto& each) { return std::ranges::count(some, each) == 0; });
+    };
+    const bool includes_less = !options.included.empty() &&
+                               (before.included.empty() || adds(before.included, options.included));
+    if (!state.tables.empty() && (includes_less || adds(options.excluded, before.excluded))) {
+        change.report(WEIR_EFFECT_LEFTOVER, "columns that are now left out keep their values",
+                      "drop them in the target, or afterwards " + reset);
+    }
+}
+
+// One statement, so that foreign keys between the tables hold at its end.
+database_result<void> empty_tables(sql_session& on, const sink_options& options,
+                                   const sink_state& state) {
+    std::vector<std::string> deletes;
+    for (const auto& [name, table] : state.tables) {
+        if (table.is != written_table::fate::emptied) continue;
+        const auto found = read_target_table(on, table.name);
+        if (!found) return std::unexpected(found.error());
+        if (!*found) continue;
+        if (!options.skips_triggers && !(*found)->cascading_foreign_keys.empty())
+            return obstacle((*found)->foreign_key_obstacle((*found)->cascading_foreign_keys));
+        deletes.push_back("d" + std::to_string(deletes.size()) + " AS (DELETE FROM " +
+                          (*found)->reference + ")");
+    }
+    if (deletes.empty()) return {};
+    return on.execute("WITH " + base::join(deletes, ", ") + " SELECT");
+}
+
+// The definitions stay, because the topics may have lost theirs.
+database_result<void> forget_progress(sql_session& on, const sink_options& options,
+                                      const sink_state& state) {
+    const auto own_rows = [&](std::string_view table) {
+        return state_table(options, table) + " WHERE sink = " + connection::literal(options.name);
+    };
+    auto sql = "DELETE FROM " + own_rows("offsets") + "; UPDATE " + state_table(options, "sinks") +
+               " SET state = 'loading' WHERE sink = " + connection::literal(options.name);
+    if (state.has_notes) sql += "; DELETE FROM " + own_rows("notes");
+    for (const auto& topic : state.dropped_topics)
+        sql += "; DELETE FROM " + own_rows("tables") + " AND topic = " + connection::literal(topic);
+    return on.execute(sql);
+}
+
+}  // namespace
+
+sdk::outcome postgres_sink::plan(const sdk::host&, const sdk::change& change) {
+    const auto given = change.now() ? *change.now() : *change.before();
+    const auto options = read_sink_options(given);
+    const auto refuse = [&](const std::string& reason) {
+        if (!change.now()) return sdk::retry(reason);
+        change.report(WEIR_EFFECT_REFUSAL, reason);
+        return sdk::ok();
+    };
+    if (const auto login = sql_session::open(options.connection); !login) {
+        const auto reason = "cannot connect to the target: " + explain(login.error());
+        return awaits_administrator(login.error()) ? refuse(reason) : sdk::retry(reason);
+    }
+    const auto session = open_target(options);
+    if (!session) return refuse(session.error().text);
+    const auto state = read_sink_state(**session, options, given.inputs());
+    if (!state)
+        return state.error().retriable ? sdk::retry(state.error().text)
+                                       : refuse(state.error().text);
+    if (change.is_reset()) {
+        report_reset(change, **session, *state);
+    } else if (change.now()) {
+        report_edit(change, options, *state);
+    } else {
+        for (const auto& [name, table] : state->tables)
+            report_abandoned(change, table.name);
+        if (!state->read_topics.empty())
+            change.report(WEIR_EFFECT_LEFTOVER,
+                          "its offsets stay in " + options.state_schema + ".offsets",
+                          "to rename the sink instead, set `was`");
+    }
+    return sdk::ok();
+}
+
+sdk::outcome postgres_sink::reset(const sdk::host&, const sdk::change& change) {
+    const auto options = read_sink_options(*change.now());
+    const auto session = open_target(options);
+    if (!session) return sdk::retry(session.error().text);
+    auto& on = **session;
+    const auto state = read_sink_state(on, options, change.now()->inputs());
+    if (!state) return sdk::retry(state.error().text);
+    if (!state->exists) return sdk::ok();
+    // The offsets come first: their locks wait for a last commit of the stopped task.
+    auto done = on.begin(transaction_mode::read_write);
+    if (done) done = forget_progress(on, options, *state);
+    if (done) done = empty_tables(on, options, *state);
+    if (done) done = on.commit();
+    if (done) return sdk::ok();
+    const auto reason = "cannot reset the target: " + done.error().text;
+    if (done.error().sqlstate == "42501")
+        return sdk::fatal(reason + "; grant DELETE on it to the sink's role");
+    return done.error().retriable ? sdk::retry(reason) : sdk::fatal(reason);
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,211 @@
+#include "connectors/postgres/sink/table_notes.hpp"
+
+#include <algorithm>
+
+#include "base/time/clock.hpp"
+#include "connectors/postgres/sink/outline.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+constexpr std::int64_t check_interval_ms = 2000;
+constexpr std::size_t checked_tables_max = 20;
+
+auto key_of(const stored_table& table) {
+    return std::tuple(table.topic, table.source.schema, table.source.table);
+}
+
+base::json::value parsed_json(const std::string& text) {
+    return base::json::value::parse(text).value_or(base::json::value());
+}
+
+}  // namespace
+
+table_note table_note::from_json(const std::string& text) {
+    const auto from = parsed_json(text);
+    return {.is_owned = from["owned"].is_true(),
+            .has_rows = from["has_rows"].is_true(),
+            .flaw = std::string(from["flaw"].string()),
+            .flawed_ms = from["flawed_ms"].integer().value_or(0)};
+}
+
+std::string table_note::json() const {
+    auto out = base::json::value::object({{"owned", is_owned}, {"has_rows", has_rows}});
+    if (flaw.empty()) return out.dump();
+    out.set("flaw", flaw);
+    out.set("flawed_ms", flawed_ms);
+    return out.dump();
+}
+
+bool is_copy(const stored_table& feed, const sink_options& options) {
+    if (options.inserts == insert_mode::insert || options.keys == key_mode::kafka) return false;
+    if (!feed.source.table.empty()) return true;
+    const auto outline = read_outline(parsed_json(feed.definition));
+    return outline && outline->is_view && !outline->key.empty();
+}
+
+database_result<void> table_notes::load() {
+    if (!database_.has_notes()) {
+        host_.warn("the role cannot create or write " + options_.state_schema +
+                   ".notes, so a table that is emptied while the sink is stopped goes unnoticed; "
+                   "grant CREATE on that schema, or SELECT, INSERT and UPDATE on that table");
+        return {};
+    }
+    auto found = read_stored_tables(database_.session(), options_, "notes");
+    if (!found) return std::unexpected(found.error());
+    for (auto& each : *found) {
+        auto note = table_note::from_json(each.definition);
+        const auto name = key_of(each);
+        if (!note.flaw.empty()) flawed_.insert(name);
+        tables_[name] = {.stored = std::move(each), .note = std::move(note)};
+    }
+    show();
+    return {};
+}
+
+void table_notes::begin_topic(const std::string& topic, std::int64_t first_offset) {
+    if (first_offset > 0) late_topics_.insert(topic);
+    for (auto& [name, each] : tables_) {
+        if (each.stored.topic != topic || first_offset > 0) continue;
+        each.note.has_rows = false;
+        changed_.insert(name);
+        mend(each);
+    }
+}
+
+database_result<bool> table_notes::has_rows(const target_name& table, const std::string& prelude) {
+    auto& session = database_.session();
+    // An error would end the transaction.
+    const auto readable = session.query_prepared(
+        "SELECT has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AND "
+        "NOT row_security_active(c.oid) AND relkind IN ('r', 'p') AS may FROM pg_class c JOIN "
+        "pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = $2",
+        {table.schema, table.table});
+    if (!readable) return std::unexpected(readable.error());
+    if (readable->empty() || !readable->front().is_true("may")) return !readable->empty();
+    const auto rows = session.query(prelude + "SELECT FROM " + table.quoted() + " LIMIT 1");
+    if (!rows) return std::unexpected(rows.error());
+    return !rows->empty();
+}
+
+database_result<noted_table*> table_notes::find(const stored_table& feed) {
+    const auto name = key_of(feed);
+    const auto [place, is_added] = tables_.try_emplace(name);
+    auto& table = place->second;
+    table.is_copy = is_copy(feed, options_);
+    const bool is_late = late_topics_.contains(feed.topic) && !feed.source.table.empty();
+    if (!is_added && table.stored.target == feed.target && !is_late) return &table;
+    const auto filled = has_rows(feed.target);
+    if (!filled) return std::unexpected(filled.error());
+    const bool had_rows = std::exchange(table.note.has_rows, *filled);
+    if (table.stored.target != feed.target) table.note.is_owned = !*filled;
+    table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
+    changed_.insert(name);
+    if (*filled || !table.is_copy) return &table;
+    if (is_late) {
+        set_flaw(table, "table " + feed.target.text() +
+                            " lacks the rows that retention has removed from topic " + feed.topic +
+                            "; run `weir snapshot` for " + feed.source.text() + " of its source");
+    } else if (had_rows) {
+        note_emptied(table);
+    }
+    return &table;
+}
+
+void table_notes::note_emptied(noted_table& table) {
+    table.note.has_rows = false;
+    set_flaw(table, "table " + table.stored.target.text() +
+                        " was emptied or replaced, so it lacks the earlier rows of topic " +
+                        table.stored.topic + "; run `weir reset " + options_.name + "`");
+}
+
+void table_notes::set_flaw(noted_table& table, std::string flaw) {
+    const bool is_loading = std::ranges::count(loading_, table.stored.topic) > 0;
+    table.note.flaw = std::move(flaw);
+    table.note.flawed_ms = is_loading ? 0 : base::wall_ms();
+    changed_.insert(key_of(table.stored));
+    flawed_.insert(key_of(table.stored));
+}
+
+void table_notes::mend(noted_table& table) {
+    if (table.note.flaw.empty()) return;
+    table.note.flaw.clear();
+    changed_.insert(key_of(table.stored));
+    flawed_.erase(key_of(table.stored));
+}
+
+database_result<void> table_notes::check(noted_table& table) {
+    if (!table.is_copy || !table.note.has_rows) return {};
+    const auto filled = has_rows(table.stored.target);
+    if (!filled) return std::unexpected(filled.error());
+    if (!*filled) note_emptied(table);
+    return {};
+}
+
+database_result<void> table_notes::check_some() {
+    if (base::steady_ms() < check_at_ms_) return {};
+    check_at_ms_ = base::steady_ms() + check_interval_ms;
+    auto next = tables_.upper_bound(checked_);
+    for (auto left = std::min(checked_tables_max, tables_.size()); left > 0; --left, ++next) {
+        if (next == tables_.end()) next = tables_.begin();
+        checked_ = next->first;
+        auto& table = next->second;
+        if (!table.is_copy || !table.note.has_rows) continue;
+        // A locked table must not hold up the others. It is checked the next time.
+        const auto filled = has_rows(table.stored.target, "SET LOCAL lock_timeout = '10ms'; ");
+        if (!filled.value_or(true)) note_emptied(table);
+    }
+    if (changed_.empty()) return {};
+    // A restore, or the last commit of an earlier task, is no flaw.
+    if (auto same = database_.verify_offsets(); !same) return same;
+    return store_changed();
+}
+
+database_result<void> table_notes::update(noted_table& table, bool has_deleted) {
+    if (!table.is_copy || (table.note.has_rows && !has_deleted)) return {};
+    const auto filled = has_rows(table.stored.target);
+    if (!filled) return std::unexpected(filled.error());
+    if (std::exchange(table.note.has_rows, *filled) != *filled)
+        changed_.insert(key_of(table.stored));
+    return {};
+}
+
+database_result<void> table_notes::store(const std::vector<std::string>& loading) {
+    for (const auto& name : std::set(flawed_)) {
+        auto& table = tables_[name];
+        const auto& topic = table.stored.topic;
+        const bool is_loading = std::ranges::count(loading, topic) > 0;
+        const bool begins_load = is_loading && std::ranges::count(loading_, topic) == 0;
+        if (changed_.contains(name) && is_loading) {
+            table.note.flawed_ms = 0;
+        } else if (table.note.flawed_ms == 0 && !is_loading) {
+            table.note.flawed_ms = base::wall_ms();
+            changed_.insert(name);
+        } else if (table.note.flawed_ms != 0 && begins_load && !table.stored.source.table.empty()) {
+            mend(table);
+        }
+    }
+    loading_ = loading;
+    return store_changed();
+}
+
+database_result<void> table_notes::store_changed() {
+    if (changed_.empty()) return {};
+    for (const auto& name : std::exchange(changed_, {})) {
+        if (!database_.has_notes()) break;
+        auto& table = tables_[name];
+        table.stored.definition = table.note.json();
+        if (auto stored = database_.store_table(table.stored, "notes"); !stored) return stored;
+    }
+    show();
+    return {};
+}
+
+void table_notes::show() const {
+    if (flawed_.empty()) return host_.set_problem({});
+    const auto others = flawed_.size() - 1;
+    host_.set_problem(tables_.at(*flawed_.begin()).note.flaw +
+                      (others > 0 ? " (and " + std::to_string(others) + " more tables)" : ""));
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,76 @@
+// table_notes: what the sink remembers about the tables that it writes: whether their rows are all
+// its own, and whether a copy is known to lack rows (README.md, "Notes"). Blocks; belongs to the
+// task's thread.
+#pragma once
+
+#include <set>
+
+#include "connectors/postgres/sink/target_database.hpp"
+
+namespace weir::connectors::postgres {
+
+struct table_note {
+    bool is_owned = false;  // the table had no rows when the sink began to write it
+    bool has_rows = false;  // when the sink last looked
+    std::string flaw;       // why the table lacks rows, with the remedy; empty: it does not
+    // A load that begins after this time mends the flaw; 0 while an earlier load goes on.
+    std::int64_t flawed_ms = 0;
+
+    static table_note from_json(const std::string& text);
+    std::string json() const;
+};
+
+// Whether the table should have exactly the rows of a captured table or of a view. Users may empty
+// other tables.
+bool is_copy(const stored_table& feed, const sink_options& options);
+
+struct noted_table {
+    stored_table stored;  // its definition is the note as it was last stored
+    table_note note;
+    bool is_copy = false;
+};
+
+class table_notes {
+  public:
+    table_notes(target_database& database, const sink_options& options, sdk::host host)
+        : database_(database), options_(options), host_(host) {}
+
+    database_result<void> load();
+    // The sink has no offset for the topic, and reads it from `first_offset`.
+    void begin_topic(const std::string& topic, std::int64_t first_offset);
+    // Adds a note if the feed has none. The result lives as long as this object.
+    database_result<noted_table*> find(const stored_table& feed);
+
+    // Before the sink changes the table in a transaction: notices that somebody has emptied it.
+    database_result<void> check(noted_table& table);
+    // The same for a few tables at a time, between transactions.
+    database_result<void> check_some();
+    // After the sink has changed the table.
+    database_result<void> update(noted_table& table, bool has_deleted);
+    // The table has begun to get all its rows again.
+    void mend(noted_table& table);
+    // Stores the notes that have changed, in the transaction of this cut.
+    database_result<void> store(const std::vector<std::string>& loading);
+
+  private:
+    using key = std::tuple<std::string, std::string, std::string>;
+
+    database_result<bool> has_rows(const target_name& table, const std::string& prelude = {});
+    void set_flaw(noted_table& table, std::string flaw);
+    void note_emptied(noted_table& table);
+    database_result<void> store_changed();
+    void show() const;
+
+    target_database& database_;
+    const sink_options& options_;
+    sdk::host host_;
+    std::map<key, noted_table> tables_;
+    std::set<key> changed_;
+    std::set<key> flawed_;
+    std::set<std::string> late_topics_;  // whose first records were gone when the sink began
+    std::vector<std::string> loading_;
+    key checked_;  // last, by check_some()
+    std::int64_t check_at_ms_ = 0;
+};
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,306 @@
+// The source's part of `weir plan` and `weir reset`. A plan opens the stream as a forecast, so it
+// makes the same decisions as a task.
+#include <algorithm>
+#include <thread>
+
+#include "base/text/lists.hpp"
+#include "connectors/postgres/database/failure.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
+#include "connectors/postgres/source/publication/publication_plan.hpp"
+#include "connectors/postgres/source/removal.hpp"
+#include "connectors/postgres/source/slot/statements.hpp"
+#include "connectors/postgres/source/slot/verdict.hpp"
+#include "connectors/postgres/source/source.hpp"
+#include "connectors/postgres/source/table_reading.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+using table_list = std::vector<const table_facts*>;
+
+source_settings settings_of(const sdk::settings& given) {
+    return read_settings(given, [](std::string_view, const std::string&) {});
+}
+
+// "a, b, c and 4 more"
+std::string first_few(std::vector<std::string> names) {
+    constexpr std::size_t shown_max = 8;
+    if (names.size() <= shown_max) return base::join(names, ", ");
+    const auto rest = " and " + std::to_string(names.size() - shown_max) + " more";
+    names.resize(shown_max);
+    return base::join(names, ", ") + rest;
+}
+
+// Postgres has no estimate of the rows before the table's first ANALYZE.
+std::string with_size(const table_facts& table) {
+    if (table.rows > 0)
+        return table.name() + " (about " + std::to_string(static_cast<std::int64_t>(table.rows)) +
+               " rows)";
+    return table.name() + " (" + std::to_string(table.bytes >> 10) + " KiB)";
+}
+
+std::string unread_changes(const slot_facts& slot) {
+    return "replication slot " + slot.name + " is dropped, with the changes in " +
+           std::to_string(std::max<std::int64_t>(slot.lag_bytes, 0)) + " bytes of unread WAL";
+}
+
+// The slot that `weir reset` drops, if there is one.
+database_result<std::optional<slot_facts>> slot_to_reset(sql_session& on,
+                                                         const source_settings& settings,
+                                                         const stored_position& stored) {
+    const auto server = read_server_facts(on);
+    if (!server) return std::unexpected(server.error());
+    auto slot = read_slot(on, settings.slot.name);
+    if (slot && *slot && !reset_drops(settings, stored, *server, **slot)) slot->reset();
+    return slot;
+}
+
+class source_forecast {
+  public:
+    source_forecast(const sdk::change& change, source_settings settings, stored_position stored)
+        : change_(change),
+          settings_(std::move(settings)),
+          stored_(std::move(stored)),
+          columns_(settings_.events.columns, stored_.columns) {
+        if (const auto given = change.before()) before_ = settings_of(*given);
+    }
+
+    sdk::outcome run() {
+        open_request request;
+        if (change_.is_reset()) {
+            if (auto known = forecast_reset(request); !known.is_ok() || is_refused_) return known;
+        } else if (!before_ && stored_.log) {
+            change_.report(WEIR_EFFECT_LEFTOVER, "a position is already stored under its name",
+                           "to start with a snapshot instead, " + reset_advice(settings_));
+        }
+        if (has_finished(settings_, stored_.log, stored_.tables)) return sdk::ok();
+        request.at = stored_.log;
+        request.claim = stored_.claim;
+        request.history = {.known = stored_.tables ? &*stored_.tables : nullptr,
+                           .columns = &columns_,
+                           .has_position = stored_.log.has_value(),
+                           .is_forecast = true};
+        auto opened = open_stream({}, settings_, request);
+        if (!opened) {
+            const auto& why = opened.error();
+            if (why.retriable && !why.awaits_user && !why.is_in_use) return sdk::retry(why.text);
+            change_.report(WEIR_EFFECT_REFUSAL, why.text);
+            return sdk::ok();
+        }
+        opened_ = std::move(*opened);
+        tables_ = captured_tables(opened_.captured.tables, opened_.captured.via_root);
+        if (!opened_.gap.empty()) change_.report(WEIR_EFFECT_LOSS, opened_.gap);
+        if (change_.is_reset()) report_replaced_rows();
+        if (before_ && stored_.tables) report_edit();
+        report_moved();
+        report_loads();
+        return sdk::ok();
+    }
+
+  private:
+    sdk::outcome forecast_reset(open_request& request) {
+        const auto session = sql_session::open(server_of(settings_, {}));
+        if (!session) return sdk::retry(explain(session.error()));
+        const auto slot = slot_to_reset(**session, settings_, stored_);
+        if (!slot) return sdk::retry(slot.error().text);
+        request.ignores_slot = slot->has_value();
+        is_refused_ = *slot && (*slot)->active && !records_slot(stored_, settings_.slot.name, 0);
+        if (is_refused_) {
+            change_.report(WEIR_EFFECT_REFUSAL,
+                           "another consumer reads replication slot " + settings_.slot.name,
+                           "stop it, or set another slot.name");
+        } else if (*slot) {
+            change_.report(WEIR_EFFECT_LOSS, unread_changes(**slot));
+        }
+        if (stored_.log && !stored_.log->slot.empty() && stored_.log->slot != settings_.slot.name)
+            report_slot(stored_.log->slot);
+        if (stored_.log && !stored_.claim)
+            stored_.claim = {.slot = stored_.log->slot, .system_id = stored_.log->system_id};
+        if (stored_.claim) stored_.claim->stored = {};
+        stored_.log.reset();
+        stored_.tables.reset();
+        return sdk::ok();
+    }
+
+    void report_slot(const std::string& name) const {
+        change_.report(WEIR_EFFECT_LEFTOVER, "replication slot " + name + " stays and retains WAL",
+                       "if nothing else reads it, run: " + drop_slot_statement(name));
+    }
+
+    void report_replaced_rows() const {
+        if (!opened_.reads_all) return;
+        if (settings_.events.format != event_format::flat) {
+            return change_.report(WEIR_EFFECT_LOSS,
+                                  "a truncate event in each topic makes views and copies discard "
+                                  "the rows that they have from it");
+        }
+        change_.report(
+            WEIR_EFFECT_LEFTOVER,
+            "format = \"flat\" has no truncate events, so rows that were deleted without "
+            "an event stay in topics, views and copies",
+            "delete the source's topics first");
+    }
+
+    void report_edit() const {
+        if (before_->slot.name != settings_.slot.name) report_slot(before_->slot.name);
+        const auto& publication = before_->publication;
+        if (publication.name != settings_.publication.name &&
+            publication.mode != publication_mode::existing) {
+            change_.report(WEIR_EFFECT_LEFTOVER, "publication " + publication.name + " stays",
+                           "once the source has switched, and if nothing else uses it, run: " +
+                               drop_publication_statement(*before_));
+        }
+        report_abandoned_tables();
+        report_exposed_columns();
+    }
+
+    void report_abandoned_tables() const {
+        const auto now = list_tables(opened_.captured.tables, opened_.captured.via_root);
+        std::vector<std::string> names;
+        for (const auto& each : stored_.tables->tables) {
+            if (!now.has(each.name) && (names.empty() || names.back() != each.name))
+                names.push_back(each.name);
+        }
+        if (names.empty()) return;
+        const bool is_shared =
+            !other_slots(settings_.publication, opened_.captured.publication).empty();
+        change_.report(WEIR_EFFECT_LEFTOVER,
+                       "the topics of " + first_few(names) + " stay, and are no longer updated" +
+                           (is_shared ? "; the tables stay published for other slots" : ""),
+                       "delete the topics when nothing reads them");
+    }
+
+    void report_exposed_columns() const {
+        const auto hides = [](const column_rules& rules, const relation& of, const column& each) {
+            return rules.excludes(of, each) || rules.change_of(of, each) != nullptr;
+        };
+        const auto former = events_of(*before_, opened_);
+        for (const auto* table : tables_) {
+            std::vector<std::string> names;
+            for (const auto& each : table->of.columns) {
+                if (hides(settings_.events.columns, table->of, each) &&
+                    !hides(former.columns, table->of, each))
+                    names.push_back(each.name);
+            }
+            if (names.empty() || !stored_.tables->has(table->name())) continue;
+            change_.report(WEIR_EFFECT_LEFTOVER,
+                           "clear values of " + first_few(names) + " stay in the topic " +
+                               topic_of(table->of, former) + ", and in what was made from it",
+                           "afterwards delete that topic, " + reset_advice(settings_) +
+                               ", and reset the topic's readers");
+        }
+    }
+
+    void report_moved() {
+        if (!stored_.tables) return;
+        const auto moved = forget_moved(settings_, opened_, *stored_.tables);
+        if (moved.empty()) return;
+        std::vector<std::string> topics(moved.size());
+        std::ranges::transform(moved, topics.begin(), &moved_table::former_topic);
+        change_.report(WEIR_EFFECT_LEFTOVER,
+                       "the topics " + first_few(topics) + " stay, and are no longer updated",
+                       "move their readers to the new topics, and then delete them");
+        if (const auto flaw = flaw_of(moved, settings_, opened_); !flaw.empty())
+            change_.report(WEIR_EFFECT_LEFTOVER, flaw, "afterwards " + reset_advice(settings_));
+    }
+
+    std::set<std::string> owed_names() {
+        if (!stored_.tables) return {};
+        if (stored_.log) pass_gap(*stored_.log, opened_, *stored_.tables);
+        // The hand-over to another publication keeps the known tables as they are.
+        if (opened_.is_former) {
+            for (auto& each : stored_.tables->tables)
+                each.id = 0;
+        }
+        return find_owed_rows(settings_, opened_, stored_.tables, {}).whole;
+    }
+
+    void report_loads() {
+        const auto owed = opened_.reads_all ? std::set<std::string>() : owed_names();
+        const auto& only = settings_.snapshot.only;
+        std::vector<std::string> names;
+        for (const auto& each : opened_.captured.tables) {
+            const bool is_wanted =
+                std::ranges::count(tables_, &each) > 0 &&
+                (only.captures_all() || only.captures(each.of.schema, each.of.table));
+            if (opened_.reads_all ? is_wanted : owed.contains(each.name()))
+                names.push_back(with_size(each));
+        }
+        if (names.empty()) return;
+        change_.report(WEIR_EFFECT_LOAD,
+                       (opened_.reads_all ? "a snapshot reads " : "a back-fill reads ") +
+                           first_few(std::move(names)));
+    }
+
+    const sdk::change& change_;
+    source_settings settings_;
+    std::optional<source_settings> before_;
+    stored_position stored_;
+    column_memory columns_;
+    opened_stream opened_;
+    table_list tables_;  // that name topics
+    bool is_refused_ = false;
+};
+
+sdk::outcome forecast_removal(const sdk::change& change, const stored_position& stored) {
+    const auto settings = settings_of(*change.before());
+    change.report(WEIR_EFFECT_LEFTOVER, "its topics and its position stay",
+                  "delete the topics when nothing reads them");
+    const auto session = sql_session::open(server_of(settings, {}));
+    if (!session) return sdk::retry(explain(session.error()));
+    const auto slot = read_slot(**session, settings.slot.name);
+    // The slot of a running source is ahead of the positions that were fetched.
+    const bool is_running = slot && *slot && (*slot)->active && stored.log;
+    const auto verdict = judge_removal(**session, settings, is_running ? nullptr : &stored);
+    if (!verdict) return sdk::retry(verdict.error().text);
+    if (verdict->slot && verdict->keeps_slot.empty()) {
+        change.report(WEIR_EFFECT_LOSS, unread_changes(*verdict->slot),
+                      "to rename the source instead, set `was`");
+    } else if (verdict->slot) {
+        change.report(WEIR_EFFECT_LEFTOVER,
+                      "replication slot " + settings.slot.name +
+                          " stays and retains WAL, because " + verdict->keeps_slot,
+                      "if nothing else reads it, run: " + drop_slot_statement(settings.slot.name));
+    }
+    if (!verdict->keeps_publication.empty()) {
+        change.report(WEIR_EFFECT_LEFTOVER, "publication " + settings.publication.name + " stays",
+                      "if nothing else uses it, run: " + drop_publication_statement(settings));
+    }
+    return sdk::ok();
+}
+
+}  // namespace
+
+sdk::outcome postgres_source::plan(const sdk::host&, const sdk::change& change) {
+    auto stored = take_positions(change.positions());
+    if (!change.now()) return forecast_removal(change, stored.value_or(stored_position()));
+    if (!stored && !change.is_reset()) {
+        change.report(WEIR_EFFECT_REFUSAL, stored.error());
+        return sdk::ok();
+    }
+    return source_forecast(change, settings_of(*change.now()), stored.value_or(stored_position()))
+        .run();
+}
+
+// The publication stays, because it holds no progress. The offsets hook prepares the snapshot.
+sdk::outcome postgres_source::reset(const sdk::host& host, const sdk::change& change) {
+    const auto settings = settings_of(*change.now());
+    const auto session = sql_session::open(server_of(settings, {}));
+    if (!session) return sdk::retry("cannot connect: " + explain(session.error()));
+    const auto stored = take_positions(change.positions()).value_or(stored_position());
+    // The server notices the end of the task's session a moment after the task has stopped.
+    constexpr int drop_tries = 25;
+    for (int tries = 1;; ++tries) {
+        const auto slot = slot_to_reset(**session, settings, stored);
+        if (!slot) return sdk::retry("cannot read the slot: " + slot.error().text);
+        if (!*slot) return sdk::ok();
+        const auto dropped = drop_slot(**session, settings.slot.name);
+        if (dropped) break;
+        if (tries == drop_tries) return sdk::retry("cannot drop the slot: " + dropped.error().text);
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    }
+    host.info("dropped replication slot " + settings.slot.name);
+    return sdk::ok();
+}
+
+}  // namespace weir::connectors::postgres

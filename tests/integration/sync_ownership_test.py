@@ -1,0 +1,318 @@
+"""Goal: after an edit, a reset or a loss, a copy equals its source, or a problem names a remedy
+that makes it so; and a component leaves alone what another one uses.
+Method: short scenarios (sync_pair.py) that compare the copy with the source's own tables."""
+import contextlib
+import json
+import re
+
+from node import wait_for
+from pipeline_process import weir
+from postgres_capture import component
+from sync_pair import SECONDS, Database, full_scenario, main, scenario
+
+ITEMS = "create table items(id int primary key, n int); insert into items values (1), (2), (3);"
+TOPIC = "shop.public.items"
+PLAIN = {"format": "debezium"}
+
+
+def start_items(sync, sink=None, source=None):
+    sync.source(ITEMS)
+    sync.start(sink, source).equal("items")
+
+
+def problem(sync, name, pattern):
+    wait_for(lambda: re.search(pattern, sync.weir.trace(name)), SECONDS, f"{name}: {pattern}")
+
+
+def recovers(sync, name):
+    sync.equal("items")
+    sync.until(lambda: not sync.weir.trace(name), f"{name} has no problem")
+
+
+def reset(sync, name):
+    done = weir("reset", name, "--file", sync.weir.file, "--yes")
+    assert done.returncode == 0, done
+    return done.stdout
+
+
+def effects(sync, text):
+    """The effects of each component in the plan of this file, as lines of kind and text."""
+    sync.weir.write(text)
+    done = weir("plan", sync.weir.file, "--json")
+    return {each["name"]: "\n".join(f"{one['kind']}: {one['text']}" for one in each["effects"])
+            for each in json.loads(done.stdout)["components"]}
+
+
+@contextlib.contextmanager
+def stopped(sync, name):
+    sync.weir.ask("PUT", f"/connectors/{name}/stop")
+    wait_for(lambda: sync.weir.state(name) in ("STOPPED", "none"), SECONDS, f"{name} stops")
+    yield
+    sync.weir.ask("PUT", f"/connectors/{name}/resume")
+
+
+def await_idle_slots(sync):
+    wait_for(lambda: not sync.source("select from pg_replication_slots where active"), SECONDS,
+             "idle slots")
+
+
+@scenario
+def another_prefix_gets_all_rows(sync):
+    start_items(sync, source=PLAIN)
+    edited = sync.components({"from": ["next.*"]}, {**PLAIN, "topic.prefix": "next"})
+    planned = effects(sync, edited)["shop"]
+    assert "load: a back-fill reads public.items" in planned and TOPIC in planned, planned
+    sync.reload(edited)
+    sync.records("next.public.items", 3)
+    # The first topic misses this delete, so a return to it needs a reset.
+    sync.apply("items", "delete from items where id = 1")
+    sync.reload(sync.components(source=PLAIN))
+    problem(sync, "shop", "lacks the deletes.*weir reset shop")
+    reset(sync, "copy")
+    reset(sync, "shop")
+    recovers(sync, "shop")
+
+
+@scenario
+def reset_source_removes_deleted_rows(sync):
+    start_items(sync, source=PLAIN)
+    with stopped(sync, "shop"):
+        sync.source("delete from items where id = 1")
+        await_idle_slots(sync)
+        sync.weir.ask("DELETE", "/connectors/shop/offsets")
+    problem(sync, "shop", "deleted before a new snapshot.*weir reset shop")
+    sync.crash_weir()
+    problem(sync, "shop", "weir reset shop")
+    assert "truncate event" in reset(sync, "shop")
+    recovers(sync, "shop")
+
+
+@full_scenario
+def deleted_offsets_of_an_exact_source_leave_no_rows(sync):
+    start_items(sync)
+    with stopped(sync, "shop"):
+        sync.source("delete from items where id = 1")
+        sync.weir.ask("DELETE", "/connectors/shop/offsets")
+    recovers(sync, "shop")
+
+
+@full_scenario
+def another_database_is_refused_until_a_reset(sync):
+    other = Database(sync.source.server, sync.name + "_other")
+    other(ITEMS + "delete from items where id = 1")
+    other("create publication older for table items")
+    other("select pg_create_logical_replication_slot('older', 'pgoutput')")
+    start_items(sync)
+    edited = sync.components(source={"dsn": other.dsn, "slot.name": "older"})
+    assert "refusal: the stored position" in effects(sync, edited)["shop"]
+    sync.reload(edited)
+    problem(sync, "shop", "belongs to the database.*weir reset shop")
+    assert f"slot {sync.name} stays" in reset(sync, "shop")
+    sync.expect("select id from items", 2, 3)
+    sync.weir.stop()
+    await_idle_slots(sync)
+    other("select pg_drop_replication_slot('older')")
+    other.close()
+    sync.weir.start()
+
+
+@full_scenario
+def renamed_source_finds_its_slot_and_topics_used(sync):
+    start_items(sync, source=PLAIN)
+
+    def named(name, slot):
+        return component("source", name, {"dsn": sync.source.dsn, "slot.name": slot,
+                                          "topic.prefix": "shop"}) + sync.sink("copy", {})
+    sync.reload(named("second", sync.name))
+    problem(sync, "second", "already exists.*weir reset second")
+    sync.source("delete from items where id = 1")
+    sync.reload(named("third", "third"))
+    problem(sync, "third", "had records before.*weir reset third")
+    reset(sync, "third")
+    recovers(sync, "third")
+
+
+@full_scenario
+def deleted_topic_is_a_problem_of_its_source(sync):
+    start_items(sync)
+    with sync.weir.reader(topics={"connect-offsets"}) as reader:
+        reader.until(lambda: any(re.search(rb'"id":[1-9]', each.value() or b"")
+                                 for each in reader.of("connect-offsets")), SECONDS, "an id")
+    with sync.client() as client:
+        assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+    problem(sync, "shop", f"{TOPIC} lacks the rows")
+    sync.crash_weir()
+    problem(sync, "shop", "weir reset shop")
+    sync.source("delete from items where id = 1")
+    reset(sync, "shop")
+    problem(sync, "copy", "recreated.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "shop")
+
+
+@scenario
+def snapshot_on_the_slot_of_an_administrator(sync):
+    sync.source(ITEMS)
+    sync.source(f"select pg_create_logical_replication_slot('{sync.name}', 'pgoutput')")
+    sync.source("create table log(n int); alter table log replica identity full;"
+                "insert into log values (1)")
+    sync.start(source=PLAIN).equal("items", "log")
+    sync.apply("items log", "insert into log values (2); delete from items where id = 1")
+    assert "dropped" not in sync.weir.log() and not sync.weir.trace("shop")
+    assert sync.source("select slot_name from pg_replication_slots") == [(sync.name,)]
+
+
+@full_scenario
+def existing_slot_is_awaited_and_kept(sync):
+    sync.source(ITEMS)
+    sync.start(source={"slot.mode": "existing"})
+    problem(sync, "shop", "pg_create_logical_replication_slot")
+    assert sync.weir.state("shop") == "RESTARTING"
+    sync.source(f"select pg_create_logical_replication_slot('{sync.name}', 'pgoutput')")
+    sync.equal("items")
+    with stopped(sync, "shop"):
+        sync.source("delete from items where id = 1")
+        assert "is dropped" not in reset(sync, "shop")
+    recovers(sync, "shop")
+
+
+@scenario
+def source_without_its_publication_is_not_running(sync):
+    sync.source(ITEMS)
+    sync.start(source={"publication.mode": "existing", "publication.name": "given"})
+    wait_for(lambda: sync.weir.state("shop") == "RESTARTING", SECONDS, "the source waits")
+    sync.source("create publication given for table items")
+    recovers(sync, "shop")
+    assert sync.weir.state("shop") == "RUNNING"
+
+
+@full_scenario
+def dropped_publication_stops_an_idle_source(sync):
+    sync.source("create publication given for all tables")
+    start_items(sync, source={"publication.mode": "existing", "publication.name": "given"})
+    sync.source("drop publication given")
+    wait_for(lambda: sync.weir.state("shop") == "RESTARTING", SECONDS, "the source waits")
+
+
+@full_scenario
+def removed_source_keeps_a_slot_that_another_one_reads(sync):
+    start_items(sync, source={"slot.drop_on_delete": True})
+    with stopped(sync, "shop"):
+        await_idle_slots(sync)
+        sync.source("insert into items values (4)")
+        sync.source(f"select pg_replication_slot_advance('{sync.name}', pg_current_wal_lsn())")
+    sync.reload("")
+    wait_for(lambda: "another consumer has read it" in sync.weir.log(), SECONDS, "the cleanup")
+    assert sync.source("select from pg_replication_slots, pg_publication")
+
+
+@scenario
+def emptied_copy_is_a_problem_until_a_reset(sync):
+    start_items(sync)
+    sync.target("create table others(n int); insert into others values (1); delete from items")
+    problem(sync, "copy", "was emptied.*weir reset copy")
+    sync.source("insert into items values (4)")
+    sync.expect("select id from items", 4)
+    sync.target("insert into items values (99)")
+    sync.crash_weir()
+    problem(sync, "copy", "weir reset copy")
+    assert "2 rows of table public.items are deleted" in reset(sync, "copy")
+    recovers(sync, "copy")
+    assert sync.target("select n from others") == [(1,)]
+    # The source may empty its table.
+    sync.apply("items", "delete from items", "insert into items values (5)")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def reset_sink_reports_what_retention_has_removed(sync):
+    start_items(sync)
+    with sync.client() as client:
+        client.delete_records(TOPIC, 0, 3)
+    reset(sync, "copy")
+    problem(sync, "copy", "retention has removed.*weir snapshot")
+    assert weir("snapshot", "shop", "public.items", "--file", sync.weir.file).returncode == 0
+    recovers(sync, "copy")
+
+
+@full_scenario
+def reset_sink_empties_only_its_own_tables(sync):
+    sync.target("create table own(n int); create table used(n int); insert into used values (0)")
+    sync.start_sink({"table": "own"}, sync.sink("guest", {"from": ["events"], "table": "used"}))
+    sync.produce({"n": 1})
+    sync.expect("select n from used", 0, 1)
+    sync.expect("select n from own", 1)
+    sync.target("insert into own values (7)")
+    reset(sync, "copy")
+    assert "may not all be this sink's" in reset(sync, "guest")
+    sync.expect("select n from own", 1)
+    sync.expect("select n from used", 0, 1, 1)
+
+
+@scenario
+def reset_of_the_group_moves_the_sink(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink()
+    sync.produce({"n": 0}, {"n": 1})
+    sync.expect("select n from events", 0, 1)
+    with stopped(sync, "copy"), sync.client() as client:
+        wait_for(lambda: client.committed("connect-copy", "events", 0) == (0, 2), SECONDS, "offset")
+        client.commit("connect-copy", "events", 0, 1)
+    sync.expect("select n from events", 0, 1, 1)
+    sync.crash_weir()
+    sync.produce({"n": 2})
+    sync.expect("select n from events", 0, 1, 1, 2)
+
+
+@full_scenario
+def delete_that_compaction_may_have_removed(sync):
+    sync.start_sink()
+    with sync.client() as client:
+        client.create_topics({TOPIC: 1}, configs=(
+            ("cleanup.policy", "compact"), ("delete.retention.ms", "1")))
+    sync.weir.stop()
+    start_items(sync, source={**PLAIN, "compact": True})
+    with stopped(sync, "copy"):
+        sync.source("delete from items where id = 1")
+        sync.captured("items", '"op":"d"')
+    problem(sync, "copy", "delete.retention.ms.*weir reset copy")
+    sync.crash_weir()
+    problem(sync, "copy", "weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def missing_topic_and_lock_holder_are_named(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink({"from": ["events", "evnets"],
+                     "dsn": sync.target.dsn + "?options=-clock_timeout%3D200"})
+    problem(sync, "copy", "does not exist.*evnets")
+    sync.reload(sync.sink("copy", {"from": ["events"],
+                                   "dsn": sync.target.dsn + "?options=-clock_timeout%3D200"}))
+    with contextlib.closing(sync.target.connect()) as session, session.cursor() as blocker:
+        blocker.execute("begin; lock events")
+        sync.produce({"n": 1})
+        problem(sync, "copy", f"lock timeout.*process {session.get_backend_pid()} ")
+    sync.expect("select n from events", 1)
+
+
+@full_scenario
+def plans_name_what_stays(sync):
+    start_items(sync)
+    planned = effects(sync, sync.components({"table": "other"}, {"columns.mask": ["*.items.n"]}))
+    assert f"clear values of n stay in the topic {TOPIC}" in planned["shop"], planned
+    assert "load: a back-fill reads public.items" in planned["shop"], planned
+    assert "loss: table public.other does not get" in planned["copy"], planned
+    planned = effects(sync, sync.components(source={"heartbeat.every": "3s"}))
+    assert not planned["shop"], planned
+    planned = effects(sync, "")
+    assert re.search(f"slot {sync.name} stays.*publication", planned["shop"], re.S), planned
+    assert "table public.items stays" in planned["copy"], planned
+    lines = component("source", "lines", {"paths": [__file__], "topic": "lines"}, "file")
+    assert f"load: it reads {__file__}" in effects(sync, sync.components() + lines)["lines"]
+    assert sync.source("select count(*) from pg_replication_slots") == [(1,)]
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,84 @@
+// Goal: a source notices a topic that has lost its table's rows, and a sink knows how far in time
+// it has read. Method: feed the pure classes, and pass their state through its stored form.
+#include "connect/worker/core/topic_ledger.hpp"
+
+#include <gtest/gtest.h>
+
+#include "connect/worker/core/offset_note.hpp"
+
+namespace weir::connect::worker::core {
+namespace {
+
+const std::vector<std::string> loading_a = {"a"};
+
+topic_ledger loaded_ledger() {
+    topic_ledger out;
+    out.follow({"a", "a"});
+    out.set_loading(loading_a);
+    out.compare({{"a", 7}});
+    out.set_loading({});
+    return out;
+}
+
+topic_ledger restarted(topic_ledger before, const std::string& topic = "a") {
+    auto out = topic_ledger::parse(before.take_offset().value());
+    out.follow({"a", topic});
+    return out;
+}
+
+TEST(topic_ledger, reports_a_recreated_topic_until_its_table_is_loaded_again) {
+    auto ledger = restarted(loaded_ledger());
+    ledger.compare({{"a", 7}});
+    EXPECT_EQ(ledger.lost_topic(), "");
+    EXPECT_EQ(ledger.take_offset(), std::nullopt);
+    ledger.compare({{"a", 8}});
+    ledger = restarted(ledger);
+    EXPECT_EQ(ledger.lost_topic(), "a");
+    ledger.set_loading(loading_a);
+    ledger.compare({{"a", 8}});
+    EXPECT_EQ(ledger.lost_topic(), "");
+}
+
+TEST(topic_ledger, needs_two_answers_for_a_missing_topic) {
+    auto ledger = loaded_ledger();
+    ledger.compare({{"a", 0}});
+    EXPECT_EQ(ledger.lost_topic(), "");
+    ledger.compare({{"a", 0}});
+    EXPECT_EQ(ledger.lost_topic(), "a");
+}
+
+TEST(topic_ledger, does_not_take_a_resumed_load_for_a_new_one) {
+    auto ledger = loaded_ledger();
+    ledger.set_loading(loading_a);
+    ledger.compare({{"a", 7}});
+    ledger = restarted(ledger);
+    ledger.set_loading(loading_a);
+    ledger.compare({{"a", 8}});
+    EXPECT_EQ(ledger.lost_topic(), "a");
+}
+
+TEST(topic_ledger, reports_another_route) {
+    EXPECT_EQ(restarted(loaded_ledger(), "b").lost_topic(), "b");
+}
+
+TEST(offset_note, is_read_from_among_other_words) {
+    const offset_note note{.read_at_ms = 5, .may_lack_deletes = true};
+    EXPECT_EQ(offset_note::parse("weir:3 from=7" + note.text()), note);
+    EXPECT_EQ(offset_note::parse("weir:3"), offset_note());
+}
+
+TEST(reading_clock, follows_a_sink_that_never_reaches_the_end) {
+    reading_clock clock;
+    clock.advance({.offset = 1, .end = 10, .now_ms = 100});
+    clock.advance({.offset = 5, .end = 20, .now_ms = 200});
+    EXPECT_TRUE(clock.is_behind(101));
+    EXPECT_FALSE(clock.is_behind(100));
+    clock.advance({.offset = 15, .end = 30, .now_ms = 300});
+    clock.advance({.offset = 30, .end = 40, .now_ms = 400});
+    EXPECT_EQ(clock.note().read_at_ms, 300);
+    clock.advance({.offset = 40, .end = 40, .now_ms = 500});
+    EXPECT_EQ(clock.note().read_at_ms, 500);
+}
+
+}  // namespace
+}  // namespace weir::connect::worker::core
