@@ -75,10 +75,10 @@ def delete_state(site, view, _):
 # A pattern in a message and what its reader does. Those that lose the least come first.
 REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
-    (r"weir reset ([\w-]+)", reset),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),
+    (r"weir reset ([\w-]+)", reset),
     (r"weir snapshot", take_snapshot),
     (r"delete this topic and the output topic", delete_state),
 )

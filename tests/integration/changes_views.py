@@ -18,6 +18,7 @@ class View(Component):
         self.deployed = None  # all that the result depends on, apart from the input
         self.is_edited = False  # since the output was last right
         self.seen = frozenset()  # the events that the output had then
+        self.right_queries = ()  # those whose output was right, one after another
 
     def query(self, site):
         capture = site.components["capture"]
@@ -42,7 +43,9 @@ class View(Component):
         return len(set(site.sent) - site.expired) if "{events}" in self.variant else 0
 
     def activity(self, site):
-        return {"rebuilt": site.nodes.log().count(f"transform.{self.name}-0: rebuilding")}
+        """A right result of another query shows a rebuild too."""
+        logged = site.nodes.log().count(f"transform.{self.name}-0: rebuilding")
+        return {"rebuilt": logged + len(self.right_queries)}
 
     def note_deployed(self, site):
         deployed = (self.query(site), self.output, self.definition.state_name)
@@ -52,6 +55,8 @@ class View(Component):
     def note_right(self, site):
         super().note_right(site)
         self.is_edited, self.seen = False, frozenset(site.sent)
+        if self.right_queries[-1:] != (self.query(site),):
+            self.right_queries += (self.query(site),)
 
     def note_started_anew(self, site):
         super().note_started_anew(site)
