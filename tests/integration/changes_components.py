@@ -100,7 +100,7 @@ class Component:
         self.accepted = None
         self.missed = site.expired
 
-    def note_gap_accepted(self, site):
+    def note_gap_accepted(self, site, is_rebuilt):
         """The operator has told the component to continue without input that is gone."""
 
     def all_options(self, site):

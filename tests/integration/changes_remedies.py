@@ -43,7 +43,7 @@ def reset(site, component, found):
 
 def set_on_gap(site, component, found):
     component.remedy_options = {"on_gap": found[1]}
-    component.note_gap_accepted(site)
+    component.note_gap_accepted(site, is_rebuilt=bool(re.search("buil[dt]", found.string)))
     redeploy(site, component)
 
 

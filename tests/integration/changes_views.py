@@ -62,7 +62,8 @@ class View(Component):
         super().note_started_anew(site)
         self.is_edited = True
 
-    def note_gap_accepted(self, site):
+    def note_gap_accepted(self, site, is_rebuilt):
+        self.is_edited |= is_rebuilt
         self.missed |= site.expired if self.is_edited else site.expired - self.seen
 
 
