@@ -167,10 +167,11 @@ void forecast_view_reset(const offsets::target& view, component_plan& into) {
 
 // For a connector that says nothing itself.
 void forecast_source(const component_edit& edit, component_plan& into) {
-    if (edit.before) return;
+    if (edit.before && edit.before->component->state_name() == edit.now->component->state_name())
+        return;
     const auto stored = offsets::stored_positions(offsets::access(*edit.now));
     if (!stored) return add_unknown(stored.error(), into);
-    if (stored->empty()) return;
+    if (stored->empty()) return into.add({effect_kind::load, "its input, from the start"});
     into.add({effect_kind::leftover, "it continues at the positions that are stored under its name",
               "to read from the start instead, " + reset_command(*edit.now->component)});
 }
@@ -205,6 +206,11 @@ component_plan outline(const component_edit& edit) {
         if (before.is_from_rest != now->is_from_rest)
             out.changes.emplace_back(now->is_from_rest ? "moves to REST" : "moves to the file");
         if (!out.changes.empty()) out.outcome = action::restarted;
+        if (before.state_name() != now->state_name()) {
+            out.add({effect_kind::loss, fmt::format("it gives up the state that is stored under "
+                                                    "\"{}\", and uses that under \"{}\"",
+                                                    before.state_name(), now->state_name())});
+        }
         if (auto kept = previous_results(before, *now)) out.add(std::move(*kept));
     }
     add_abandoned_state(before, now, out);

@@ -14,28 +14,46 @@ namespace {
 constexpr std::string_view selecting_keys =
     "sql|smt*|transforms*|predicates*|column*|table*|schema*|from|topics*|was";
 
-void add_lines(const config::document_value& value, const std::string& key,
-               std::vector<std::string>& lines) {
+struct table_lines {
+    std::vector<std::string> all;
+    std::vector<std::string> selecting;
+    bool has_selecting_reference = false;
+};
+
+std::string checksum_of_lines(std::vector<std::string> lines,
+                              const std::vector<std::string>& secrets) {
+    std::ranges::sort(lines);
+    const auto text = config::without_secrets(fmt::to_string(fmt::join(lines, "")), secrets);
+    return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
+}
+
+void add_lines(const config::document_value& value, const std::string& key, table_lines& lines) {
     for (const auto& each : value.entries)
         add_lines(each.value, key.empty() ? each.key : key + '.' + each.key, lines);
     for (std::size_t index = 0; index < value.items.size(); ++index)
         add_lines(value.items[index], fmt::format("{}[{}]", key, index), lines);
     if (!value.entries.empty() || !value.items.empty()) return;
     const auto option = std::string_view(key).substr(0, key.find('['));
-    const bool may_vary = value.written.contains("${env:") && !value.written.contains("${file:") &&
-                          !configs::matches_any(selecting_keys, option);
-    lines.push_back(fmt::format("{}={}\n", key, may_vary ? value.written : value.text));
+    const bool is_selecting = configs::matches_any(selecting_keys, option);
+    const bool may_vary =
+        value.written.contains("${env:") && !value.written.contains("${file:") && !is_selecting;
+    lines.all.push_back(fmt::format("{}={}\n", key, may_vary ? value.written : value.text));
+    if (!is_selecting) return;
+    lines.selecting.push_back(lines.all.back());
+    lines.has_selecting_reference |= value.written.contains("${");
 }
 
 }  // namespace
 
 std::string fingerprint_of(std::string_view kind, const config::document_value& table,
                            const std::vector<std::string>& secrets) {
-    std::vector<std::string> lines = {fmt::format("[{}]\n", kind)};
+    table_lines lines{.all = {fmt::format("[{}]\n", kind)}};
     add_lines(table, {}, lines);
-    std::ranges::sort(lines);
-    const auto text = config::without_secrets(fmt::to_string(fmt::join(lines, "")), secrets);
-    return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
+    auto out = checksum_of_lines(std::move(lines.all), secrets);
+    // An edit of a mask or of SQL must count, also where the value is taken for a secret.
+    const auto selection = checksum_of_lines(lines.selecting, {});
+    const bool is_hidden = selection != checksum_of_lines(lines.selecting, secrets);
+    return is_hidden || lines.has_selecting_reference ? out + "/" + selection : out;
 }
 
 }  // namespace weir::connect::herder

@@ -57,12 +57,21 @@ result<std::string> requests::offsets(const std::string& name) {
     return read->dump();
 }
 
+result<void> requests::check_not_renamed(const std::string& name) {
+    const auto successor = self_.core.lock()->successor_of(name);
+    if (successor.empty()) return {};
+    return rejection(errc::conflict,
+                     fmt::format("{} has taken over the state of {} with `was`; use that name",
+                                 successor, name));
+}
+
 result<std::string> requests::change_settled(const std::string& name,
                                              const stopped_change& change) {
     if (const auto read = self_.configs.catch_up(local_wait_max); !read)
         return std::unexpected(read.error());
     auto target = offsets_target(name);
     if (!target) return std::unexpected(target.error());
+    if (const auto own = check_not_renamed(name); !own) return std::unexpected(own.error());
     const auto is_stopped = [&] {
         return self_.core.lock()->target_of(name) == target_state::stopped;
     };

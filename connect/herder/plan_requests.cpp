@@ -18,11 +18,6 @@ constexpr milliseconds plan_time_max{60'000};
 constexpr milliseconds forecast_time_max{15'000};
 constexpr milliseconds reset_time_max{45'000};
 
-pipeline::former_component former_of(const worker::worker& runner,
-                                     const pipeline::component& component) {
-    return {component.kind, component.name, runner.last_was(component)};
-}
-
 void hide_secrets(const changes::component_edit& edit, component_plan& plan) {
     for (const auto* side : {&edit.before, &edit.now}) {
         if (!*side) continue;
@@ -88,8 +83,8 @@ std::vector<component_plan> requests::plan_edit(const local_ptr& before,
     }
     std::string refusal;
     if (edit.before && edit.now) {
-        const auto former = former_of(*self_.runner, *before->component);
-        refusal = pipeline::check_former_name(former, *edit.now->component);
+        const auto was = self_.runner->last_was(*before->component);
+        refusal = pipeline::check_former_name(was, *edit.now->component);
     }
     if (refusal.empty()) {
         out.push_back(forecast_in_time(std::move(edit), until));
@@ -118,8 +113,8 @@ std::vector<component_plan> requests::plan_file(const file_content& file) {
     for (const auto& each : self_.components.of_file()) {
         const auto& former = *each->component;
         if (names.contains(former.name)) continue;
-        const auto* successor =
-            pipeline::find_successor(former_of(*self_.runner, former), file.components);
+        const auto* successor = pipeline::find_successor(
+            {former.kind, former.name, self_.runner->last_was(former)}, file.components);
         if (successor != nullptr && predecessors.emplace(successor->name, each).second) continue;
         removed.push_back(each);
         add(each, std::nullopt);
@@ -184,6 +179,7 @@ result<changes::plan> requests::plan(const std::string& name,
 result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) {
     const auto target = offsets_target(name);
     if (!target) return std::unexpected(target.error());
+    if (const auto own = check_not_renamed(name); !own) return std::unexpected(own.error());
     const changes::plan out{
         .components = {forecast_in_time({.before = *target, .now = *target, .is_reset = true},
                                         deadline_after(forecast_time_max))}};

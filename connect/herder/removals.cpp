@@ -117,7 +117,8 @@ void removals::add_absent(const worker::seen_id& seen, const stores::absent_comp
     }
     base::log_info("{} was removed from the pipeline file", key);
     pending_.push_back({.removal = {.id = seen.id, .connector = known ? known->table : nullptr},
-                        .type = seen.type});
+                        .type = seen.type,
+                        .state_name = seen.was.empty() ? seen.id.name : seen.was});
     if (!core_.is_alone()) postpone(pending_.back());
 }
 
@@ -153,6 +154,7 @@ void removals::compare(const std::vector<local_ptr>& before, const file_content&
                                         .connector = each->connector,
                                         .component = each->component},
                             .type = each->component->type,
+                            .state_name = former.state_name(),
                             .has_begun = stays});
         // The worker starts the other type after this cleanup.
         if (stays) worker_.remove(pending_.back().removal);
@@ -188,6 +190,8 @@ void removals::advance(pending& entry) {
     if (is_in_a_file) return postpone(entry);
     if (!defined && !core_.lock()->is_unused(id.name)) return;
     if (base::steady_ms() < entry.due_ms) return;
+    // Another worker's file, or a connector, may have renamed it.
+    entry.removal.is_local = !core_.lock()->other_holder(id.name, entry.state_name).empty();
     worker_.remove(entry.removal);
     entry.has_begun = true;
     entry.is_postponed = false;

@@ -31,6 +31,7 @@ class removals {
     struct pending {
         worker::removal removal;
         std::string type;
+        std::string state_name = {};
         bool is_postponed = false;  // for other nodes
         bool has_begun = false;
         bool is_done = false;

@@ -68,6 +68,7 @@ class requests final : public herder {
     offsets::target target_for(std::shared_ptr<const pipeline::component> component,
                                const weir_connector* connector, std::vector<std::string> hidden,
                                std::shared_ptr<const void> keeper = {});
+    result<void> check_not_renamed(const std::string& name);
     using stopped_change = std::function<offsets::result<std::string>(const offsets::target&)>;
     result<std::string> change_stopped(const std::string& name, const stopped_change& change);
     result<std::string> change_settled(const std::string& name, const stopped_change& change);

@@ -29,8 +29,11 @@ result<void> take_over_by_request(const access& to, const base::json::value& req
     if (!wanted || !stored || with_stored_keys(*wanted, *stored) != *stored)
         return std::unexpected(std::move(refusal));
     const auto& setup = to.setup();
-    const auto taken = setup.options->owners->take_over(worker::owner_keys(setup.component));
-    if (!taken) return cluster_failure("take over the offsets", taken.error());
+    auto& owners = *setup.options->owners;
+    const auto taken = owners.take_over(worker::owner_keys(setup.component));
+    // Without the rights for the owners, the positions alone name the group.
+    if (!taken && owners.problem().empty())
+        return cluster_failure("take over the offsets", taken.error());
     return {};
 }
 

@@ -232,13 +232,12 @@ const component* find_successor(const former_component& former, const std::vecto
     return found == now.end() ? nullptr : &*found;
 }
 
-std::string check_former_name(const former_component& former, const component& now) {
-    if (former.was.empty() || now.state_name() == former.was) return {};
-    if (!now.was.empty() && now.was != former.name) return {};
+std::string check_former_name(const std::string& former_was, const component& now) {
+    if (former_was.empty() || now.state_name() == former_was) return {};
     return fmt::format(
         "its state is stored under its first name; set was = \"{}\" and keep that line. To start "
         "anew without it, remove the component and add it again",
-        former.was);
+        former_was);
 }
 
 bool component::same_as(const component& other) const {

@@ -44,8 +44,8 @@ struct former_component {
 };
 // The one of `now` that continues it under another name, or null.
 const component* find_successor(const former_component& former, const std::vector<component>& now);
-// Why `now` would lose the state that `former` had under a third name; empty if it would not.
-std::string check_former_name(const former_component& former, const component& now);
+// Why `now` would lose the state that it has kept with `former_was`; empty if it would not.
+std::string check_former_name(const std::string& former_was, const component& now);
 
 // Equal on the nodes whose files define the component alike. It reveals nothing about `secrets`.
 std::string checksum_of(const component& of, const std::vector<std::string>& secrets);

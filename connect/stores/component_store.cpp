@@ -70,7 +70,6 @@ std::optional<seen_component> component_of(const json& from) {
     out.kind = kind == "source" ? pipeline::component_kind::source : pipeline::component_kind::sink;
     if (kind == "transform") out.kind = pipeline::component_kind::transform;
     out.group = from["group"].string();
-    out.former_name = from["former_name"].string();
     out.was = from["was"].string();
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
@@ -97,7 +96,6 @@ std::string line_of(const std::string& key, const seen_component& of) {
                                {"settings", settings.is_array() ? settings : json::array()}});
     if (!of.group.empty()) entry.set("group", of.group);
     if (!of.was.empty()) entry.set("was", of.was);
-    if (!of.former_name.empty()) entry.set("former_name", of.former_name);
     return json(key).dump() + ": " + entry.dump();
 }
 

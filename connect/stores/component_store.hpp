@@ -27,13 +27,12 @@ namespace weir::connect::stores {
 struct seen_component {
     pipeline::component_kind kind = pipeline::component_kind::source;
     std::string type;
-    std::string settings;          // a JSON array, for from_text()
-    std::string data_dir;          // the component's own
-    std::string file;              // the pipeline file that has it; empty: not known
-    bool began_earlier = false;    // a sink that an earlier release began
-    std::string group = {};        // of a stateful transform; others are stored only with `was`
-    std::string was = {};          // the option
-    std::string former_name = {};  // until the first run after a rename
+    std::string settings;        // a JSON array, for from_text()
+    std::string data_dir;        // the component's own
+    std::string file;            // the pipeline file that has it; empty: not known
+    bool began_earlier = false;  // a sink that an earlier release began
+    std::string group = {};      // of a stateful transform; others are stored only with `was`
+    std::string was = {};        // the option
 
     // Otherwise only its names are known.
     bool has_run() const { return !type.empty(); }

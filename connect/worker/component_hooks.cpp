@@ -57,17 +57,12 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const auto key = stores::component_key(kind, setup.component->name);
     if (!begin_turn(setup, key)) return {};
     const base::scope_exit turn([&] { end_turn(setup, key); });
-    if (auto why = check_rename(*setup.component); !why.empty())
-        return {WEIR_FATAL, std::move(why)};
+    if (const auto before = store_.find(key)) {
+        auto why = pipeline::check_former_name(before->was, *setup.component);
+        if (!why.empty()) return {WEIR_FATAL, std::move(why)};
+    }
     const bool is_transform = kind == pipeline::component_kind::transform;
     return is_transform ? switch_state(setup, key) : announce(setup, key);
-}
-
-std::string component_hooks::check_rename(const pipeline::component& now) const {
-    const auto before = store_.find(stores::component_key(now.kind, now.name));
-    if (!before) return {};
-    const auto& name = before->former_name.empty() ? now.name : before->former_name;
-    return pipeline::check_former_name({now.kind, name, before->was}, now);
 }
 
 call_end component_hooks::announce(const task_setup& setup, const std::string& key) {
@@ -121,7 +116,6 @@ call_end component_hooks::hand_over(const stores::seen_component& stored, const 
     if (const auto own = store_.find(key); own && own->has_run()) return {};
     auto renamed = stored;
     if (renamed.was.empty()) renamed.was = removed.id.name;
-    renamed.former_name = removed.id.name;
     const auto kept = store_.put(key, std::move(renamed));
     return kept ? call_end() : call_end{WEIR_RETRY, kept.error()};
 }

@@ -33,7 +33,6 @@ class component_hooks {
     stores::component_store& store() { return store_; }
 
   private:
-    std::string check_rename(const pipeline::component& now) const;
     call_end announce(const task_setup& setup, const std::string& key);
     call_end switch_state(const task_setup& setup, const std::string& key);
     call_end hand_over(const stores::seen_component& stored, const removal& removed);

@@ -21,7 +21,7 @@ void take_id(const task_setup& setup, const std::string& id) {
 
 void fence_orphan(const task_setup& setup) {
     // The task had failed for that reason, and the ids are those of a running one.
-    if (is_foreign_state(setup)) return;
+    if (is_foreign_state(setup).value_or(true)) return;
     if (setup.component->kind == pipeline::component_kind::source)
         return take_id(setup, source_transactional_id(setup.component->state_name()));
     // The dead worker's version of the transform may have had state or not.

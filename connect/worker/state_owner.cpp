@@ -76,9 +76,11 @@ std::expected<void, run_end> claim_state(const task_setup& setup) {
     return without_rival(setup, owners->claim(keys));
 }
 
-bool is_foreign_state(const task_setup& setup) {
+std::optional<bool> is_foreign_state(const task_setup& setup) {
     const auto& owners = setup.options->owners;
-    return owners && !owners->find_rival(owner_keys(setup.component)).value_or("").empty();
+    if (!owners) return false;
+    const auto rival = owners->find_rival(owner_keys(setup.component));
+    return rival ? std::optional(!rival->empty()) : std::nullopt;
 }
 
 std::string group_of_positions(const task_setup& setup) {

@@ -16,8 +16,8 @@ std::vector<std::string> owner_keys(const std::shared_ptr<const pipeline::compon
 std::expected<void, run_end> claim_state(const task_setup& setup);
 // What claim_state() would return. Changes nothing.
 std::expected<void, run_end> check_claim(const task_setup& setup);
-// Whether another group is known to own the state. Blocks.
-bool is_foreign_state(const task_setup& setup);
+// Whether another group owns the state; empty if the cluster does not answer. Blocks.
+std::optional<bool> is_foreign_state(const task_setup& setup);
 // The group that the source's positions must name; empty if they need not be checked.
 std::string group_of_positions(const task_setup& setup);
 

@@ -15,10 +15,16 @@
 namespace weir::connect::worker {
 namespace {
 
-bool is_foreign_removal(task_setup setup, const removal& wanted) {
-    setup.component = wanted.component;
-    if (!setup.component) setup.component = absent_component(wanted.id.kind, wanted.id.name, {});
-    return is_foreign_state(setup);
+call_end clean_up_own(component_hooks& hooks, const task_setup& setup, removal wanted) {
+    if (wanted.is_local || !wanted.successor.empty()) return hooks.clean_up(setup, wanted);
+    auto own = setup;
+    own.component = wanted.component;
+    if (!own.component) own.component = absent_component(wanted.id.kind, wanted.id.name, {});
+    const auto is_foreign = is_foreign_state(own);
+    if (!is_foreign) return {WEIR_RETRY, "the cluster does not say which group of workers owns it"};
+    // The group that has taken the component over still needs its slot and its state.
+    wanted.is_local = *is_foreign;
+    return hooks.clean_up(setup, wanted);
 }
 
 constexpr core::time_ms problem_interval_ms = 1000;
@@ -206,10 +212,7 @@ void supervisor::launch_removal(supervised_removal& removing) {
     auto thread =
         limits::try_start_thread([self = shared_from_this(), setup, wanted = removing.wanted] {
             base::log_as_connector(wanted.id.name);
-            auto removed = wanted;
-            // The group that has taken the component over still needs its slot and its state.
-            if (!removed.is_local) removed.is_local = is_foreign_removal(setup, wanted);
-            const auto end = self->hooks().clean_up(setup, removed);
+            const auto end = clean_up_own(self->hooks(), setup, wanted);
             const std::lock_guard lock(self->mutex);
             if (setup.control->is_given_up()) return;
             auto& component = *self->find(wanted.id);

@@ -166,10 +166,7 @@ worker::outcome worker::note_rename(const pipeline::component& component) {
     if (component.was.empty()) return {};
     const auto key = stores::component_key(component.kind, component.name);
     auto& store = supervisor_->hooks().store();
-    const auto known = store.find(key);
-    if (known &&
-        (known->has_run() || known->was == component.was || known->former_name == component.was))
-        return {};
+    if (store.find(key)) return {};
     return store.put(
         key,
         {.kind = component.kind, .settings = "[]", .file = component.file, .was = component.was});

@@ -5,7 +5,7 @@ import json
 import shutil
 
 from connector_data import await_lines, produce
-from node import Node, free_port, wait_for
+from node import Node, free_port, wait_for, write_text
 from pipeline_process import weir
 from postgres_server import Postgres, needs_postgres
 from workers import SECONDS, Worker, Workers, run_scenarios
@@ -68,6 +68,31 @@ def a_variable_is_no_edit():
             assert group.owners("clock", [other]) == [other]
             each.start()
             group.await_joined()
+
+
+def an_edit_in_a_referenced_file_counts():
+    view = '[transform.v]\nsql = "${file:without_password}"\nto = "out"\n'
+    with Workers("", 2, "weir", session_ms=60_000) as group:
+        group.await_joined()
+        for each in group:
+            write_text(each.path("without_password"), "SELECT id, email FROM people")
+            each.reload_with(view)
+        holder, = group.owners("v")
+        other, = group.others(holder)
+        write_text(other.path("without_password"), "SELECT id FROM people")
+        other.reload()
+        assert group.owners("v", [other]) == [other]
+
+
+def a_former_name_cannot_change_the_state():
+    with Workers(clock("ticks"), 2, "weir", session_ms=60_000) as group:
+        group.await_joined()
+        first, second = group
+        first.reload_with(clock("ticks", "timer", 'was = "clock"'))
+        assert group.owners("timer", [first]) == [first]
+        for method, path in (("POST", "reset"), ("DELETE", "offsets")):
+            answer = second.rest.call(method, f"/connectors/clock/{path}")
+            assert answer.status == 409 and "timer has taken over" in answer.body["message"], answer
 
 
 def a_replaced_worker_takes_its_components_along():
@@ -206,4 +231,5 @@ run_scenarios([newest_definition_runs, groups_share_no_offsets,
                clients_can_read_every_component, a_rejected_login_keeps_the_connector],
               [an_undo_and_a_removal_are_edits, a_variable_is_no_edit,
                a_replaced_worker_takes_its_components_along, an_owner_is_respected_until_it_leaves,
-               a_skipped_record_is_not_delivered])
+               a_skipped_record_is_not_delivered, an_edit_in_a_referenced_file_counts,
+               a_former_name_cannot_change_the_state])

@@ -10,6 +10,7 @@
 #include "connect/herder/core/calls.hpp"
 #include "connect/herder/core/hazards.hpp"
 #include "connect/herder/core/membership.hpp"
+#include "connect/herder/core/precedence.hpp"
 #include "connect/herder/core/reconciler.hpp"
 #include "connect/herder/core/reporter.hpp"
 
@@ -248,6 +249,15 @@ bool herder_core::owns(const std::string& name, std::int32_t task) const {
 
 bool herder_core::has_left() const {
     return state_->group.has_left();
+}
+
+std::string herder_core::successor_of(const std::string& name) const {
+    return core::successor_of(state_->image, name);
+}
+
+std::string herder_core::other_holder(const std::string& name,
+                                      const std::string& stored_under) const {
+    return core::other_holder(state_->image, name, stored_under);
 }
 
 bool herder_core::is_unused(const std::string& name) const {

@@ -76,6 +76,9 @@ class herder_core {
     bool has_left() const;
     // Whether no file and no connector has the name, and no member still runs a task of it.
     bool is_unused(const std::string& name) const;
+    // See precedence.hpp.
+    std::string successor_of(const std::string& name) const;
+    std::string other_holder(const std::string& name, const std::string& stored_under) const;
 
     // Of all components of the group; sorted.
     std::vector<std::string> names() const;

@@ -14,6 +14,11 @@ std::ptrdiff_t rank_of(const history& known, const edition& wanted) {
     return rank;
 }
 
+// Empty unless the checksum may be blind to a change of the data that is selected.
+std::string_view selection_of(std::string_view fingerprint) {
+    return fingerprint.substr(std::min(fingerprint.find('/'), fingerprint.size()));
+}
+
 void drop_oldest(history& known) {
     if (known.editions.size() > editions_max) known.editions.erase(known.editions.begin());
 }
@@ -21,7 +26,11 @@ void drop_oldest(history& known) {
 }  // namespace
 
 bool edition::matches(const edition& other) const {
-    return checksum == other.checksum || (!fingerprint.empty() && fingerprint == other.fingerprint);
+    if (fingerprint.empty() || other.fingerprint.empty()) return checksum == other.checksum;
+    const auto own = selection_of(fingerprint);
+    const auto theirs = selection_of(other.fingerprint);
+    if (!own.empty() && !theirs.empty() && own != theirs) return false;
+    return checksum == other.checksum || fingerprint == other.fingerprint;
 }
 
 bool history::is_newest(const definition& component) const {

@@ -111,6 +111,19 @@ std::string successor_of(const group_image& image, const std::string& name) {
     return {};
 }
 
+std::string other_holder(const group_image& image, const std::string& name,
+                         const std::string& state) {
+    const auto renamed = image.renames.find(state);
+    if (renamed == image.renames.end()) return {};
+    for (const auto& other : renamed->second) {
+        const auto& rival = image.component(other);
+        const auto theirs = claim_of(image, rival);
+        const bool claims_it = !theirs.kind.empty() && state_name(theirs.was, other) == state;
+        if (other != name && claims_it && rival.is_defined()) return other;
+    }
+    return {};
+}
+
 bool may_run(const group_image& image, const definition& defined) {
     const auto& name = defined.name;
     const bool has_history = !image.is_alone() && !defined.file.empty();

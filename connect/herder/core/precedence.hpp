@@ -12,6 +12,10 @@ namespace weir::connect::herder::core {
 std::vector<std::string> state_sharers(const group_image& image, const std::string& name);
 // The component that has replaced `name` as the owner of its state; empty if there is none.
 std::string successor_of(const group_image& image, const std::string& name);
+// A defined component other than `name` whose state is stored under `state`; empty if there is
+// none.
+std::string other_holder(const group_image& image, const std::string& name,
+                         const std::string& state);
 // Whether `defined`, a definition of the component, may run now.
 bool may_run(const group_image& image, const definition& defined);
 

@@ -94,6 +94,21 @@ TEST_F(precedence, of_two_unknown_definitions_the_later_file_wins_in_any_order) 
     EXPECT_TRUE(start("c", {edited("other")}).owns("f", 0));
 }
 
+TEST(edition, differs_by_its_selection_even_with_the_same_checksum) {
+    const edition masked{.checksum = "c", .fingerprint = "f/1"};
+    EXPECT_FALSE(masked.matches({.checksum = "c", .fingerprint = "f/2"}));
+    EXPECT_TRUE(masked.matches({.checksum = "c", .fingerprint = "g/1"}));
+    EXPECT_TRUE(masked.matches({.checksum = "c", .fingerprint = ""}));
+}
+
+TEST_F(precedence, a_renamed_component_holds_the_state_of_its_former_name) {
+    const auto& first = start("a", {edited("one")});
+    EXPECT_EQ(first.other_holder("f", "f"), "");
+    start("b", {edited("one", "g", "f")});
+    EXPECT_EQ(first.other_holder("f", "f"), "g");
+    EXPECT_EQ(first.successor_of("f"), "g");
+}
+
 TEST_F(precedence, the_history_survives_the_loss_of_the_config_topic) {
     auto& first = start("a", {edited("clear")});
     start("b", {edited("masked")});

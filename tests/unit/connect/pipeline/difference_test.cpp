@@ -56,14 +56,13 @@ TEST(difference, a_component_with_was_continues_the_one_of_that_name) {
 
 TEST(difference, a_renamed_component_must_keep_its_first_name) {
     const auto is_refused = [](const std::string& now) {
-        const former_component former{component_kind::sink, "b", "a"};
-        return !check_former_name(former, read_texts({now}).result.components.at(0)).empty();
+        return !check_former_name("a", read_texts({now}).result.components.at(0)).empty();
     };
     EXPECT_TRUE(is_refused(named("b")));
     EXPECT_TRUE(is_refused(named("c", "b")));
     EXPECT_FALSE(is_refused(named("c", "a")));
     EXPECT_FALSE(is_refused(named("a")));
-    EXPECT_FALSE(is_refused(named("b", "corrected")));
+    EXPECT_TRUE(is_refused(named("b", "aa")));
 }
 
 TEST(difference, lists_the_options_of_a_stateful_transform) {
