@@ -56,6 +56,25 @@ def an_undo_and_a_removal_are_edits():
         await_no_problem(group[0])
 
 
+def only_the_new_name_runs():
+    with Workers(clock("ticks"), 2, "weir", session_ms=60_000) as group:
+        group.await_joined()
+        owner, = group.owners("clock")
+        other, = group.others(owner)
+        wait_for(lambda: owner.rest.get("/connectors/clock/offsets")["offsets"], SECONDS, "it runs")
+        renamed = clock("ticks", "timer", 'was = "clock"')
+        other.reload_with(renamed)
+        assert group.owners("timer", [other]) == [other]
+        other.stop()
+        owner.await_problem("timer has taken over its state")
+        owner.rest.await_state("clock", "UNASSIGNED")
+        owner.reload_with(renamed)
+        assert group.owners("timer", [owner]) == [owner]
+        assert "another worker has started" not in owner.log() + other.log()
+        other.start()
+        await_no_problem(owner)
+
+
 def a_variable_is_no_edit():
     with Workers(clock("${env:TOPIC}"), 2, "weir", session_ms=60_000, TOPIC="east") as group:
         group[1].stop()
@@ -229,7 +248,7 @@ def a_skipped_record_is_not_delivered():
 needs_postgres()
 run_scenarios([newest_definition_runs, groups_share_no_offsets,
                clients_can_read_every_component, a_rejected_login_keeps_the_connector],
-              [an_undo_and_a_removal_are_edits, a_variable_is_no_edit,
+              [an_undo_and_a_removal_are_edits, only_the_new_name_runs, a_variable_is_no_edit,
                a_replaced_worker_takes_its_components_along, an_owner_is_respected_until_it_leaves,
                a_skipped_record_is_not_delivered, an_edit_in_a_referenced_file_counts,
                a_former_name_cannot_change_the_state])
