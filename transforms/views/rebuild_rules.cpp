@@ -92,15 +92,6 @@ void add_window_losses(const view_state& state, loss_list& losses) {
 
 void add_output_losses(const view_state& state, loss_list& losses) {
     const auto& statements = state.context.running->results;
-    for (const auto& each : state.results.tables()) {
-        const auto writer = std::ranges::find(statements, each.topic, &result_plan::topic);
-        if (writer == statements.end()) {
-            if (!each.history.has_published) continue;
-            losses.push_back(
-                {fmt::format("\"{}\" keeps its rows, which are no longer updated", each.topic),
-                 "delete the topic when nothing reads it"});
-        }
-    }
     for (const auto& each : statements) {
         const auto table =
             std::ranges::find(state.results.tables(), each.topic, &result_table::topic);
@@ -136,6 +127,12 @@ result<loss_list> judge_rebuild(const view_state& state, const dataflow& flow,
     if (!allowed) return std::unexpected(allowed.error());
     if (state.has_published && cause.is_asked) add_window_losses(state, losses);
     add_output_losses(state, losses);
+    if (state.is_replaced) {
+        losses.push_back(
+            {"the state under this name belongs to SQL with other inputs and outputs, and is "
+             "discarded",
+             "if that SQL now has another name, set `was` there, and choose another name here"});
+    }
     return losses;
 }
 

@@ -414,7 +414,13 @@ result<void> view_builder::rebuild() {
         }
     }
     if (auto complete = check_gaps(false); !complete) return complete;
-    if (state_.has_published) listener_.on_rebuild(cause_.text);
+    if (std::exchange(state_.is_replaced, false) || state_.has_published)
+        listener_.on_rebuild(cause_.text);
+    for (const auto& each : state_.results.tables()) {
+        if (each.history.has_published && !definition_.writes(each.topic))
+            state_.warn(
+                fmt::format("\"{}\" keeps its rows, which are no longer updated", each.topic));
+    }
     context.is_replaying = state_.progress.has_stream_behind();
     context.watermark_us = context.is_replaying ? data::no_time : context.closed_us;
     state_.ledger.key_labels.clear();

@@ -379,7 +379,8 @@ std::string view_run::problem() const {
     }
     using enum data::change_forecast::action;
     data::change_forecast out;
-    if (builder.flow() == nullptr) out.does = state.has_published ? rebuilds : builds;
+    if (builder.flow() == nullptr)
+        out.does = state.has_published || state.is_replaced ? rebuilds : builds;
     if (out.does == rebuilds) out.reason = builder.cause().text;
     if (builder.current() == nullptr) {
         if (awaited_input() == nullptr) return fatal(builder.misfit());

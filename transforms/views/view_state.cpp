@@ -134,7 +134,7 @@ result<void> view_state::read_stored(std::string_view description) {
     // The name is used again for something else, whose windows are all open.
     if (!shares_input && std::ranges::none_of(results.tables(), is_written)) {
         context.watermark_us = context.closed_us = data::no_time;
-        has_published = false;
+        is_replaced = std::exchange(has_published, false);
         ledger = {};
     }
     return {};

@@ -82,6 +82,7 @@ struct view_state {
     std::string built_layout;      // of the operators' state; empty: a rebuild is due
     bool has_published = false;
     bool is_described = false;        // the store has all of the above but the progress
+    bool is_replaced = false;         // the stored state has no topic in common with the SQL
     bool is_checking_deletes = true;  // false: no input is being checked
 
   private:

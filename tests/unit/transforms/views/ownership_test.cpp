@@ -123,7 +123,9 @@ TEST_F(ownership, a_forecast_needs_only_the_summary_of_the_state) {
     const auto moved = forecast({.sql = counts.sql, .to = "other"}).value();
     EXPECT_EQ(moved.does, action::rebuilds);
     EXPECT_EQ(moved.records, 2);
-    EXPECT_THAT(moved.losses.at(0).what, HasSubstr("\"out\" keeps its rows"));
+    const auto reused = forecast({.sql = "SELECT count(*) FROM t", .to = "other"}).value();
+    EXPECT_EQ(reused.does, action::rebuilds);
+    EXPECT_THAT(reused.losses.at(0).what, HasSubstr("is discarded"));
 }
 
 }  // namespace
