@@ -443,6 +443,10 @@ class QueryMaker:
             "SELECT count(*) AS n, max({q}) FILTER (WHERE {g} <> 2) AS s FROM {rows}",
             "SELECT {g} AS g, sum({q}) AS s FROM {rows} GROUP BY 1 HAVING {g} <> 2",
             "SELECT * FROM (SELECT DISTINCT {g} AS g, {q} AS s FROM {rows}) x WHERE g <> 2",
+            "SELECT count(*) AS n, sum(s) AS s FROM (SELECT {g} AS g, max({q}) AS s FROM {rows} "
+            "GROUP BY 1) x " + self.pick(["", "RIGHT"]) + " JOIN ({safe}) z ON z.k = g",
+            "SELECT count(*) AS n, sum(s) AS s FROM (SELECT {g} AS g, max({q}) AS s FROM {rows} "
+            "GROUP BY 1) x WHERE g IN ({safe})",
             total + " {rows} WHERE {q} < 30 AND {g} <> 2",
             total + " {rows} WHERE {g} IN ({safe})",
             total + " {rows} JOIN ({safe}) z ON z.k = {g}",

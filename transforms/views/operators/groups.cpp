@@ -51,13 +51,14 @@ class group_operator final : public row_operator {
     }
 
     const datum* failed_input(std::size_t) const override {
-        const auto* out = is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(columns_);
-        for (std::size_t index = 0; out == nullptr && index < functions_.size(); ++index)
-            out = functions_[index].failed_input();
-        return out;
+        if (const auto* key = in_.first_failed(columns_)) return key;
+        // Only the error of a table's row can wait until a later change needs or removes it.
+        return node_.input().is_stream || node_.emits_at_close ? failed_argument() : nullptr;
     }
 
     void push(std::int64_t weight, std::size_t) override {
+        if (const auto* error = in_.has_deferred ? failed_argument() : nullptr) [[unlikely]]
+            return emit_doubtful(*error, weight);
         auto& into = find_group();
         if (counts_spellings_ || has_stale_columns_) compare_columns(into, weight);
         into.rows += weight;
@@ -122,6 +123,23 @@ class group_operator final : public row_operator {
 
     // In place of the number of an aggregate.
     static constexpr std::int64_t spellings_number = -1;
+
+    const datum* failed_argument() const {
+        const auto* out = is_failed(in_.doubt) ? &in_.doubt : nullptr;
+        for (std::size_t index = 0; out == nullptr && index < functions_.size(); ++index)
+            out = functions_[index].failed_input();
+        return out;
+    }
+
+    // The row stays out of its group. Its error counts wherever the group is needed, so a doubtful
+    // row with the group's keys carries it up.
+    void emit_doubtful(datum error, std::int64_t weight) {
+        const saved_doubt saved(in_);
+        in_.doubt = error;
+        for (const auto each : results_)
+            in_.row[each] = error;
+        emit(weight);
+    }
 
     other_spellings spellings_of(group& owner) {
         std::string prefix(owner.key);

@@ -95,8 +95,10 @@ class expand_operator final : public compute_operator {
         emit(weight);
     }
 
-    bool discards(std::size_t side, bool checks_nulls) override {
-        return row_operator::discards(side, checks_nulls);
+    bool discards(std::size_t, bool checks_nulls) override {
+        for (const auto& each : node_.assignments)
+            in_.row[each.into] = sql::failed_datum("");
+        return is_discarded_above(checks_nulls);
     }
 
     // The time may not depend on the function, which may have no rows.

@@ -36,6 +36,8 @@ TEST(failing_rows, a_failed_condition_counts_while_its_row_has_a_partner) {
          {"t JOIN tc ON tc.id = t.y WHERE 100 / t.y::int > 1",
           "tc JOIN t ON tc.id = t.y WHERE 100 / t.y::int > 1",
           "tc LEFT JOIN t ON tc.id = t.y AND 100 / t.y::int > 1",
+          "tc LEFT JOIN (SELECT y, sum(100 / y::int) s FROM t GROUP BY y) g ON y = id WHERE s > 1",
+          "(SELECT y FROM t WHERE 100 / y::int > 1 GROUP BY y) g JOIN tc ON y = id",
           "tc WHERE 25 IN (SELECT 100 / t.y::int FROM t WHERE t.y = tc.id)",
           "tc WHERE tc.n::int IN (SELECT 100 / t.y::int FROM t WHERE t.y = tc.id)",
           "tc WHERE EXISTS (SELECT FROM t WHERE t.y = tc.id AND 100 / t.y::int > 1)"}) {
