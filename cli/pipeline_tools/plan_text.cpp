@@ -17,7 +17,6 @@ std::string_view label_of(std::string_view word) {
         {"reloaded", "loaded again"},
         {"leftover", "left behind"},
         {"loss", "lost"},
-        {"load", "loads"},
         {"refusal", "cause"},
         {"unknown", "not checked"}};
     for (const auto& [name, label] : labels) {

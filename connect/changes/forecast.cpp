@@ -143,7 +143,7 @@ void forecast_view(const component_edit& edit, component_plan& into) {
         if (edit.before) into.outcome = action::rebuilt;
         into.records = change.records;
         if (!change.reason.empty())
-            into.add({effect_kind::load, "its input, because " + change.reason});
+            into.add({effect_kind::load, "it computes the result again, because " + change.reason});
     } else if (!edit.before) {
         into.add({effect_kind::leftover,
                   "it continues with the state that is stored under its name",
@@ -171,7 +171,7 @@ void forecast_source(const component_edit& edit, component_plan& into) {
         return;
     const auto stored = offsets::stored_positions(offsets::access(*edit.now));
     if (!stored) return add_unknown(stored.error(), into);
-    if (stored->empty()) return into.add({effect_kind::load, "its input, from the start"});
+    if (stored->empty()) return into.add({effect_kind::load, "it reads its input from the start"});
     into.add({effect_kind::leftover, "it continues at the positions that are stored under its name",
               "to read from the start instead, " + reset_command(*edit.now->component)});
 }

@@ -75,16 +75,6 @@ configs::loaded_connector load_in_time(const component_table& table, const std::
     return failed;
 }
 
-// Debezium stores its offsets under the prefix, so its users expect a snapshot after a change.
-void warn_of_kept_position(const pipeline::component& before, const pipeline::component& now,
-                           std::vector<std::string>& warnings) {
-    if (configs::slot_name(before).empty() || configs::slot_name(now).empty()) return;
-    if (before.settings.text("topic.prefix") == now.settings.text("topic.prefix")) return;
-    warnings.emplace_back(
-        "topic.prefix: the source continues at its offset, so the new topics lack the existing "
-        "rows until it has back-filled them, which it does unless snapshot.mode forbids snapshots");
-}
-
 void warn_of_kept_slot(const local_component& before, const pipeline::component& now,
                        std::vector<std::string>& warnings) {
     const auto slot = configs::slot_name(*before.component);
@@ -207,6 +197,7 @@ result<put_response> requests::try_put(const put_request& request) {
     change.connector = definition_of(loaded.component);
     change.connector.config = std::move(given);
     const auto replaced = self_.components.find(name);
+    if (replaced && !is_taken) warn_of_effects(replaced, loaded, warnings);
     const auto decided = commit(change, [&] { return check_against_others(loaded.component); });
     if (!decided) return std::unexpected(decided.error());
 
@@ -220,7 +211,6 @@ result<put_response> requests::try_put(const put_request& request) {
     if (decided->writes.empty()) return out;
     warn_of_ignored_drop(loaded.component, out.warnings);
     if (replaced) warn_of_kept_slot(*replaced, loaded.component, out.warnings);
-    if (replaced) warn_of_kept_position(*replaced->component, loaded.component, out.warnings);
     base::log_info("{}.{}: {} by REST", kind, name, out.was_created ? "created" : "changed");
     for (const auto& each : out.warnings)
         base::log_warn("{}.{}: {}", kind, name, each);

@@ -16,6 +16,7 @@ using changes::effect_kind;
 // The HTTP server gives a request 90 s.
 constexpr milliseconds plan_time_max{60'000};
 constexpr milliseconds forecast_time_max{15'000};
+constexpr milliseconds warning_time_max{5000};
 constexpr milliseconds reset_time_max{45'000};
 
 void hide_secrets(const changes::component_edit& edit, component_plan& plan) {
@@ -136,6 +137,29 @@ std::vector<component_plan> requests::plan_file(const file_content& file) {
     return out;
 }
 
+offsets::target requests::target_for(const configs::loaded_connector& loaded,
+                                     const local_ptr& before) {
+    const bool is_same = before && before->component->same_as(loaded.component);
+    auto component =
+        is_same ? loaded.component : self_.components.graph()->linked(loaded.component);
+    return target_for(std::make_shared<const pipeline::component>(std::move(component)),
+                      loaded.connector, loaded.hidden);
+}
+
+// A refused edit is stored all the same, because its remedy may be a reset with the new definition.
+void requests::warn_of_effects(const local_ptr& before, const configs::loaded_connector& loaded,
+                               std::vector<std::string>& warnings) {
+    const auto until = deadline_after(warning_time_max);
+    for (const auto& plan : plan_edit(before, target_for(loaded, before), until)) {
+        for (const auto& [kind, text, remedy] : plan.effects) {
+            if (kind == effect_kind::unknown) continue;
+            warnings.push_back(
+                fmt::format("{}{}{}{}", kind == effect_kind::refusal ? "it will not start: " : "",
+                            text, remedy.empty() ? "" : "; ", remedy));
+        }
+    }
+}
+
 result<changes::plan> requests::plan(const std::string& name,
                                      const std::optional<text_pairs>& config) {
     const auto stored = find(name);
@@ -173,11 +197,7 @@ result<changes::plan> requests::plan(const std::string& name,
         if (const auto tried = try_server({.name = name}, *loaded, warnings); !tried)
             return refused(tried.error());
     }
-    auto component =
-        is_same ? loaded->component : self_.components.graph()->linked(loaded->component);
-    auto now = target_for(std::make_shared<const pipeline::component>(std::move(component)),
-                          loaded->connector, loaded->hidden);
-    return changes::plan{.components = plan_edit(before, std::move(now), until),
+    return changes::plan{.components = plan_edit(before, target_for(*loaded, before), until),
                          .warnings = std::move(warnings)};
 }
 

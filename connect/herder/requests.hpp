@@ -77,6 +77,9 @@ class requests final : public herder {
     std::vector<changes::component_plan> plan_edit(const local_ptr& before,
                                                    std::optional<offsets::target> now,
                                                    deadline until);
+    offsets::target target_for(const configs::loaded_connector& loaded, const local_ptr& before);
+    void warn_of_effects(const local_ptr& before, const configs::loaded_connector& loaded,
+                         std::vector<std::string>& warnings);
 
     member& self_;
     std::mutex mutex_;

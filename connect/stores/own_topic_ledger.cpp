@@ -31,8 +31,8 @@ std::string_view consequence_of(topic_content content) {
             return "the ends of earlier transactions are lost. No record is lost, but a sink or "
                    "view may show a part of a transaction until it has caught up";
         case topic_content::state:
-            return "the state of its transform is lost. Unless you have done so, delete this topic "
-                   "and the output topic, then restart the task to compute the result again";
+            return "the state of its transform is lost. Unless you have done so, compute the "
+                   "result again with `weir reset`";
         case topic_content::configs:
             return "the connectors created by REST and all pauses are lost, at the latest after a "
                    "restart. Create the connectors again; their offsets remain";

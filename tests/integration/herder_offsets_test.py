@@ -219,7 +219,7 @@ def moves_and_verifies_postgres_connectors():
         assert weir("snapshot", "my shop", "public.items", "--file", worker.file).returncode == 0
         await_ids(copy, 1, 2, 3)
         renamed = worker.rest.call("PATCH", "/connectors/my%20shop/config", {"topic.prefix": "b"})
-        assert "lack the existing rows" in str(renamed.headers.get_all("Warning")), renamed
+        assert "a back-fill reads public.items" in str(renamed.headers.get_all("Warning")), renamed
 
 
 def continues_at_connects_position():
