@@ -186,11 +186,6 @@ result<changes::plan> requests::plan(const std::string& name,
     if (!masks.empty()) return changes::plan{.errors = problem_lines(masks)};
     auto loaded = load_request(name, given);
     if (!loaded) return refused(loaded.error());
-    auto warnings = problem_lines(loaded->warnings);
-    if (!before || !before->component->same_as(loaded->component)) {
-        if (const auto tried = try_server({.name = name}, *loaded, warnings); !tried)
-            return refused(tried.error());
-    }
     const bool is_same = before && before->component->same_as(loaded->component);
     auto warnings = problem_lines(loaded->warnings);
     if (!is_same) {
