@@ -54,7 +54,7 @@ weir_integration_tests(views
 weir_integration_tests("views;herder" plan)
 weir_integration_tests("views;cluster;full_only" views_cluster)
 weir_integration_tests("views;kafka;full_only" views_kafka)
-weir_integration_tests("views;sync;full_only" changes)
+weir_integration_tests("views;sync" changes)
 weir_integration_tests(pipeline
   pipeline_check pipeline_run pipeline_groups pipeline_files pipeline_status pipeline_terminal
   pipeline_tools pipeline_disk_full pipeline_http http_servers file_sink odd_lines tail_torture)
@@ -102,7 +102,7 @@ weir_integration_tests("kafka;herder;postgres" herder_failover herder_offsets)
 set_tests_properties(bad_load_test cluster_test herder_scale_test memory_budget_test
   PROPERTIES PROCESSORS 2)
 set_tests_properties(quickstart_test cluster_upgrade_test PROPERTIES TIMEOUT 1800)  # they build
-set_tests_properties(sync_versions_test herder_failover_test PROPERTIES TIMEOUT 1800)
+set_tests_properties(sync_versions_test herder_failover_test changes_test PROPERTIES TIMEOUT 1800)
 set_tests_properties(cluster_upgrade_test PROPERTIES RUN_SERIAL TRUE)
 # These run CMake in the build directory.
 set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)

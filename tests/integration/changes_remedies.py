@@ -38,7 +38,11 @@ def set_was(site, component, found):
 
 
 def reset(site, component, found):
-    site.referee.plans.reset(site.named(found[1]) or component)
+    component = site.named(found[1]) or component
+    if component.kind == "source" and re.search(r"delete (its|the\w*) topic", found.string):
+        for table in component.tables(site):
+            site.delete_topic(component.topic(table))
+    site.referee.plans.reset(component)
 
 
 def set_on_gap(site, component, found):
@@ -72,7 +76,7 @@ def delete_state(site, view, _):
     restart(site, view)
 
 
-# A pattern in a message and what its reader does. Those that lose the least come first.
+# A pattern in a message and what its reader does.
 REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
@@ -85,10 +89,12 @@ REMEDIES = (
 
 
 def remedy_for(site, component, message):
-    """Returns the function and its match, or None."""
+    """Returns the function and its match, or None. The operator prefers `was`, then undoing the
+    edit, then the remedy that the message names first."""
     named = [(action, found) for pattern, action in REMEDIES
              if (found := re.search(pattern, message))
              and (action is not set_was or former_name(site, component))]
+    named.sort(key=lambda each: (each[0] is not set_was, each[1].start()))
     is_edited = component.accepted and component.accepted[-1] != component.definition
     may_undo = site.referee.plans.is_refusal(message) or re.search("undo|result needs", message)
     if is_edited and may_undo:

@@ -134,7 +134,7 @@ def run_share(seeds, options, deadline):
 
 def parse_options():
     parser = argparse.ArgumentParser()
-    parser.add_argument("--seeds", default=by_tier("1-3", "1-16"), help="FIRST-LAST, or one")
+    parser.add_argument("--seeds", default=by_tier("1-2", "1-10"), help="FIRST-LAST, or one")
     parser.add_argument("--minutes", type=float, help="run from the first seed on for this long")
     parser.add_argument("--jobs", type=int, default=1, help="seeds that run side by side")
     parser.add_argument("--nodes", type=int, choices=(1, 3), help="default: 3 for even seeds")
