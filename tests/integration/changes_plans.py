@@ -43,7 +43,6 @@ class Plans:
         self.promise = {}  # the entries of a plan by name
         self.activity = {}  # of each component, before the promised change
         self.is_reset = False  # whether the promise is that of `weir reset`
-        self.refusals = set()  # the texts of all plans
         self.last = None  # the plan of the change that is being made
 
     @contextlib.contextmanager
@@ -90,7 +89,6 @@ class Plans:
             action = entry["action"]
             if action not in ACTIONS or (action == "refused") != bool(refusals_in(entry)):
                 raise Fault("a plan is malformed", entry)
-            self.refusals.update(refusals_in(entry))
             if action != "kept" or entry["effects"]:
                 self.report(f"plan: {entry}")
         return plan
@@ -143,7 +141,8 @@ class Plans:
             raise Fault(f"a plan is silent about {subject}", entry)
 
     def is_refusal(self, message):
-        return any(each in message for each in self.refusals)
+        """Whether the problem is due to the promised change alone."""
+        return any(text in message for each in self.promise.values() for text in refusals_in(each))
 
     def note_rejection(self, message):
         plan, self.promise = self.last, {}

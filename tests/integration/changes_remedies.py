@@ -1,5 +1,5 @@
 """What an operator of changes_test.py does about a problem. A remedy applies only if the message
-names it. An edit may also be undone if its plan was refused."""
+names it. An edit may also be undone if it alone was refused."""
 import dataclasses
 import re
 
