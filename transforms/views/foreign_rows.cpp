@@ -146,7 +146,8 @@ result<loss_list> foreign_rows::judge() const {
                         definition.reset_command(), repeats ? "" : " and delete them");
         const bool is_wanted =
             state_.ledger.is_reset || definition.accepts_gaps() || definition.owner.has_own_group;
-        if ((repeats || shrinks) && !is_wanted) return refuse(-1, what + "; " + remedy);
+        if ((repeats || shrinks) && !is_wanted)
+            return refuse(-1, fmt::format("{}; {}", what, remedy));
         if (!state_.ledger.is_reset) losses.push_back({std::move(what), remedy});
     }
     return losses;

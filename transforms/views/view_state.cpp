@@ -208,7 +208,7 @@ void view_state::store() {
 void view_state::compare_outputs(const std::string& name, std::string_view outputs) {
     bool is_damaged = false;
     for (const auto& [topic, history] : read_histories(outputs, is_damaged)) {
-        const auto end = std::reduce(history.ends.begin(), history.ends.end(), std::uint64_t{0});
+        const auto end = std::reduce(history.ends.begin(), history.ends.end(), std::int64_t{0});
         if (!history.has_published || !definition.writes(topic) || end < former_end_) continue;
         former_name_ = name;
         former_end_ = end;

@@ -96,7 +96,7 @@ struct view_state {
 
     std::string stored_progress_;
     std::string former_name_ = "<former name>";
-    std::uint64_t former_end_ = 0;  // the sum of its offsets, to find the last writer
+    std::int64_t former_end_ = 0;  // the sum of its offsets, to find the last writer
 };
 
 }  // namespace weir::transforms::views
