@@ -31,7 +31,13 @@ inline constexpr std::string_view summary_keys[] = {
     {"\0\0d", 3}, outputs_key, {"\0\0p", 3}, {"\0\0x", 3}, reset_key};
 
 // Whether records without an operation are the rows of a captured table.
-enum class unwrapping : std::uint8_t { never, if_header_says, always };
+enum class unwrapping : std::uint8_t {
+    never,
+    rekeyed,         // if the types header says so, but several rows may have one key
+    suspected,       // if the types header says so; the writer is unknown, and so is its key
+    if_header_says,  // and the key identifies a row
+    always
+};
 
 struct partition_facts {
     std::string topic;

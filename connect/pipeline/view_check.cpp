@@ -70,13 +70,71 @@ bool is_unwrapping(const data::transform_step& step) {
                                       step.type.ends_with("UnwrapFromEnvelope"));
 }
 
+std::string option_of(const data::transform_step& step, std::string_view name) {
+    const auto found = std::ranges::find(
+        step.options, name, [](const auto& each) { return std::string_view(each.first); });
+    return found == step.options.end() ? std::string() : base::lower(found->second);
+}
+
+// Whether the replacement has every part of the name that varies. A single dot counts as a dot.
+bool keeps_topics_apart(const data::transform_step& router) {
+    const auto regex = option_of(router, "regex");
+    const auto replacement = option_of(router, "replacement");
+    if (replacement.contains("$0")) return true;
+    int depth = 0;
+    int groups = 0;
+    for (std::size_t at = 0; at < regex.size(); ++at) {
+        const char each = regex[at];
+        if (each == '\\') {
+            const char escaped = regex[++at];
+            if (depth == 0 && std::string_view("dsw").contains(escaped)) return false;
+        } else if (each == '(') {
+            ++groups;
+            const bool is_used =
+                regex[at + 1] != '?' && replacement.contains(fmt::format("${}", groups));
+            if (depth++ == 0 && !is_used) return false;
+        } else if (each == ')') {
+            --depth;
+        } else if (depth == 0 && std::string_view("*+?[{|").contains(each)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+// Whether all records of a row keep one key in one topic, which no other row has there.
+bool keeps_row_keys(const data::transform_step& step) {
+    const auto type = std::string_view(step.type).substr(step.type.rfind('.') + 1);
+    if (type == "RegexRouter") return keeps_topics_apart(step);
+    if (type == "ByLogicalTableRouter" || type == "ToLogicalTopicRouter")
+        return option_of(step, "key.enforce.uniqueness") != "false" &&
+               option_of(step, "key.field.regex").empty();
+    if (type == "ExtractNewRecordState" || type == "UnwrapFromEnvelope")
+        return option_of(step, "route.by.field").empty() &&
+               option_of(step, "drop.fields.from.key") != "true";
+    if (type.ends_with("$Value")) return type != "ExtractTopic$Value";
+    constexpr std::string_view harmless[] = {"DropHeaders",
+                                             "ExtractChangedRecordState",
+                                             "Filter",
+                                             "Filter$Key",
+                                             "Flatten$Key",
+                                             "HeaderToValue",
+                                             "HoistField$Key",
+                                             "InsertHeader",
+                                             "PartitionRouting",
+                                             "SetSchemaMetadata$Key",
+                                             "TimezoneConverter",
+                                             "TombstoneHandler"};
+    return std::ranges::count(harmless, type) > 0;
+}
+
+bool rekeys(const component* source) {
+    return is_capture(*source) && !std::ranges::all_of(source->smt, keeps_row_keys);
+}
+
 // A rewritten delete is a row that the SQL can filter by __deleted, or a change with __op.
 bool drops_deletes(const data::transform_step& unwrap, const component& view) {
-    const auto option = [&](std::string_view name) {
-        const auto found = std::ranges::find(
-            unwrap.options, name, [](const auto& each) { return std::string_view(each.first); });
-        return found == unwrap.options.end() ? std::string() : base::lower(found->second);
-    };
+    const auto option = [&](std::string_view name) { return option_of(unwrap, name); };
     auto mode = option("delete.tombstone.handling.mode");
     if (mode.empty()) {
         const auto drops_tombstones = option("drop.tombstones");
@@ -143,13 +201,16 @@ std::vector<input_source> input_sources(const pipeline& of, const component& vie
                                   !pattern_of_source(*each).starts_with('*') ||
                                   lists_table(*each, topic);
             const auto unwrap = std::ranges::find_if(each->smt, is_unwrapping);
-            const bool unwraps = is_capture(*each) && unwrap != each->smt.end();
+            const bool is_certain = is_named && !is_routed;
+            const bool is_rekeyed =
+                is_certain ? rekeys(each) : std::ranges::any_of(writers, rekeys);
+            const bool is_unwrapped = is_capture(*each) && unwrap != each->smt.end();
             out.push_back({.topic = topic,
                            .source = each->name,
-                           .is_certain = is_named && !is_routed,
+                           .is_certain = is_certain,
                            .is_capture = is_capture(*each),
-                           .unwraps = unwraps,
-                           .drops_deletes = unwraps && drops_deletes(*unwrap, view)});
+                           .unwraps = is_unwrapped && !is_rekeyed,
+                           .drops_deletes = is_unwrapped && drops_deletes(*unwrap, view)});
         }
     }
     return out;

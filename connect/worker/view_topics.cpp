@@ -20,10 +20,18 @@ constexpr std::int64_t watched_retention_ms_min = 60'000;
 constexpr const char* unanswered = "waiting for the cluster to describe the input topics";
 
 // `is_listed`: a cut has named the topic.
-bool is_unwrapped(const pipeline::component& view, const std::string& topic, bool is_listed) {
-    return std::ranges::any_of(view.input_sources, [&](const auto& each) {
-        return each.topic == topic && each.unwraps && (each.is_certain || is_listed);
-    });
+data::unwrapping unwrapping_of(const pipeline::component& view, const std::string& topic,
+                               bool is_listed) {
+    using enum data::unwrapping;
+    auto out = suspected;
+    for (const auto& each : view.input_sources) {
+        if (each.topic != topic) continue;
+        if (each.unwraps && (each.is_certain || is_listed)) return always;
+        if (each.is_certain) return each.is_capture ? rekeyed : never;
+        if (each.unwraps) out = if_header_says;
+        if (each.is_capture && out == suspected) out = rekeyed;
+    }
+    return out;
 }
 
 // The cluster's list also leaves out the topics that the user may not describe.
@@ -106,9 +114,9 @@ std::string view_topics::add_kinds(fact_list& facts) {
             rules = *found;
         }
         const bool is_listed = std::ranges::binary_search(cluster_.known_tables(), each.topic);
-        const bool has_rows = is_unwrapped(*setup_.component, each.topic, is_listed);
+        each.is_unwrapped = unwrapping_of(*setup_.component, each.topic, is_listed);
+        const bool has_rows = each.is_unwrapped == data::unwrapping::always;
         each.is_table = rules.is_compacted || (is_listed && !has_rows);
-        each.is_unwrapped = has_rows ? data::unwrapping::always : data::unwrapping::if_header_says;
         if (rules.is_compacted) each.delete_retention_ms = rules.delete_retention_ms;
     }
     return {};

@@ -69,6 +69,11 @@ def take_snapshot(site, component, _):
     assert done.returncode == 0, done
 
 
+def snapshot_and_reset(site, view, found):
+    take_snapshot(site, view, found)
+    reset(site, view, found)
+
+
 def delete_state(site, view, _):
     site.delete_topic(f"weir-state.connect-{view.definition.state_name}")
     site.delete_topic(view.output)
@@ -79,6 +84,7 @@ def delete_state(site, view, _):
 # A pattern in a message and what its reader does.
 REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
+    (r"weir snapshot.*and then run `weir reset ([\w-]+)", snapshot_and_reset),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),
@@ -100,5 +106,5 @@ def remedy_for(site, component, message):
     if is_edited and may_undo:
         named.insert(int(bool(named) and named[0][0] is set_was), (undo, None))
     if "reset" in site.traits:
-        named.sort(key=lambda each: each[0] is not reset)
+        named.sort(key=lambda each: each[0] not in (snapshot_and_reset, reset))
     return named[0] if named else None

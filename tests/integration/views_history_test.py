@@ -139,6 +139,19 @@ def unwrapped_table_without_types(views):
 
 
 @full_scenario
+def unwrapped_table_with_another_key(views):
+    views.source(ITEMS)
+    views.capture = {"transforms.row.type": "ExtractNewRecordState",
+                     "transforms.zkey.type": "ValueToKey", "transforms.zkey.fields": "kind"}
+    view = views.add("sums", "kind", SUMS)
+    views.run()
+    views.agree()
+    views.source("insert into items (id, kind, n) values (90, 'a', 1)")
+    views.agree()
+    assert not views.problems(view)
+
+
+@full_scenario
 def partitioned_table(views):
     views.source("create table p(id int primary key) partition by range (id);"
                  "create table p1 partition of p default; insert into p values (1)")

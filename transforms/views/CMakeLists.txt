@@ -16,5 +16,5 @@ weir_library(weir_views
   operators/deferred_error.cpp operators/doubtful_rows.cpp
   input/column_history.cpp results/avro_listener.cpp
   foreign_rows.cpp missed_deletes.cpp rebuild_rules.cpp input/time_marks.cpp plan/state_fit.cpp
-  plan/window_history.cpp
+  plan/window_history.cpp counted_changes.cpp
   LINK weir_streams)

@@ -134,8 +134,10 @@ result<loss_list> foreign_rows::judge() const {
         if (history.has_published || !history.has_foreign_results) continue;
         const bool repeats = each.kind == data::result_kind::stream && !state_.has_published &&
                              std::ranges::any_of(state_.progress.partitions, reads_backlog);
-        const bool shrinks = each.kind == data::result_kind::windowed && has_stream_gap();
-        if (each.kind == data::result_kind::stream && !repeats) continue;
+        // A state that has published writes only its open windows, which judge_rebuild() covers.
+        const bool shrinks =
+            each.kind != data::result_kind::table && !state_.has_published && has_stream_gap();
+        if (each.kind == data::result_kind::stream && !repeats && !shrinks) continue;
         auto what = fmt::format(
             "\"{}\" has results that this transform's state does not know, and {}", each.topic,
             repeats   ? "it would write the results of earlier events again"
@@ -143,7 +145,8 @@ result<loss_list> foreign_rows::judge() const {
                       : "those that it does not compute again stay there");
         const auto remedy =
             fmt::format("{}; otherwise run {} to start anew{}", state_.rename_advice(),
-                        definition.reset_command(), repeats ? "" : " and delete them");
+                        definition.reset_command(),
+                        each.kind == data::result_kind::stream ? "" : " and delete them");
         const bool is_wanted =
             state_.ledger.is_reset || definition.accepts_gaps() || definition.owner.has_own_group;
         if ((repeats || shrinks) && !is_wanted)
@@ -167,9 +170,9 @@ void foreign_rows::finish_step() {
     state_.is_described &= !is_reset;
     leftover_problem_.clear();
     for (const auto& each : state_.context.running->results) {
-        const bool is_first =
-            !std::exchange(state_.results.table(each.topic).history.has_published, true);
-        state_.is_described &= !is_first;
+        auto& history = state_.results.table(each.topic).history;
+        const bool is_first = !std::exchange(history.has_published, true);
+        if (std::exchange(history.is_former, false) || is_first) state_.is_described = false;
         if (!has_rows_) continue;
         const auto prefix = foreign_key(each.topic);
         // Earlier events and the windows of expired events are history.
@@ -195,7 +198,9 @@ void foreign_rows::finish_step() {
         }
     }
     // What remains without a problem belongs to topics that are no longer written.
-    if (has_rows_ && leftover_problem_.empty())
+    const auto is_former = [](const result_table& each) { return each.history.is_former; };
+    if (has_rows_ && leftover_problem_.empty() &&
+        std::ranges::none_of(state_.results.tables(), is_former))
         erase_range(store, {space_prefix(space::foreign_rows)});
     has_rows_ = !leftover_problem_.empty();
 }

@@ -32,22 +32,36 @@ void begin_delete_check(view_state& state, std::size_t index) {
     auto& input = state.inputs[index];
     auto& progress = state.progress;
     state.is_described = false;
-    // A row whose record has expired looks like a deleted one.
-    if (std::ranges::any_of(progress.partitions, [&](const partition_state& each) {
-            return each.input == index && each.first_offset > each.reset_offset;
-        })) {
-        input.may_lack_deletes = true;
-        return;
-    }
     input.is_being_checked = state.is_checking_deletes = true;
     for (auto& each : progress.partitions) {
         if (each.input != index) continue;
         each.seen_offset = std::max(each.seen_offset, each.next_offset);
         each.replay_offset = std::max(each.replay_offset, each.end_offset);
+        each.deletes.whole_offset = each.next_offset;
         each.deletes.check_offset = std::exchange(each.next_offset, each.first_offset);
     }
     progress.needs_rewind = true;
     progress.count_behind();
+}
+
+void accept_missed_deletes(view_state& state, std::size_t index) {
+    auto& input = state.inputs[index];
+    if (!input.may_lack_deletes || !state.definition.accepts_gaps()) return;
+    input.may_lack_deletes = state.is_described = false;
+    state.warn(fmt::format("deletes in \"{}\" may have been compacted before they were read",
+                           state.topics[index]));
+}
+
+// A row whose record has expired looks like a deleted one, so no row is removed.
+void finish_partial_check(view_state& state, std::size_t index) {
+    auto& input = state.inputs[index];
+    const bool has_holes = std::ranges::any_of(state.progress.partitions, [&](const auto& each) {
+        return each.input == index && each.deletes.whole_offset < each.replay_offset;
+    });
+    const bool may_lack = (has_holes || input.may_lack_deletes) && input.rows->has_unmarked();
+    cancel_delete_check(state, index);
+    input.may_lack_deletes = may_lack;
+    accept_missed_deletes(state, index);
 }
 
 }  // namespace
@@ -64,14 +78,12 @@ void watch_deletes(view_state& state, std::span<const data::partition_facts> fac
         auto& input = state.inputs[index];
         if (is_overdue[index] && input.has_rows && !input.is_stream && !input.is_being_checked)
             begin_delete_check(state, index);
-        if (!input.may_lack_deletes || !state.definition.accepts_gaps()) continue;
-        input.may_lack_deletes = state.is_described = false;
-        state.warn(fmt::format("deletes in \"{}\" may have been compacted before they were read",
-                               state.topics[index]));
+        accept_missed_deletes(state, index);
     }
 }
 
 void finish_delete_check(view_state& state, std::size_t input, dataflow* flow) {
+    if (state.has_expired(input)) return finish_partial_check(state, input);
     if (const auto count = state.inputs[input].rows->remove_unmarked(flow); count > 0) {
         state.warn(fmt::format(
             "removed {} row{} of \"{}\" whose deletes were compacted before they were read; to "

@@ -5,7 +5,7 @@
 namespace weir::transforms::views {
 namespace {
 
-result<data::change_loss> judge_loss(const view_state& state, std::string what,
+result<data::change_loss> judge_loss(const view_state& state, std::size_t input, std::string what,
                                      std::string_view advice) {
     const auto& definition = state.definition;
     if (definition.accepts_gaps())
@@ -13,6 +13,8 @@ result<data::change_loss> judge_loss(const view_state& state, std::string what,
     const bool is_edit = state.built_statements != definition.statements_text;
     std::string undo = is_edit ? "undo the edit to continue as before; " : "";
     if (!state.has_published) undo = state.rename_advice() + "; ";
+    if (has_name(state.ledger.lost_inputs, state.topics[input]))
+        undo = "an earlier edit has discarded the state that included them; ";
     return refuse(-1, fmt::format("{}; {}set on_gap = \"accept\" to build it without them, or run "
                                   "{} to start anew{}",
                                   what, undo, definition.reset_command(), advice));
@@ -41,7 +43,7 @@ result<void> judge_streams(const view_state& state, const dataflow& flow, loss_l
             !(input.has_former_events && state.context.running->inputs[index].needs_history))
             continue;
         auto loss = has_gap ? judge_gap(state, *gap, gap->origin())
-                            : judge_loss(state,
+                            : judge_loss(state, index,
                                          fmt::format("the result needs the records that \"{}\" had "
                                                      "before it was created again",
                                                      state.topics[index]),
@@ -95,7 +97,8 @@ void add_output_losses(const view_state& state, loss_list& losses) {
     for (const auto& each : statements) {
         const auto table =
             std::ranges::find(state.results.tables(), each.topic, &result_table::topic);
-        const bool is_known = table != state.results.tables().end() && table->history.has_published;
+        const bool is_known = table != state.results.tables().end() &&
+                              table->history.has_published && !table->history.is_former;
         if (!state.has_published || is_known || each.kind == data::result_kind::table) continue;
         losses.push_back(
             {fmt::format("\"{}\" gets only the results from now on", each.topic),
@@ -105,12 +108,23 @@ void add_output_losses(const view_state& state, loss_list& losses) {
 
 }  // namespace
 
+name_list discarded_inputs(const view_state& state) {
+    auto out = state.dropped_inputs;
+    for (std::size_t index = 0; index < state.inputs.size(); ++index) {
+        const auto& input = state.inputs[index];
+        const bool stays_summed = state.context.running->inputs[index].needs_history;
+        if (input.is_summed && input.has_rows && !stays_summed && state.has_expired(index))
+            out.push_back(state.topics[index]);
+    }
+    return out;
+}
+
 result<data::change_loss> judge_gap(const view_state& state, const partition_state& partition,
                                     std::int64_t offset) {
     const auto& input = state.inputs[partition.input];
     const bool is_table = !input.is_stream && (partition.is_captured || input.is_empty());
     return judge_loss(
-        state,
+        state, partition.input,
         fmt::format("the result needs the records of \"{}\" from offset {} of partition {}, but "
                     "retention has removed those before {}",
                     partition.topic, offset, partition.partition, partition.first_offset),
@@ -132,6 +146,15 @@ result<loss_list> judge_rebuild(const view_state& state, const dataflow& flow,
             {"the state under this name belongs to SQL with other inputs and outputs, and is "
              "discarded",
              "if that SQL now has another name, set `was` there, and choose another name here"});
+        return losses;
+    }
+    for (const auto& each : discarded_inputs(state)) {
+        losses.push_back(
+            {fmt::format(
+                 "the state that includes the records of \"{}\" is discarded; this cannot be "
+                 "undone once retention has removed any of them",
+                 each),
+             "to keep that state, run the edited SQL as a second transform"});
     }
     return losses;
 }

@@ -19,6 +19,8 @@ result<loss_list> judge_rebuild(const view_state& state, const dataflow& flow,
 // The result needs the records of the partition from `offset` on, which retention has removed.
 result<data::change_loss> judge_gap(const view_state& state, const partition_state& partition,
                                     std::int64_t offset);
+// The inputs whose records the state includes now, but will not after a rebuild.
+name_list discarded_inputs(const view_state& state);
 // What has happened to an input since a plan was made.
 std::string describe_change(const input_use& before, const input_shape& now);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "transforms/views/counted_changes.hpp"
 #include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/operators/row_errors.hpp"
 #include "transforms/views/plan/planner.hpp"
@@ -77,6 +78,7 @@ result<std::vector<data::input_partition*>> view_builder::assign(
     if (is_planned_) set_roles();
     if (auto done = is_planned_ ? check_gaps(false) : replan(std::nullopt); !done)
         return std::unexpected(done.error());
+    collect_keys(state_);
     return out;
 }
 
@@ -155,6 +157,36 @@ std::string view_builder::layout_of(const plan& of) const {
     return out;
 }
 
+name_list view_builder::defaults_of(const plan& of) const {
+    name_list out;
+    for (std::size_t index = 0; index < of.inputs.size(); ++index) {
+        for (const auto& each : of.inputs[index].columns) {
+            if (const auto* value = state_.inputs[index].tracker.history.default_of(each.name))
+                out.insert(out.end(), {each.name, *value});
+        }
+    }
+    return out;
+}
+
+std::string view_builder::options_text() const {
+    const auto& of = definition_.options.definition;
+    return fmt::format("{:d} {:d} {:d} {:d} {} {}", of.emits_once, of.writes_avro_keys,
+                       of.writes_avro_values, of.missing_is_null, std::to_underlying(of.input),
+                       of.to);
+}
+
+rebuild_cause view_builder::cause_at_start() const {
+    if (state_.built_statements != definition_.statements_text) return {"the SQL has changed"};
+    const auto is_dropped = [this](const result_table& each) {
+        return !definition_.writes(each.topic);
+    };
+    const auto& built = state_.ledger.options;
+    if (built.empty() ? std::ranges::any_of(state_.results.tables(), is_dropped)
+                      : built != options_text())
+        return {"`to`, `emit` or a format has changed"};
+    return {"the same SQL now has another plan, for example after an upgrade", false};
+}
+
 // Keeps the first cause, unless the user has asked for a later one.
 void view_builder::discard_flow(rebuild_cause cause) {
     const bool is_built = !state_.built_layout.empty();
@@ -197,27 +229,37 @@ std::vector<input_shape> view_builder::shapes() const {
 void view_builder::prefer_table(std::size_t input, const input_record& first) {
     auto& of = state_.inputs[input];
     if (of.is_log || of.tracker.is_keyless || of.tracker.shape.kind != input_kind::stream) return;
-    auto tried = shapes();
-    const auto fits = [&] {
-        return make_plan(definition_.statements, definition_.options, tried).has_value();
-    };
-    const bool fits_stream = fits();
-    tried[input] = of.tracker.as_table(first);
-    of.needs_stream = fits_stream && !fits();
-    if (!of.needs_stream) {
-        of.tracker.shape = std::move(tried[input]);
-        return;
+    std::string_view reason = "its key may not identify a row";
+    if (has_row_keys(of)) {
+        auto tried = shapes();
+        const auto as_stream = make_plan(definition_.statements, definition_.options, tried);
+        // A table needs all its records.
+        const auto starts_late = [&](const partition_state& each) {
+            if (each.input != input) return false;
+            return each.start_offset > 0 ||
+                   (each.gap_offset >= 0 && !(*as_stream)->inputs[input].needs_history);
+        };
+        const bool is_partial =
+            as_stream && std::ranges::any_of(state_.progress.partitions, starts_late);
+        tried[input] = of.tracker.as_table(first);
+        of.needs_stream = is_partial || (as_stream && !make_plan(definition_.statements,
+                                                                 definition_.options, tried));
+        if (!of.needs_stream) {
+            of.tracker.shape = std::move(tried[input]);
+            return;
+        }
+        reason = is_partial ? "its first records are not read" : "the SQL needs a stream";
     }
     state_.warn(fmt::format(
-        "\"{}\" holds a captured table, but the SQL needs a stream, so each update counts as "
-        "another row and deletes are ignored",
-        state_.topics[input]));
+        "\"{}\" holds a captured table, but {}, so each update counts as another row and deletes "
+        "are ignored",
+        state_.topics[input], reason));
 }
 
 // Events cannot always be read again with the same result, so their state is kept if it fits. The
 // rows of a changed table are taken back here; replan() adds them with their new types.
 bool view_builder::keep_state(const plan& next, std::size_t changed_input) {
-    if (!flow_ || !has_stored_events() || state_.built_layout != layout_of(*plan_)) return false;
+    if (!flow_ || !has_stored_events() || flow_defaults_ != defaults_of(*plan_)) return false;
     auto& input = state_.inputs[changed_input];
     const bool is_table = input.has_rows && !input.is_stream;
     if (is_table && input.reader.lacks_any(next.inputs[changed_input].columns)) return false;
@@ -238,8 +280,7 @@ void view_builder::discard_for(std::optional<std::size_t> changed_input) {
     if (!changed_input || !plan_) {
         const bool is_edit = state_.built_statements != definition_.statements_text;
         if (changed_input && !is_edit) return;
-        return discard_flow(
-            {is_edit ? "the SQL has changed" : "`to`, `emit` or the key's format has changed"});
+        return discard_flow(cause_at_start());
     }
     auto& input = state_.inputs[*changed_input];
     const auto& before = plan_->inputs[*changed_input];
@@ -287,11 +328,20 @@ result<void> view_builder::prepare_inputs() {
 void view_builder::make_flow() {
     auto& context = state_.context;
     flow_ = std::make_unique<dataflow>(context, state_.results, definition_.query);
+    flow_defaults_ = defaults_of(*plan_);
     context.key_types = context.types;
     for (auto& each : context.key_types) {
         if (each.labels == nullptr) continue;
         const auto stored = state_.ledger.key_labels.find(*each.labels);
         if (stored != state_.ledger.key_labels.end()) each.labels = &stored->second;
+    }
+}
+
+void view_builder::note_built() {
+    state_.ledger.options = options_text();
+    for (std::size_t index = 0; index < state_.inputs.size(); ++index) {
+        const bool is_summed = state_.inputs[index].is_summed = plan_->inputs[index].needs_history;
+        if (is_summed) std::erase(state_.ledger.lost_inputs, state_.topics[index]);
     }
 }
 
@@ -353,6 +403,7 @@ result<void> view_builder::replan(std::optional<std::size_t> changed_input) {
         discard_flow({"an earlier release has stored errors that the result may not need", false});
     if (!state_.built_layout.empty()) {
         make_flow();
+        note_built();
         auto* input = is_kept ? &state_.inputs[*changed_input] : nullptr;
         if (input != nullptr && !input->is_stream && !input->is_deferred)
             input->rows->add_all_to(*flow_, nullptr);
@@ -414,10 +465,14 @@ result<void> view_builder::rebuild() {
         }
     }
     if (auto complete = check_gaps(false); !complete) return complete;
-    if (std::exchange(state_.is_replaced, false) || state_.has_published)
-        listener_.on_rebuild(cause_.text);
+    if (state_.has_published || state_.is_replaced) listener_.on_rebuild(cause_.text);
+    for (const auto& each : discarded_inputs(state_))
+        add_name(state_.ledger.lost_inputs, each);
+    state_.dropped_inputs.clear();
+    forget_keys(state_);
     for (const auto& each : state_.results.tables()) {
-        if (each.history.has_published && !definition_.writes(each.topic))
+        if (each.history.has_published && !each.history.is_former &&
+            !definition_.writes(each.topic))
             state_.warn(
                 fmt::format("\"{}\" keeps its rows, which are no longer updated", each.topic));
     }
@@ -437,6 +492,7 @@ result<void> view_builder::rebuild() {
     }
     state_.built_statements = definition_.statements_text;
     state_.built_layout = layout_of(*plan_);
+    note_built();
     state_.is_described = false;
     return {};
 }

@@ -54,6 +54,9 @@ class view_builder {
   private:
     result<void> forget_recreated(std::size_t input);
     std::string layout_of(const plan& of) const;
+    name_list defaults_of(const plan& of) const;
+    std::string options_text() const;
+    rebuild_cause cause_at_start() const;
     std::vector<input_shape> shapes() const;
     bool has_stored_events() const;
     bool keep_state(const plan& next, std::size_t changed_input);
@@ -61,6 +64,7 @@ class view_builder {
     void discard_flow(rebuild_cause cause);
     result<void> prepare_inputs();
     void make_flow();
+    void note_built();
     void reopen_windows();
     result<loss_list> judge();
     void set_roles();
@@ -72,7 +76,8 @@ class view_builder {
     std::unique_ptr<plan> plan_;
     sql::problem misfit_;
     std::unique_ptr<dataflow> flow_;
-    window_list windows_;  // of the plan
+    name_list flow_defaults_;  // with which its rows were added
+    window_list windows_;      // of the plan
     rebuild_cause cause_;
     loss_list losses_;
     bool is_planned_ = false;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "transforms/views/counted_changes.hpp"
 #include "transforms/views/input/watermark.hpp"
 #include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/operators/row_errors.hpp"
@@ -120,6 +121,9 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     const auto decoded = decode(from, record);
     if (record.offset < from.deletes.check_offset) return mark_found(from, decoded);
     const auto counts = learn(from.input, decoded);
+    const bool may_be_change = input.is_unwrapped && input.is_stream;
+    if (may_be_change && !input.has_keys) [[unlikely]]
+        collect_keys(state);
     auto done = counts ? outcome() : std::unexpected(counts.error());
     if (counts.value_or(false) && !progress.needs_rewind) {
         done = from.is_stream ? take_event(from, decoded, now_us) : take_change(from, decoded);
@@ -132,7 +136,11 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
             state.warn("a rebuild skips bad records without dead letters: " +
                        done.error().problem.reason);
     }
-    if (!progress.needs_rewind) progress.advance(from, record.offset + 1);
+    if (progress.needs_rewind) return {};
+    if (may_be_change && record.offset >= from.start_offset) [[unlikely]]
+        note_record(state, from.input, decoded.value);
+    if (from.deletes.whole_offset == record.offset) ++from.deletes.whole_offset;
+    progress.advance(from, record.offset + 1);
     return {};
 }
 
@@ -141,7 +149,11 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     const auto& value = record.value;
     if (!value.error.empty() && value.failure().is_of_statement)
         return std::unexpected(value.failure());
-    if (value.record->key) state.inputs[from.input].rows->mark_found(record);
+    if (from.is_stream) {
+        note_record(state, from.input, value);
+    } else if (value.record->key) {
+        state.inputs[from.input].rows->mark_found(record);
+    }
     state.progress.advance(from, value.record->offset + 1);
     return {};
 }
@@ -283,7 +295,10 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     auto& context = state.context;
     const bool is_query = definition_.options.is_query;
     if (const auto complete = builder.check_gaps(true); !complete) return fatal(complete.error());
+    if (const auto allowed = has_published_ ? loss_list() : foreign.judge(); !allowed)
+        return fatal(allowed.error());
     if (const auto ready = prepare_flow(); !ready) return std::unexpected(ready.error());
+    state.is_replaced = false;
     if (state.progress.needs_rewind) return false;
     if (is_query) definition_.query.on_columns(builder.current()->results.front().query_columns);
     move_watermark_at_cut(now_us);
@@ -293,8 +308,6 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     if (!options_.is_tolerant) blocked_ = errors.first();
     if (blocked_ && is_query) return fatal({blocked_->at, blocked_->reason});
     if (blocked_) return false;
-    if (const auto allowed = has_published_ ? loss_list() : foreign.judge(); !allowed)
-        return fatal(allowed.error());
     errors.report(listener_);
     auto& to = avro_ ? static_cast<data::result_listener&>(*avro_) : foreign;
     if (const auto written = state.results.publish(to); !written) return fatal(written.error());
@@ -341,7 +354,8 @@ data::transform_status view_run::status() const {
             .has_published = state.has_published,
             .blocked = blocked_,
             .misfit = std::move(misfit),
-            .is_undecided = builder.is_undecided(),
+            // The outputs are judged at the first cut.
+            .is_undecided = builder.is_undecided() || state.is_replaced,
             .problem = problem()};
 }
 
@@ -352,15 +366,10 @@ std::string view_run::problem() const {
         if (input.may_lack_deletes)
             return fmt::format(
                 "\"{}\" was not read for longer than its delete.retention.ms, so deleted rows may "
-                "still be in the result; run {} to start anew, or set on_gap = \"accept\"",
-                state.topics[index], definition_.reset_command());
-        const bool could_be_table =
-            input.is_unwrapped && !input.is_log && !input.needs_stream && !input.tracker.is_keyless;
-        if (could_be_table && input.is_stream && current->inputs[index].needs_history)
-            return fmt::format(
-                "\"{}\" holds a captured table, but the state has counted its changes as rows; run "
-                "{} to read it as a table",
-                state.topics[index], definition_.reset_command());
+                "still be in the result; {}; if no row was deleted, set on_gap = \"accept\" "
+                "instead",
+                state.topics[index], state.reload_advice(index));
+        if (auto counted = counted_change_problem(state, index); !counted.empty()) return counted;
     }
     return foreign.problem();
 }

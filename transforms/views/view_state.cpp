@@ -14,8 +14,9 @@ constexpr std::string_view progress_key = "p";
 constexpr std::string_view ledger_key = "x";
 
 constexpr bool view_input::* ledger_flags[] = {
-    &view_input::is_unwrapped,     &view_input::needs_stream,     &view_input::is_deferred,
-    &view_input::is_being_checked, &view_input::may_lack_deletes, &view_input::has_former_events};
+    &view_input::is_unwrapped,     &view_input::needs_stream,       &view_input::is_deferred,
+    &view_input::is_being_checked, &view_input::may_lack_deletes,   &view_input::has_former_events,
+    &view_input::has_keys,         &view_input::has_counted_change, &view_input::is_summed};
 
 }  // namespace
 
@@ -59,6 +60,7 @@ bool view_state::read_description(value_reader& from) {
         into.has_rows = from.number() != 0;
         into.tracker.read(from);
         into.reader.read(from);
+        if (unused.has_rows) dropped_inputs.push_back(topic);
     }
     return shares_input;
 }
@@ -80,6 +82,8 @@ void view_state::write_ledger(std::string& to) const {
             append_number(each.*flag ? 1 : 0, to);
     }
     progress.write_ledger(to);
+    append_bytes(ledger.options, to);
+    append_names(ledger.lost_inputs, to);
 }
 
 void view_state::read_ledger(value_reader& from) {
@@ -99,6 +103,8 @@ void view_state::read_ledger(value_reader& from) {
         }
     }
     progress.read_ledger(from);
+    ledger.options = from.bytes();
+    ledger.lost_inputs = read_names(from);
 }
 
 result<void> view_state::read_stored(std::string_view description) {
@@ -129,13 +135,15 @@ result<void> view_state::read_stored(std::string_view description) {
                                   "otherwise set another `group`, or run {1} to replace the state",
                                   ledger.owner, definition.reset_command()));
     const auto is_written = [this](const result_table& each) {
-        return definition.writes(each.topic);
+        return definition.writes(each.topic) && !each.history.is_former;
     };
     // The name is used again for something else, whose windows are all open.
     if (!shares_input && std::ranges::none_of(results.tables(), is_written)) {
         context.watermark_us = context.closed_us = data::no_time;
         is_replaced = std::exchange(has_published, false);
+        auto lost_inputs = std::move(ledger.lost_inputs);
         ledger = {};
+        ledger.lost_inputs = std::move(lost_inputs);
     }
     return {};
 }
@@ -151,6 +159,7 @@ void view_state::start_anew(std::string_view description) {
         results.load_history();
     }
     if (std::exchange(context.is_damaged, false)) results.tables().clear();
+    results.tables().remove_if([this](const auto& each) { return !definition.writes(each.topic); });
     for (const auto& [number, usage] : context.store.usage()) {
         const bool is_kept =
             std::ranges::count(results.tables(), number, &result_table::space) > 0 ||
@@ -217,6 +226,22 @@ void view_state::compare_outputs(const std::string& name, std::string_view outpu
 
 std::string view_state::rename_advice() const {
     return fmt::format("if the transform was renamed, set was = \"{}\"", former_name_);
+}
+
+bool view_state::has_expired(std::size_t input) const {
+    return std::ranges::any_of(progress.partitions, [&](const partition_state& each) {
+        return each.input == input && each.first_offset > each.reset_offset;
+    });
+}
+
+// A reset alone would drop the rows whose records have expired.
+std::string view_state::reload_advice(std::size_t input) const {
+    if (!has_expired(input)) return "run " + definition.reset_command();
+    const bool is_captured = inputs[input].tracker.is_captured || inputs[input].is_unwrapped;
+    return fmt::format(
+        "{}, because retention has removed records, and then run {}",
+        is_captured ? "run `weir snapshot` for the table" : "write all its rows to the topic again",
+        definition.reset_command());
 }
 
 std::string view_state::space_name(std::uint16_t space) const {

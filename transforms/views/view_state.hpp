@@ -42,6 +42,9 @@ struct view_input {
     bool is_being_checked = false;   // for missed deletes
     bool may_lack_deletes = false;   // and no check was possible
     bool has_former_events = false;  // the state includes a deleted topic of this name
+    bool has_keys = false;           // of its records as a stream; see counted_changes.hpp
+    bool has_counted_change = false;
+    bool is_summed = false;  // the operators' state includes all its records
 
     bool is_empty() const { return tracker.shape.kind == input_kind::empty; }
 };
@@ -53,6 +56,8 @@ struct view_ledger {
     window_list windows;               // of the last published step
     std::int64_t open_us = INT64_MAX;  // the start of the earliest one that was still open
     key_label_map key_labels;
+    std::string options;    // that affect the layout; empty: an earlier release has built it
+    name_list lost_inputs;  // an edit has discarded the state that included their records
 };
 
 struct view_state {
@@ -67,6 +72,10 @@ struct view_state {
     // See stateful_transform::compare_outputs().
     void compare_outputs(const std::string& name, std::string_view outputs);
     std::string rename_advice() const;
+    // Whether retention has removed records of the input since the last reset.
+    bool has_expired(std::size_t input) const;
+    // How to compute the result again from all rows of a table.
+    std::string reload_advice(std::size_t input) const;
     std::string space_name(std::uint16_t space) const;
 
     const view_definition& definition;
@@ -80,6 +89,7 @@ struct view_state {
     view_ledger ledger;
     std::string built_statements;  // that the last rebuild ran
     std::string built_layout;      // of the operators' state; empty: a rebuild is due
+    name_list dropped_inputs;      // that the last rebuild read, and the SQL does not
     bool has_published = false;
     bool is_described = false;        // the store has all of the above but the progress
     bool is_replaced = false;         // the stored state has no topic in common with the SQL

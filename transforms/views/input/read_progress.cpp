@@ -108,6 +108,8 @@ partition_state& read_progress::assign(const data::partition_facts& facts, std::
     out->end_offset = facts.end_offset;
     if (facts.topic_id != 0) out->topic_id = facts.topic_id;
     out->first_offset = facts.first_offset;
+    // Records that are read again only for their keys leave no gap.
+    advance(*out, std::min(facts.first_offset, out->deletes.check_offset));
     if (is_known && out->next_offset < facts.first_offset) out->lost_from = out->next_offset;
     seek(*out, out->next_offset);
     return *out;
@@ -122,7 +124,7 @@ void read_progress::seek(partition_state& of, std::int64_t offset) {
 
 void read_progress::mark_published() {
     for (auto& each : partitions)
-        each.published_offset = each.next_offset;
+        each.published_offset = std::max(each.next_offset, each.deletes.check_offset);
 }
 
 void read_progress::read_again(std::size_t input, bool from_start) {

@@ -16,7 +16,8 @@ struct delete_watch {
     std::int64_t read_offset = -1;    // the next offset at the last look
     std::int64_t pending_offset = 0;  // the end at `pending_ms`
     std::int64_t pending_ms = 0;
-    std::int64_t check_offset = 0;  // the records below it are read again only for their keys
+    std::int64_t check_offset = 0;   // the records below it are read again only for their keys
+    std::int64_t whole_offset = -1;  // compaction has removed no record from `check_offset` to here
 };
 
 struct partition_state : connect::data::input_partition {

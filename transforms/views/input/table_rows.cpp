@@ -187,6 +187,14 @@ std::int64_t table_rows::remove_unmarked(dataflow* flow) {
     return count;
 }
 
+bool table_rows::has_unmarked() const {
+    range_scan rows(in_.store, {prefix_});
+    while (const auto* each = rows.next()) {
+        if (!in_.store.get(space_prefix(space::found_rows, each->key))) return true;
+    }
+    return false;
+}
+
 void table_rows::erase_marks() {
     erase_range(in_.store, {space_prefix(space::found_rows, prefix_)});
 }

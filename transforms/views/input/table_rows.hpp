@@ -29,6 +29,7 @@ class table_rows {
     // To find rows whose records are no longer in the topic.
     void mark_found(const input_record& record);
     std::int64_t remove_unmarked(dataflow* flow);
+    bool has_unmarked() const;
     void erase_marks();
 
   private:

@@ -154,13 +154,18 @@ void result_table::forget_closed() {
     }
 }
 
-void result_table::retract_all(data::result_listener& progress) {
+void result_table::drop_waiting() {
     clear();
     erase_range(in_.store, {waiting_});
+}
+
+// A window that has closed while the topic was not written has only a partial result there.
+void result_table::retract_all(data::result_listener& progress) {
+    drop_waiting();
     range_scan rows(in_.store, {published_});
     while (const auto* each = rows.next()) {
         const auto key = each->key.substr(published_.size());
-        if (is_closed(key, read(each->value), in_.closed_us)) {
+        if (!history.is_former && is_closed(key, read(each->value), in_.closed_us)) {
             in_.store.erase(each->key);
         } else {
             put(key_.assign(waiting_).append(key), {.weight = -1});

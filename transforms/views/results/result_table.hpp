@@ -24,6 +24,7 @@ struct output_history {
     bool has_published = false;
     bool has_foreign_results = false;  // from before its first step
     bool is_adopted = false;           // an earlier release has written it, and stored no ends
+    bool is_former = false;            // `to` was changed; its rows are kept in case that is undone
     bool is_shared = false;            // not stored
 };
 
@@ -39,6 +40,7 @@ class result_table {
     result<void> publish(data::result_listener& to);
     // For a rebuild: each published row waits for its tombstone, unless it is added again.
     void retract_all(data::result_listener& progress);
+    void drop_waiting();
     void erase();
     void erase_windows();
     // The next step writes these rows again, or their tombstones. The filter gets a record's key.

@@ -36,6 +36,7 @@ void result_topics::store_history() {
         append_number(each.history.has_published ? 1 : 0, bytes);
         append_number(each.history.has_foreign_results ? 1 : 0, bytes);
         append_number(each.history.is_adopted ? 1 : 0, bytes);
+        append_number(each.history.is_former ? 1 : 0, bytes);
         append_number(std::ssize(each.history.ends), bytes);
         for (const auto end : each.history.ends)
             append_number(end, bytes);
@@ -51,6 +52,7 @@ std::map<std::string, output_history> read_histories(std::string_view bytes, boo
         into.has_published = from.number() != 0;
         into.has_foreign_results = from.number() != 0;
         into.is_adopted = from.number() != 0;
+        into.is_former = from.number() != 0;
         into.ends.resize(from.count());
         for (auto& each : into.ends)
             each = from.number();
@@ -127,7 +129,9 @@ void result_topics::publish_events(std::string_view events, data::result_listene
 
 result<void> result_topics::publish(data::result_listener& to) {
     for (auto& each : tables_) {
-        if (auto done = each.publish(to); !done) return done;
+        const bool is_written =
+            std::ranges::count(in_.running->results, each.topic, &result_plan::topic) > 0;
+        if (auto done = is_written ? each.publish(to) : result<void>(); !done) return done;
     }
     const auto prefix = space_prefix(space::waiting_results);
     range_scan stored(in_.store, {prefix});
@@ -146,12 +150,16 @@ void result_topics::retract_all(data::result_listener& progress) {
     const auto& statements = in_.running->results;
     tables_.remove_if([&](result_table& each) {
         const auto writer = std::ranges::find(statements, each.topic, &result_plan::topic);
-        const bool is_gone = writer == statements.end();
-        if (is_gone) each.erase();
+        if (writer == statements.end()) {
+            each.drop_waiting();
+            each.history.is_former = each.history.has_published;
+            if (!each.history.is_former) each.erase();
+            return !each.history.is_former;
+        }
         // The final result of an open window will replace its row.
-        if (!is_gone && writer->kind == data::result_kind::stream) each.erase_windows();
+        if (writer->kind == data::result_kind::stream) each.erase_windows();
         each.retract_all(progress);
-        return is_gone;
+        return false;
     });
 }
 

@@ -145,6 +145,35 @@ TEST_F(counted_lookup, is_not_rebuilt_unasked_if_its_state_does_not_fit) {
     EXPECT_THAT(view.rebuild_reason, HasSubstr("other labels"));
 }
 
+TEST_F(counted_lookup, is_not_rebuilt_unasked_for_another_layout) {
+    count_a_click(by_plan);
+    view.first_offsets.clear();
+    const auto key = data::summary_keys[0];
+    std::string description(*view.committed.get(key));
+    description.replace(description.find("plan:"), 4, "PLAN");
+    view.committed.put(key, description);
+    view.restart({.sql = by_plan});
+    EXPECT_THAT(view.step(), ElementsAre(AllOf(HasSubstr("upgrade"), HasSubstr("today's rows"))));
+    view.restart({.sql = by_plan, .to = "other"});
+    EXPECT_THAT(view.step(), ElementsAre("free {'n':1}"));
+}
+
+TEST_F(counted_lookup, names_a_column_that_was_renamed) {
+    const auto define = [this](const char* name) {
+        return view.put("t", "{'__weir.definition':'t'}",
+                        fmt::format("{{'before':null,'after':null,'source':{{'connector':"
+                                    "'postgresql'}},'op':'s','definition':{{'oid':1,'columns':"
+                                    "[{{'name':'{}','attnum':2}}]}}}}",
+                                    name));
+    };
+    count_a_click(by_plan);
+    define("plan");
+    EXPECT_THAT(define("tier"), IsEmpty());
+    view.types["t"][1].name = "tier";
+    EXPECT_THAT(view.put("t", "{'id':2}", "{'id':2,'tier':'pro'}"),
+                ElementsAre(HasSubstr("column 'plan' does not exist")));
+}
+
 TEST_F(counted_lookup, in_a_table_that_was_empty_stays_without_a_match) {
     for (const auto* key : {"coalesce(t.plan::text, 'none')", "concat(t.id + 1)"}) {
         view_rig view(
@@ -194,10 +223,96 @@ TEST_F(compacted_delete, is_a_lasting_problem_if_records_have_also_expired) {
     for (int run = 0; run < 2; ++run) {
         view.restart({.sql = sql});
         view.step();
-        EXPECT_THAT(view.transform().status().problem, HasSubstr("weir reset"));
+        EXPECT_THAT(view.transform().status().problem,
+                    AllOf(HasSubstr("write all its rows"), HasSubstr("weir reset")));
     }
     view.restart({.sql = sql, .accepts_gaps = true});
     EXPECT_THAT(view.transform().status().problem, IsEmpty());
+}
+
+TEST(compacted_topic, with_expired_records_lacks_no_delete_if_its_backlog_is_whole) {
+    const data::stream_definition count{.sql = "SELECT count(*) AS n FROM t"};
+    view_rig view(count);
+    view.delete_retention_ms = 1000;
+    view.restart(count);
+    view.put("t", "{'id':1}", "{'x':1}");
+    view.put("t", "{'id':2}", "{'x':1}");
+    view.add("t", "{'id':3}", "{'x':1}");
+    view.first_offset = 1;
+    view.now_us += 2 * second;
+    view.restart(count);
+    EXPECT_THAT(view.step(), ElementsAre("{} {'n':3}"));
+    EXPECT_THAT(view.transform().status().problem, IsEmpty());
+}
+
+class unwrapped_stream : public testing::Test {
+  protected:
+    void read_as(data::unwrapping known) {
+        view.types["s"] = {{"id", {encoding::int32}}};
+        view.unwrapping = known;
+        view.restart({.sql = sql});
+    }
+    lines put(int id) {
+        const auto row = fmt::format("{{'id':{}}}", id);
+        return view.put("s", row, row);
+    }
+    std::string problem() { return view.transform().status().problem; }
+
+    const std::string sql = "SELECT count(*) AS n FROM s";
+    view_rig view{{.sql = sql}};
+};
+
+TEST_F(unwrapped_stream, whose_key_was_replaced_counts_each_record) {
+    read_as(data::unwrapping::rekeyed);
+    put(7);
+    EXPECT_THAT(put(7), ElementsAre("{} {'n':2}"));
+    EXPECT_THAT(problem(), IsEmpty());
+    view.put("s", "{'id':7}", "");
+    EXPECT_THAT(problem(), HasSubstr("updates or deletes"));
+}
+
+TEST_F(unwrapped_stream, of_an_unknown_writer_reports_a_repeated_key) {
+    read_as(data::unwrapping::suspected);
+    put(1);
+    put(2);
+    EXPECT_THAT(problem(), IsEmpty());
+    put(1);
+    EXPECT_THAT(problem(), HasSubstr("cleanup.policy"));
+    view.restart({.sql = sql, .accepts_gaps = true});
+    EXPECT_THAT(problem(), IsEmpty());
+}
+
+TEST_F(unwrapped_stream, of_an_adopted_state_is_healthy_until_an_update) {
+    read_as(data::unwrapping::never);
+    put(1);
+    read_as(data::unwrapping::if_header_says);
+    EXPECT_THAT(put(2), ElementsAre("{} {'n':2}"));
+    EXPECT_THAT(problem(), IsEmpty());
+    read_as(data::unwrapping::if_header_says);
+    put(1);
+    EXPECT_THAT(problem(), HasSubstr("weir reset"));
+    view.committed.put(data::reset_key, "");
+    read_as(data::unwrapping::if_header_says);
+    EXPECT_THAT(view.step(), ElementsAre("{} {'n':2}"));
+    EXPECT_THAT(problem(), IsEmpty());
+}
+
+TEST_F(unwrapped_stream, of_an_adopted_state_reports_an_earlier_update) {
+    read_as(data::unwrapping::never);
+    put(1);
+    put(1);
+    read_as(data::unwrapping::always);
+    EXPECT_THAT(view.step(), IsEmpty());
+    EXPECT_THAT(problem(), HasSubstr("weir reset"));
+}
+
+TEST_F(unwrapped_stream, is_windowed_without_its_expired_records) {
+    view.types["s"] = {{"t", {encoding::int32}}};
+    view.add("s", "{'id':1}", "{'t':1}");
+    view.add("s", "{'id':2}", "{'t':61}");
+    view.first_offset = 1;
+    view.restart(sized_windows(60, false));
+    EXPECT_THAT(view.step(), ElementsAre("120 {'n':1}"));
 }
 
 TEST(unwrapped_rows, are_a_table_unless_the_sql_needs_a_stream) {

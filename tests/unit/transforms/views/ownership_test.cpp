@@ -113,6 +113,78 @@ TEST_F(ownership, a_result_that_becomes_a_stream_deletes_its_rows) {
     EXPECT_THAT(view.step(), ElementsAre("a -"));
 }
 
+data::stream_definition windows_to(const std::string& topic, bool emits_once = false) {
+    return {.sql =
+                "SELECT extract(epoch FROM window_end)::int AS _key, count(*) AS n "
+                "FROM s, tumble(to_timestamp(t), '60 s') GROUP BY window_end",
+            .to = topic,
+            .emits_once = emits_once};
+}
+
+TEST_F(ownership, a_former_output_is_brought_up_to_date) {
+    const std::string sql = "SELECT k AS _key, count(*) AS n FROM t GROUP BY 1";
+    view.restart({.sql = sql});
+    view.put("t", "{'id':1}", "{'k':'a'}");
+    view.put("t", "{'id':2}", "{'k':'b'}");
+    view.restart({.sql = sql, .to = "other"});
+    view.put("t", "{'id':1}", "{'k':'c'}");
+    view.restart({.sql = sql});
+    EXPECT_THAT(view.step(), ElementsAre("a -", "c {'n':1}"));
+}
+
+TEST_F(ownership, windows_return_to_a_former_output_after_retention) {
+    view.restart(windows_to("out"));
+    for (const auto* value : {"{'t':1}", "{'t':90}", "{'t':150}"})
+        view.put("s", "", value);
+    view.first_offset = 1;
+    view.restart(windows_to("other"));
+    view.put("s", "", "{'t':151}");
+    view.put("s", "", "{'t':210}");
+    view.restart(windows_to("out"));
+    show_output({"60", "120", "180"});
+    EXPECT_THAT(view.step(), ElementsAre("180 -", "240 {'n':1}"));
+    EXPECT_THAT(problem(), IsEmpty());
+}
+
+TEST_F(ownership, new_windows_are_refused_if_all_their_events_have_expired) {
+    view.add("s", "", "{'t':1}");
+    view.first_offset = 1;
+    for (const bool emits_once : {false, true}) {
+        view.restart(windows_to("out", emits_once));
+        show_output({"60"}, data::record_role::result);
+        EXPECT_THAT(view.step(), ElementsAre(HasSubstr("retention has removed")));
+    }
+}
+
+TEST_F(ownership, a_replaced_state_is_not_committed_before_its_outputs_are_judged) {
+    view.restart({.sql = "SELECT count(*) AS n FROM s2", .to = "other"});
+    view.put("s2", "", "{'k':'a'}");
+    view.restart(counts);
+    view.add("s", "", "{'k':'a'}");
+    ASSERT_TRUE(view.transform().inspect(*view.partitions[0], {.topic = "s", .value = "{}"}));
+    EXPECT_TRUE(view.transform().status().is_undecided);
+    view.rebuilds = 0;
+    view.step();
+    EXPECT_FALSE(view.transform().status().is_undecided);
+    EXPECT_EQ(view.rebuilds, 1);
+}
+
+TEST_F(ownership, discarding_the_history_of_an_input_is_planned_as_a_loss) {
+    view.put("s", "", "{'k':'a','t':1}");
+    view.put("s", "", "{'k':'a','t':2}");
+    view.first_offsets["s"] = 1;
+    const data::stream_definition other{.sql = "SELECT count(*) AS n FROM s2"};
+    for (const auto& each : {other, windows_to("out")}) {
+        const auto losses = forecast(each).value().losses;
+        ASSERT_FALSE(losses.empty());
+        EXPECT_THAT(losses.back().what, HasSubstr("cannot be undone"));
+    }
+    view.restart(other);
+    view.step();
+    view.restart(counts);
+    EXPECT_THAT(view.step(), ElementsAre(HasSubstr("an earlier edit has discarded")));
+}
+
 TEST_F(ownership, a_forecast_needs_only_the_summary_of_the_state) {
     view.add("s", "", "{'k':'a'}");
     view.add("s", "", "{'k':'b'}");

@@ -94,6 +94,7 @@ class view_rig final : data::result_listener {
     std::map<std::string, std::int64_t> first_offsets;  // of single topics
     std::map<std::string, data::typed_columns> types;   // for the headers of the next records
     std::int64_t delete_retention_ms = -1;
+    data::unwrapping unwrapping = data::unwrapping::if_header_says;
     data::state_owner owner;
     std::string rebuild_reason;
     int records_read = 0;
@@ -114,7 +115,7 @@ class view_rig final : data::result_listener {
                 .partition = partition,
                 .first_offset = first_offsets.contains(topic) ? first_offsets[topic] : first_offset,
                 .is_table = topic.starts_with('t'),
-                .is_unwrapped = data::unwrapping::if_header_says,
+                .is_unwrapped = unwrapping,
                 .end_offset = std::ssize(topics_[{topic, partition}]),
                 .asked_at_ms = now_us / 1000,
                 .delete_retention_ms = delete_retention_ms};

@@ -1,0 +1,44 @@
+// Goal: unwrapped rows count as a table only if the source's steps keep their keys apart.
+// Method: one step after ExtractNewRecordState.
+#include "connect/pipeline/view_check.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::connect::pipeline {
+namespace {
+
+bool is_table_after(const std::string& type, decltype(data::transform_step::options) options = {}) {
+    pipeline all;
+    auto& source = all.components.emplace_back();
+    source.type = "postgres";
+    source.smt.resize(2);
+    source.smt[0].type = "io.debezium.transforms.ExtractNewRecordState";
+    source.smt[1].type = type;
+    source.smt[1].options = std::move(options);
+    component view;
+    view.from = {"orders"};
+    return input_sources(all, view).at(0).unwraps;
+}
+
+bool is_table_after_routing(const char* regex, const char* replacement) {
+    return is_table_after("RegexRouter", {{"regex", regex}, {"replacement", replacement}});
+}
+
+TEST(unwrapped_rows, are_no_table_after_a_step_that_may_change_the_key) {
+    EXPECT_TRUE(is_table_after("org.apache.kafka.connect.transforms.MaskField$Value"));
+    EXPECT_TRUE(is_table_after("ByLogicalTableRouter"));
+    for (const auto* each : {"ValueToKey", "ExtractField$Key", "Drop$Key", "ExtractTopic$Value"})
+        EXPECT_FALSE(is_table_after(each)) << each;
+    EXPECT_FALSE(is_table_after("ByLogicalTableRouter", {{"key.enforce.uniqueness", "false"}}));
+}
+
+TEST(unwrapped_rows, are_no_table_after_a_router_that_may_merge_topics) {
+    EXPECT_TRUE(is_table_after_routing(R"(db\.public\.(.*))", "$1"));
+    EXPECT_TRUE(is_table_after_routing(".*", "copy.$0"));
+    EXPECT_FALSE(is_table_after_routing(R"((.*)_\d)", "$1"));
+    EXPECT_FALSE(is_table_after_routing("orders_.*", "orders"));
+    EXPECT_FALSE(is_table_after_routing("(eu|us).(.*)", "$2"));
+}
+
+}  // namespace
+}  // namespace weir::connect::pipeline

@@ -1,0 +1,91 @@
+#include "transforms/views/counted_changes.hpp"
+
+#include <fmt/format.h>
+
+namespace weir::transforms::views {
+namespace {
+
+bool is_watched(const view_state& state, std::size_t index) {
+    const auto& input = state.inputs[index];
+    const auto* running = state.context.running;
+    if (!input.is_unwrapped || !input.is_stream || running == nullptr) return false;
+    if (input.is_log || input.needs_stream || input.tracker.is_keyless) return false;
+    return running->inputs[index].needs_history;
+}
+
+bool needs_keys(const view_state& state, std::size_t index) {
+    return is_watched(state, index) &&
+           state.inputs[index].unwrapping >= data::unwrapping::suspected;
+}
+
+}  // namespace
+
+bool has_row_keys(const view_input& input) {
+    return input.unwrapping >= data::unwrapping::if_header_says;
+}
+
+void collect_keys(view_state& state) {
+    if (state.built_layout.empty() || state.context.is_replaying) return;
+    auto& progress = state.progress;
+    for (std::size_t index = 0; index < state.inputs.size(); ++index) {
+        if (!needs_keys(state, index) || std::exchange(state.inputs[index].has_keys, true))
+            continue;
+        state.is_described = false;
+        for (auto& each : progress.partitions) {
+            const auto start = std::max(each.first_offset, each.start_offset);
+            if (each.input != index || start >= each.next_offset) continue;
+            each.seen_offset = std::max(each.seen_offset, each.next_offset);
+            each.replay_offset = each.deletes.check_offset = std::exchange(each.next_offset, start);
+            progress.needs_rewind = true;
+        }
+        progress.count_behind();
+    }
+}
+
+void forget_keys(view_state& state) {
+    // This includes the keys of former inputs.
+    if (std::ranges::none_of(state.inputs, &view_input::is_being_checked))
+        erase_range(state.context.store, {space_prefix(space::found_rows)});
+    for (std::size_t index = 0; index < state.inputs.size(); ++index) {
+        auto& input = state.inputs[index];
+        if (input.has_keys && input.is_stream) input.rows->erase_marks();
+        input.has_keys = needs_keys(state, index);
+        input.has_counted_change = false;
+    }
+    for (auto& each : state.progress.partitions) {
+        if (each.is_stream) each.deletes.check_offset = 0;
+    }
+}
+
+void note_record(view_state& state, std::size_t index, const sql::decoded_record& record) {
+    auto& input = state.inputs[index];
+    if (input.has_counted_change || !record.record->key || !is_watched(state, index)) return;
+    if (!record.is_tombstone()) {
+        if (!input.has_keys || !needs_keys(state, index)) return;
+        auto& store = state.context.store;
+        const auto key =
+            space_prefix(space::found_rows, space_prefix(input.space, *record.record->key));
+        if (!store.get(key)) return store.put(key, "");
+    }
+    input.has_counted_change = true;
+    input.rows->erase_marks();
+    state.is_described = false;
+}
+
+std::string counted_change_problem(const view_state& state, std::size_t index) {
+    const auto& input = state.inputs[index];
+    if (!input.has_counted_change || !is_watched(state, index)) return {};
+    if (has_row_keys(input))
+        return fmt::format(
+            "\"{}\" holds a captured table, but the state has counted its changes as rows; to read "
+            "it as a table, {}",
+            state.topics[index], state.reload_advice(index));
+    if (state.definition.accepts_gaps()) return {};
+    return fmt::format(
+        "\"{}\" seems to have updates or deletes, but each record is counted as a row; if the key "
+        "identifies a row, set the topic's cleanup.policy to compact and {}; to keep counting "
+        "records, set on_gap = \"accept\"",
+        state.topics[index], state.reload_advice(index));
+}
+
+}  // namespace weir::transforms::views
