@@ -238,6 +238,17 @@ component_plan forecast(const component_edit& edit) {
     } else if (!has_plan_hook(*edit.now)) {
         forecast_source(edit, out);
     }
+    const auto unwraps = [](const auto& step) {
+        return step.type.contains("ExtractNewRecordState");
+    };
+    if (edit.is_reset && now.kind == component_kind::source &&
+        std::ranges::any_of(now.smt, unwraps)) {
+        out.add(
+            {effect_kind::leftover,
+             "ExtractNewRecordState drops truncate events, so rows that were deleted without an "
+             "event stay in topics, views and copies",
+             "delete the source's topics first"});
+    }
     if (edit.is_reset && now.kind == component_kind::transform && !now.is_stateful)
         out.add({effect_kind::leftover, "earlier results stay in the output, before the new ones"});
     return out;

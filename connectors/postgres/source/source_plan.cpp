@@ -130,9 +130,11 @@ class source_forecast {
     void report_replaced_rows() const {
         if (!opened_.reads_all) return;
         if (settings_.events.format != event_format::flat) {
-            return change_.report(WEIR_EFFECT_LOSS,
-                                  "a truncate event in each topic makes views and copies discard "
-                                  "the rows that they have from it");
+            return change_.report(
+                WEIR_EFFECT_LOSS,
+                "a truncate event in each topic makes views and copies discard "
+                "the rows that they have from it",
+                "if another source writes such a topic too, afterwards run `weir snapshot` there");
         }
         change_.report(
             WEIR_EFFECT_LEFTOVER,
