@@ -30,7 +30,7 @@ bool keeps_tables(const pipeline::component& source) {
 void captured_topics::take_position(stores::positions& stored) {
     is_first_run_ = stored.empty();
     if (auto own = stored.extract(core::ledger_partition))
-        ledger_ = core::topic_ledger::parse(own.mapped());
+        ledger_ = core::table_topics::parse(own.mapped());
 }
 
 void captured_topics::add_position(std::vector<core::position>& positions) {

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "connect/worker/core/offset_tracker.hpp"
-#include "connect/worker/core/topic_ledger.hpp"
+#include "connect/worker/core/table_topics.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/record_encoder.hpp"
 
@@ -34,7 +34,7 @@ class captured_topics {
     void describe_problem();
 
     struct id_question {
-        core::topic_ledger::id_map ids;  // empty after an error
+        core::table_topics::id_map ids;  // empty after an error
         std::atomic<bool> is_answered = false;
     };
 
@@ -43,7 +43,7 @@ class captured_topics {
     cut_writer& cuts_;
     core::topic_list loading_;  // as the connector lists them
     core::topic_list wanted_;
-    core::topic_ledger ledger_;
+    core::table_topics ledger_;
     std::shared_ptr<id_question> question_;
     bool is_first_run_ = false;  // until its first list of tables
     std::int64_t check_at_ms_ = 0;

@@ -1,4 +1,4 @@
-// topic_ledger: remembers which topic holds the rows of each captured table, and notices when that
+// table_topics: remembers which topic holds the rows of each captured table, and notices when that
 // topic is deleted or a router chooses another one. Pure. FORMAT.md describes its stored form.
 #pragma once
 
@@ -13,10 +13,10 @@ namespace weir::connect::worker::core {
 
 inline constexpr const char* ledger_partition = R"({"source":"table-topics"})";
 
-class topic_ledger {
+class table_topics {
   public:
     // What cannot be read is left out, and so is adopted again.
-    static topic_ledger parse(std::string_view offset);
+    static table_topics parse(std::string_view offset);
     // The stored form, if it has changed since the last call.
     std::optional<std::string> take_offset();
 

@@ -1,4 +1,4 @@
-#include "connect/worker/core/topic_ledger.hpp"
+#include "connect/worker/core/table_topics.hpp"
 
 #include <algorithm>
 #include <set>
@@ -8,8 +8,8 @@
 
 namespace weir::connect::worker::core {
 
-topic_ledger topic_ledger::parse(std::string_view offset) {
-    topic_ledger out;
+table_topics table_topics::parse(std::string_view offset) {
+    table_topics out;
     const auto stored = base::json::value::parse(offset).value_or(base::json::value());
     out.inherited_topic_ = stored["inherited"].string();
     if (!stored["topics"].is_object()) return out;
@@ -23,7 +23,7 @@ topic_ledger topic_ledger::parse(std::string_view offset) {
     return out;
 }
 
-std::optional<std::string> topic_ledger::take_offset() {
+std::optional<std::string> table_topics::take_offset() {
     using json = base::json::value;
     // A position is limited to 1 MiB. The topics beyond this are watched only within a run.
     constexpr std::size_t stored_bytes_max = std::size_t{512} << 10;
@@ -46,12 +46,12 @@ std::optional<std::string> topic_ledger::take_offset() {
     return out.dump();
 }
 
-void topic_ledger::set_inherited_topic(std::string topic) {
+void table_topics::set_inherited_topic(std::string topic) {
     has_changed_ |= topic != inherited_topic_;
     inherited_topic_ = std::move(topic);
 }
 
-void topic_ledger::follow(const route& table) {
+void table_topics::follow(const route& table) {
     const auto [place, is_added] = entries_.try_emplace(table.name, entry{.topic = table.topic});
     auto& known = place->second;
     known.is_followed = true;
@@ -62,7 +62,7 @@ void topic_ledger::follow(const route& table) {
     known.is_lost = has_changed_ = true;
 }
 
-void topic_ledger::set_loading(std::span<const std::string> names) {
+void table_topics::set_loading(std::span<const std::string> names) {
     const std::set<std::string_view> loading(names.begin(), names.end());
     for (auto& [name, each] : entries_) {
         const bool is_loading = loading.contains(name);
@@ -74,7 +74,7 @@ void topic_ledger::set_loading(std::span<const std::string> names) {
     }
 }
 
-std::vector<std::string> topic_ledger::topics() const {
+std::vector<std::string> table_topics::topics() const {
     std::set<std::string> out;
     for (const auto& [name, each] : entries_) {
         if (each.is_followed) out.insert(each.topic);
@@ -83,7 +83,7 @@ std::vector<std::string> topic_ledger::topics() const {
 }
 
 // A broker that has just started may not know a topic yet, so one answer is no proof.
-void topic_ledger::compare(const id_map& ids) {
+void table_topics::compare(const id_map& ids) {
     for (auto& [name, each] : entries_) {
         const auto found = ids.find(each.topic);
         if (!each.is_followed || found == ids.end()) continue;
@@ -95,7 +95,7 @@ void topic_ledger::compare(const id_map& ids) {
     }
 }
 
-std::string topic_ledger::lost_topic() const {
+std::string table_topics::lost_topic() const {
     const auto is_lost = [](const auto& each) {
         return each.second.is_followed && each.second.is_lost;
     };

@@ -1,6 +1,6 @@
 // Goal: a source notices a topic that has lost its table's rows, and a sink knows how far in time
 // it has read. Method: feed the pure classes, and pass their state through its stored form.
-#include "connect/worker/core/topic_ledger.hpp"
+#include "connect/worker/core/table_topics.hpp"
 
 #include <gtest/gtest.h>
 
@@ -11,8 +11,8 @@ namespace {
 
 const std::vector<std::string> loading_a = {"a"};
 
-topic_ledger loaded_ledger() {
-    topic_ledger out;
+table_topics loaded_ledger() {
+    table_topics out;
     out.follow({"a", "a"});
     out.set_loading(loading_a);
     out.compare({{"a", 7}});
@@ -20,13 +20,13 @@ topic_ledger loaded_ledger() {
     return out;
 }
 
-topic_ledger restarted(topic_ledger before, const std::string& topic = "a") {
-    auto out = topic_ledger::parse(before.take_offset().value());
+table_topics restarted(table_topics before, const std::string& topic = "a") {
+    auto out = table_topics::parse(before.take_offset().value());
     out.follow({"a", topic});
     return out;
 }
 
-TEST(topic_ledger, reports_a_recreated_topic_until_its_table_is_loaded_again) {
+TEST(table_topics, reports_a_recreated_topic_until_its_table_is_loaded_again) {
     auto ledger = restarted(loaded_ledger());
     ledger.compare({{"a", 7}});
     EXPECT_EQ(ledger.lost_topic(), "");
@@ -39,7 +39,7 @@ TEST(topic_ledger, reports_a_recreated_topic_until_its_table_is_loaded_again) {
     EXPECT_EQ(ledger.lost_topic(), "");
 }
 
-TEST(topic_ledger, needs_two_answers_for_a_missing_topic) {
+TEST(table_topics, needs_two_answers_for_a_missing_topic) {
     auto ledger = loaded_ledger();
     ledger.compare({{"a", 0}});
     EXPECT_EQ(ledger.lost_topic(), "");
@@ -47,7 +47,7 @@ TEST(topic_ledger, needs_two_answers_for_a_missing_topic) {
     EXPECT_EQ(ledger.lost_topic(), "a");
 }
 
-TEST(topic_ledger, does_not_take_a_resumed_load_for_a_new_one) {
+TEST(table_topics, does_not_take_a_resumed_load_for_a_new_one) {
     auto ledger = loaded_ledger();
     ledger.set_loading(loading_a);
     ledger.compare({{"a", 7}});
@@ -57,7 +57,7 @@ TEST(topic_ledger, does_not_take_a_resumed_load_for_a_new_one) {
     EXPECT_EQ(ledger.lost_topic(), "a");
 }
 
-TEST(topic_ledger, reports_another_route) {
+TEST(table_topics, reports_another_route) {
     EXPECT_EQ(restarted(loaded_ledger(), "b").lost_topic(), "b");
 }
 
