@@ -61,9 +61,9 @@ void add_unknown(const offsets::failure& cause, component_plan& into) {
 bool is_foreign(const offsets::target& component, component_plan& into) {
     const auto free = worker::check_claim(offsets::access(component).setup());
     if (free) return false;
-    const bool is_final = free.error().how == worker::core::end_kind::cannot_heal;
-    into.add({is_final ? effect_kind::refusal : effect_kind::unknown, free.error().reason});
-    return is_final;
+    const bool is_lasting = free.error().how == worker::core::end_kind::cannot_heal;
+    into.add({is_lasting ? effect_kind::refusal : effect_kind::unknown, free.error().reason});
+    return is_lasting;
 }
 
 struct input_size {

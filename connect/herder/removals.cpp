@@ -61,8 +61,8 @@ void removals::find_absent(const file_content& file) {
         const auto is_predecessor = [&](const pending& entry) {
             return entry.removal.successor == each.name;
         };
-        const bool is_new = added_.contains(stores::component_key(each.kind, each.name));
-        if (is_new && !each.was.empty() && std::ranges::none_of(pending_, is_predecessor))
+        const bool is_added = added_.contains(stores::component_key(each.kind, each.name));
+        if (is_added && !each.was.empty() && std::ranges::none_of(pending_, is_predecessor))
             add_rename({each.kind, each.was, {}}, file);
     }
 }

@@ -303,8 +303,6 @@ def slots():
         assert "slot weir_b" in other.rest.call("DELETE", "/connectors/b").headers["Warning"]
         other.await_log("slot weir_b is kept")
         assert "cleaned up when no other node" in owner.reload_with("")
-        other.await_problem("has removed it from its pipeline file")
-        other.rest.ok("POST", "/connectors/a/promote")
         assert group.owners("a", [other]) == [other]
         for each in group:
             restart(each)

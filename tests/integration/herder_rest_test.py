@@ -57,6 +57,11 @@ def answers_as_connect():
         for method, body in (("GET", None), ("POST", {})):
             path = "/connectors/own/snapshot"
             document.check(method, path, worker.rest.call(method, path, body))
+        for path, body in (("/plan", {"name": "own", "config": None}),
+                           ("/connectors/own/reset", None)):
+            answer = worker.rest.call("POST", path, body)
+            assert answer.status == 200, (path, answer)
+            document.check("POST", path, answer)
         for path, status in (("/connectors/own/promote", 409), ("/connectors/own/takeover", 204)):
             answer = worker.rest.call("POST", path)
             assert answer.status == status, (path, answer)

@@ -71,6 +71,23 @@ std::string describe_rename(const group_image& image, const std::string& name,
     return fmt::format("{}. To undo the rename, {}", text, promotion_hint(name, holders.front()));
 }
 
+// Files may have different components, so one member's removal leaves it to those that have its
+// newest definition. Across a rename it ends at once, because both names share one state.
+bool continues_elsewhere(const group_image& image, const std::string& name) {
+    const auto& component = image.component(name);
+    const auto& known = component.editions;
+    const auto is_renamed_here = [&](const std::string& other) {
+        const auto& own = image.component(other).in_file;
+        return own && own->was == name;
+    };
+    const auto renamed = image.renames.find(name);
+    if (renamed != image.renames.end() && std::ranges::any_of(renamed->second, is_renamed_here))
+        return false;
+    return known.was.empty() && std::ranges::any_of(component.offers, [&](const auto& each) {
+               return each.first != image.self.id && known.is_newest(each.second.component);
+           });
+}
+
 void add_history(records& out, const std::string& name, const history& changed) {
     add_record(out, {.type = record_type::history, .name = name}, write_history(changed));
 }
@@ -176,7 +193,7 @@ void plan_history(const group_image& image, const std::string& name, records& ou
     const auto& component = image.component(name);
     const auto offered = component.offers.find(image.self.id);
     const bool has_offer = offered != component.offers.end();
-    if (!component.in_file && !has_offer) return;
+    if (!component.in_file && (!has_offer || continues_elsewhere(image, name))) return;
     file_entry entry{.component = component.in_file ? &*component.in_file : nullptr,
                      .modified_ms = image.file_modified_ms};
     if (const auto own = image.members.find(image.self.id); own != image.members.end()) {

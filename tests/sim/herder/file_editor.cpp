@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::array first_names = {"file0", "both", "file1", "file2"};
 // No request uses these names.
-constexpr std::array renamed_names = {"file2", "file2b", "file2c"};
+constexpr std::array renamed_names = {first_renamed_name, "file2b", "file2c"};
 
 // Machines differ in the components that they have, and in their environment.
 pipeline_file on_machine(const std::map<std::string, definition>& components, const std::string& id,
@@ -83,11 +83,17 @@ pipeline_file file_editor::plain_file() const {
 
 bool file_editor::change_one(component_map& components) {
     if (components.empty() || kafka_.one_in(4)) {
-        components = versions_[kafka_.below(versions_.size())];
+        auto earlier = versions_[kafka_.below(versions_.size())];
+        // While other machines keep a removed component, an earlier variant of it is an old file.
+        for (auto& [name, each] : earlier) {
+            if (!components.contains(name) && !name.starts_with(first_renamed_name))
+                each = make_variant(name, {});
+        }
+        components = std::move(earlier);
         return true;
     }
     const auto [name, before] = *std::next(components.begin(), kafka_.below(components.size()));
-    if (kafka_.one_in(5)) {
+    if (!name.starts_with(first_renamed_name) && kafka_.one_in(5)) {
         components.erase(name);
         return true;
     }

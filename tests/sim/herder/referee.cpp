@@ -88,7 +88,13 @@ void referee::on_offer(const process& writer, const record_key& key, std::string
     if (writer.self.incarnation != edit_.incarnation) edit_.is_lost = true;
     const auto changed = edit_.changes.find(name);
     if (edit_.is_lost || changed == edit_.changes.end() || changed->second != fingerprint) return;
-    newest_[name] = fingerprint;
+    const auto keeps_it = [&](const auto& each) {
+        const auto found = each.second.find(name);
+        return found != each.second.end() && found->second == newest_[name];
+    };
+    if (!fingerprint.empty() || name.starts_with(first_renamed_name) ||
+        std::ranges::none_of(offers_, keeps_it))
+        newest_[name] = fingerprint;
     edit_.changes.erase(changed);
 }
 

@@ -11,6 +11,9 @@ enum class edit_state : std::uint8_t { unpublished, published, lost };
 // Fingerprints by the name of their component; empty for one that is removed.
 using fingerprints = std::map<std::string, std::string>;
 
+// The component that edits rename. Its other names begin with this one.
+inline constexpr const char* first_renamed_name = "file2";
+
 class referee {
   public:
     referee(cluster& kafka, const std::list<process>& processes)

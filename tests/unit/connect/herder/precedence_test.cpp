@@ -130,10 +130,18 @@ TEST_F(precedence, another_release_or_environment_is_no_edit) {
     EXPECT_TRUE(first.owns("f", 0) && first.hazards().empty());
 }
 
+TEST_F(precedence, a_component_continues_in_the_files_that_keep_it) {
+    auto& first = start("a", {edited("clear")});
+    const auto& second = start("b", {edited("clear")});
+    reload(first, {});
+    EXPECT_TRUE(second.owns("f", 0));
+}
+
 TEST_F(precedence, a_removed_component_does_not_return_with_an_old_file) {
     auto& first = start("a", {edited("clear")});
     start("b", {edited("clear")});
     kill_last();
+    reload(first, {edited("masked")});
     reload(first, {});
     ASSERT_TRUE(ask({.kind = remove, .name = "f"}));
     auto& second = start_as({.mode = mode, .id = "b", .incarnation = "b2"}, {edited("clear")});
