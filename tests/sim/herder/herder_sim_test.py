@@ -15,7 +15,7 @@ WRONG_STATUS = "is not settled|has a wrong status|keeps rebalancing"
 
 # bug: (the seed at which the search begins, to save time; the violation)
 BUGS = {
-    "always_balance": (1, "has disturbed another"),
+    "always_balance": (11, "has disturbed another"),
     "begin_before_load": (1, "older definition"),
     "begin_stopped": (3, "although (reported as )?stopped"),
     "blame_others_for_outage": (9, "never had a fault"),
