@@ -294,6 +294,17 @@ void component_graph::check(const pipeline::component& candidate, pipeline::read
     add_caused(warnings, all.warnings, key, into.warnings);
 }
 
+std::string component_graph::slot_sharer(const pipeline::component& source) const {
+    const auto slot = slot_identity(source);
+    component_map found;
+    const std::lock_guard lock(mutex_);
+    find_meeting(index_role::uses_slot, slot, found);
+    for (const auto& [name, other] : found) {
+        if (name != source.name && slot_identity(*other) == slot) return name;
+    }
+    return {};
+}
+
 std::vector<std::string> component_graph::shared_resources() const {
     const std::lock_guard lock(mutex_);
     std::vector<std::string> out;

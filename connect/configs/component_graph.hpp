@@ -32,6 +32,8 @@ class component_graph {
 
     // The others that matter to `component`, by name; for pipeline::surroundings_of().
     pipeline::pipeline related(const pipeline::component& component) const;
+    // The name of another source that uses its replication slot; empty if there is none.
+    std::string slot_sharer(const pipeline::component& source) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with
     // another component. Takes linear time.
     std::vector<std::string> shared_resources() const;

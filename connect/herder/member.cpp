@@ -92,8 +92,8 @@ std::expected<std::unique_ptr<member>, std::string> member::create(driver_option
     parts.tasks = std::make_unique<deployer>(parts.core, parts.components, parts.secrets, runner);
     parts.snapshots =
         std::make_unique<snapshot_relay>(parts.core, parts.components, parts.secrets, runner);
-    parts.removals_ =
-        std::make_unique<removals>(parts.core, parts.configs, runner, parts.options.brokers);
+    parts.removals_ = std::make_unique<removals>(parts.core, parts.configs, runner,
+                                                 parts.options.brokers, *parts.components.graph());
     parts.removals_->find_absent(file);
     parts.set_file(std::move(file));
     parts.own_topics_ = std::make_unique<stores::own_topic_watch>(watch_options_of(parts));

@@ -200,9 +200,15 @@ result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) 
     const auto target = offsets_target(name);
     if (!target) return std::unexpected(target.error());
     if (const auto own = check_not_renamed(name); !own) return std::unexpected(own.error());
-    const changes::plan out{
+    changes::plan out{
         .components = {forecast_in_time({.before = *target, .now = *target, .is_reset = true},
                                         deadline_after(forecast_time_max))}};
+    if (const auto other = self_.components.graph()->slot_sharer(*target->component);
+        !other.empty()) {
+        out.components.front().add({effect_kind::refusal,
+                                    fmt::format("source.{} uses the same replication slot", other),
+                                    "give one of them another slot.name"});
+    }
     if (is_dry_run || out.components.front().outcome == action::refused) return out;
     if (const auto owned = offsets::check_owner(*target); !owned) {
         const bool is_foreign = owned.error().code == offsets::errc::foreign;

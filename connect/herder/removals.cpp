@@ -16,6 +16,16 @@ std::string key_of(const worker::component_id& id) {
     return stores::component_key(id.kind, id.name);
 }
 
+std::shared_ptr<const pipeline::component> component_of(const worker::seen_id& seen) {
+    auto out = std::make_shared<pipeline::component>();
+    out->kind = seen.id.kind;
+    out->name = seen.id.name;
+    out->was = seen.was;
+    out->type = seen.type;
+    out->settings = seen.settings;
+    return out;
+}
+
 bool path_exists(const std::string& path) {
     std::error_code error;
     return std::filesystem::exists(path, error);
@@ -118,7 +128,7 @@ void removals::add_absent(const worker::seen_id& seen, const stores::absent_comp
     base::log_info("{} was removed from the pipeline file", key);
     pending_.push_back({.removal = {.id = seen.id, .connector = known ? known->table : nullptr},
                         .type = seen.type,
-                        .state_name = seen.was.empty() ? seen.id.name : seen.was});
+                        .last = component_of(seen)});
     if (!core_.is_alone()) postpone(pending_.back());
 }
 
@@ -154,7 +164,7 @@ void removals::compare(const std::vector<local_ptr>& before, const file_content&
                                         .connector = each->connector,
                                         .component = each->component},
                             .type = each->component->type,
-                            .state_name = former.state_name(),
+                            .last = each->component,
                             .has_begun = stays});
         // The worker starts the other type after this cleanup.
         if (stays) worker_.remove(pending_.back().removal);
@@ -166,6 +176,20 @@ void removals::postpone(pending& entry) {
     if (std::exchange(entry.is_postponed, true)) return;
     base::log_info("{} is cleaned up when no other node has it in its file",
                    key_of(entry.removal.id));
+}
+
+bool removals::is_taken_over(const pending& entry) {
+    const auto& last = *entry.last;
+    // Another worker's file, or a connector, may have renamed it.
+    if (!core_.lock()->other_holder(last.name, last.state_name()).empty()) return true;
+    // Only an added source waits for the cleanup, and only if that is not postponed.
+    const auto sharer = graph_.slot_sharer(last);
+    if (sharer.empty()) return false;
+    if (!entry.is_postponed && added_.contains(stores::component_key(last.kind, sharer)))
+        return false;
+    base::log_info("source.{}: its replication slot stays, because source.{} uses it", last.name,
+                   sharer);
+    return true;
 }
 
 void removals::advance(pending& entry) {
@@ -190,8 +214,7 @@ void removals::advance(pending& entry) {
     if (is_in_a_file) return postpone(entry);
     if (!defined && !core_.lock()->is_unused(id.name)) return;
     if (base::steady_ms() < entry.due_ms) return;
-    // Another worker's file, or a connector, may have renamed it.
-    entry.removal.is_local = !core_.lock()->other_holder(id.name, entry.state_name).empty();
+    entry.removal.is_local = is_taken_over(entry);
     worker_.remove(entry.removal);
     entry.has_begun = true;
     entry.is_postponed = false;

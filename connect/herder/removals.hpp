@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "connect/configs/component_graph.hpp"
 #include "connect/herder/config_topic.hpp"
 #include "connect/herder/local_component.hpp"
 #include "connect/pipeline/difference.hpp"
@@ -12,8 +13,9 @@ namespace weir::connect::herder {
 
 class removals {
   public:
-    removals(shared_core& core, config_topic& configs, worker::worker& worker, broker_link* brokers)
-        : core_(core), configs_(configs), worker_(worker), brokers_(brokers) {}
+    removals(shared_core& core, config_topic& configs, worker::worker& worker, broker_link* brokers,
+             const configs::component_graph& graph)
+        : core_(core), configs_(configs), worker_(worker), brokers_(brokers), graph_(graph) {}
 
     // Finds the components that were removed while the worker was down.
     void find_absent(const file_content& file);
@@ -31,8 +33,8 @@ class removals {
     struct pending {
         worker::removal removal;
         std::string type;
-        std::string state_name = {};
-        bool is_postponed = false;  // for other nodes
+        std::shared_ptr<const pipeline::component> last = {};  // as far as it is known
+        bool is_postponed = false;                             // for other nodes
         bool has_begun = false;
         bool is_done = false;
         bool has_asked = false;  // for the target state to be passed on
@@ -46,12 +48,14 @@ class removals {
     static void postpone(pending& entry);
     bool has_passed_target(pending& entry);
     void note_renames(const file_content& file);
+    bool is_taken_over(const pending& entry);
     void advance(pending& entry);
 
     shared_core& core_;
     config_topic& configs_;
     worker::worker& worker_;
     broker_link* brokers_;
+    const configs::component_graph& graph_;
     std::vector<pending> pending_;
     std::set<std::string> added_;  // keys
 };

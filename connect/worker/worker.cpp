@@ -148,10 +148,12 @@ void worker::fence(const component_id& which, std::string group, std::int32_t ta
 std::vector<seen_id> worker::seen() const {
     std::vector<seen_id> out;
     for (const auto& [key, of] : supervisor_->hooks().store().all()) {
-        out.push_back({.id = {of.kind, key.substr(key.find('.') + 1)},
+        const auto name = key.substr(key.find('.') + 1);
+        out.push_back({.id = {of.kind, name},
                        .type = of.type,
                        .file = of.file,
-                       .was = of.was});
+                       .was = of.was,
+                       .settings = stores::from_text(of, name, supervisor_->options()->resolve)});
     }
     return out;
 }

@@ -88,6 +88,7 @@ struct seen_id {
     std::string type;  // empty if it is known only from note_rename()
     std::string file;  // the pipeline file that has it; empty: not known
     std::string was;
+    plugin::component_settings settings;
 };
 
 class worker {

@@ -232,6 +232,20 @@ def plans_and_resets_a_view(site):
 
 
 @full_scenario
+def a_shared_slot_is_neither_reset_nor_dropped(site):
+    start_shop(site)
+    site.weir.ask("PUT", "/connectors/shop/stop")
+    site.may_fail = {"audit"}
+    site.reload(site.text() + component("source", "audit", {
+        "dsn": site.source.dsn, "slot.name": site.name, "slot.drop_on_delete": True}))
+    assert "source.shop uses the same replication slot" in reset(site, "audit", "--yes", status=2)
+    site.source("delete from orders where id = 1")
+    site.reload(site.text())
+    site.weir.ask("PUT", "/connectors/shop/resume")
+    site.agree()
+
+
+@full_scenario
 def a_plan_uses_the_variables_and_files_of_the_node(site):
     site.weir.environment["DRAINED"] = "raw"
     write_text(site.weir.path("group"), "drains")
