@@ -103,7 +103,8 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     const bool has_same_input = before != nullptr && before->group == now.group &&
                                 before->from == now.from && before->from_regex == now.from_regex;
     if (has_same_input && into.outcome == action::restarted) return;
-    const auto size = measure_input(offsets::access(*edit.now), edit.is_reset);
+    // With the same input, a connector reports a load only if it starts anew.
+    const auto size = measure_input(offsets::access(*edit.now), edit.is_reset || has_same_input);
     if (!size) return add_unknown(size.error(), into);
     if (before == nullptr && size->has_offsets) {
         into.add(

@@ -1,6 +1,10 @@
 #include "connect/offsets/source_offsets.hpp"
 
+#include <algorithm>
+
+#include "connect/sdk/host_settings.hpp"
 #include "connect/stores/position_json.hpp"
+#include "connect/worker/core/table_topics.hpp"
 #include "connect/worker/given_offsets.hpp"
 #include "connect/worker/topic_maker.hpp"
 
@@ -39,6 +43,11 @@ result<position_map> ask_connector(const access& to, const position_map& stored,
     for (const auto& each : stored) {
         if (action == WEIR_OFFSETS_RESET) out.try_emplace(each.first);
     }
+    // Without any position, the next run knows by itself that it starts anew.
+    const auto is_kept = [](const auto& each) { return !each.second.empty(); };
+    if (to.component().settings.find(sdk::reset_setting) != nullptr &&
+        std::ranges::any_of(out, is_kept))
+        out[worker::core::ledger_partition] = worker::core::ledger_after_reset;
     return out;
 }
 

@@ -25,12 +25,25 @@ bool keeps_tables(const pipeline::component& source) {
                source.smt, [](const auto& each) { return each.type.contains("TimestampRouter"); });
 }
 
+bool drops_truncates(const pipeline::component& source) {
+    return source.settings.text("format") == "flat" ||
+           std::ranges::any_of(source.smt, [](const auto& each) {
+               return each.type.contains("ExtractNewRecordState");
+           });
+}
+
 }  // namespace
 
 void captured_topics::take_position(stores::positions& stored) {
-    is_first_run_ = stored.empty();
-    if (auto own = stored.extract(core::ledger_partition))
-        ledger_ = core::table_topics::parse(own.mapped());
+    const auto& source = *setup_.component;
+    // A router may merge the tables of several sources on purpose.
+    keeps_earlier_rows_ = stored.empty() && source.smt.empty();
+    const auto own = stored.extract(core::ledger_partition);
+    if (!own) return;
+    ledger_ = core::table_topics::parse(own.mapped());
+    keeps_earlier_rows_ = own.mapped() == core::ledger_after_reset
+                              ? drops_truncates(source)
+                              : source.smt.empty() && source.settings.text("format") != "exact";
 }
 
 void captured_topics::add_position(std::vector<core::position>& positions) {
@@ -63,16 +76,16 @@ void captured_topics::check_ids() {
     thread->detach();
 }
 
-// A router may merge the tables of several sources on purpose.
-write_result captured_topics::find_inherited() {
-    if (!setup_.component->smt.empty() || loading_.empty() || !setup_.topics) return {};
+// `added` has the topics of the tables that the previous run did not capture.
+write_result captured_topics::find_inherited(const core::topic_list& added) {
+    if (!keeps_earlier_rows_ || added.empty() || loading_.empty() || !setup_.topics) return {};
     const auto listing = setup_.topics->list([&] { return setup_.control->is_ending(); });
     if (!listing) return std::unexpected(asked());
     if (listing->error) return std::unexpected(may_heal(listing->error->text));
     std::unique_ptr<kafka::consumer> client;
-    const auto followed = ledger_.topics();
     for (const auto& topic : listing->topics) {
-        if (!std::ranges::binary_search(followed, topic.name)) continue;
+        if (!std::ranges::binary_search(added, topic.name)) continue;
+        if (!std::ranges::binary_search(cuts_.loading(), topic.name)) continue;
         if (!client) {
             auto made =
                 kafka::consumer::create(query_client_options(*setup_.options, "weir-topics"), {});
@@ -105,11 +118,12 @@ void captured_topics::describe_problem() {
             lost, source.name);
     } else if (!ledger_.inherited_topic().empty()) {
         problem_ = fmt::format(
-            "the topic {} had records before this source's first snapshot, so views and copies may "
-            "have rows that the table lacks; run `weir reset {}`. If other sources share the "
-            "topic, "
-            "or to accept those rows, run it once with snapshot.repair = false",
-            ledger_.inherited_topic(), source.name);
+            "the topic {} had records before this source read its table, and lacks the deletes "
+            "that were not captured, so views and copies may have rows that the table lacks; "
+            "{}run `weir reset {}`. If other sources share the topic, or to accept those rows, "
+            "run it once with snapshot.repair = false",
+            ledger_.inherited_topic(),
+            drops_truncates(source) ? "stop the source, delete its topics and " : "", source.name);
     }
 }
 
@@ -128,10 +142,11 @@ write_result captured_topics::take(const weir_batch& batch) {
     }
     add_routed({batch.topics, batch.topic_count}, wanted_);
     if ((batch.flags & WEIR_BATCH_CUTS) == 0) return {};
+    core::topic_list added;
     for (const auto each : std::span(batch.topics, batch.topic_count)) {
         const std::string topic(encoder_.routed_topic(each));
-        if (pipeline::is_topic_name(topic) && keeps_tables(*setup_.component))
-            ledger_.follow({std::string(data::view(each)), topic});
+        if (!pipeline::is_topic_name(topic) || !keeps_tables(*setup_.component)) continue;
+        if (ledger_.follow({std::string(data::view(each)), topic})) core::add_topic(added, topic);
     }
     const std::span loading(batch.loading, batch.loading_count);
     const auto is_same = [](weir_text now, const auto& before) {
@@ -148,8 +163,9 @@ write_result captured_topics::take(const weir_batch& batch) {
     }
     if (!is_other && batch.topic_count == 0) return {};
     ledger_.set_loading(loading_);
-    if (batch.topic_count > 0 && std::exchange(is_first_run_, false)) {
-        if (auto found = find_inherited(); !found) return found;
+    if (batch.topic_count > 0 && !std::exchange(has_table_list_, true)) {
+        ledger_.forget_others();
+        if (auto found = find_inherited(added); !found) return found;
     }
     describe_problem();
     question_.reset();  // its answer may be older than the load

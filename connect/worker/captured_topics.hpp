@@ -30,7 +30,7 @@ class captured_topics {
     void add_routed(std::span<const weir_text> topics, core::topic_list& routed);
 
     void check_ids();
-    write_result find_inherited();
+    write_result find_inherited(const core::topic_list& added);
     void describe_problem();
 
     struct id_question {
@@ -45,7 +45,8 @@ class captured_topics {
     core::topic_list wanted_;
     core::table_topics ledger_;
     std::shared_ptr<id_question> question_;
-    bool is_first_run_ = false;  // until its first list of tables
+    bool has_table_list_ = false;
+    bool keeps_earlier_rows_ = false;  // no truncate event precedes the load of a new table
     std::int64_t check_at_ms_ = 0;
     std::string problem_;
 };

@@ -43,6 +43,12 @@ def effects(sync, text):
             for each in json.loads(done.stdout)["components"]}
 
 
+def refused_reset(sync, name):
+    done = weir("reset", name, "--file", sync.weir.file, "--yes")
+    assert done.returncode != 0, done
+    return done.stdout
+
+
 @contextlib.contextmanager
 def stopped(sync, name):
     sync.weir.ask("PUT", f"/connectors/{name}/stop")
@@ -107,6 +113,8 @@ def another_database_is_refused_until_a_reset(sync):
     assert "refusal: the stored position" in effects(sync, edited)["shop"]
     sync.reload(edited)
     problem(sync, "shop", "belongs to the database.*weir reset shop")
+    assert "has not used replication slot older" in refused_reset(sync, "shop")
+    other("select pg_drop_replication_slot('older')")
     assert f"slot {sync.name} stays" in reset(sync, "shop")
     sync.expect("select id from items", 2, 3)
     sync.weir.stop()
@@ -124,12 +132,56 @@ def renamed_source_finds_its_slot_and_topics_used(sync):
         return component("source", name, {"dsn": sync.source.dsn, "slot.name": slot,
                                           "topic.prefix": "shop"}) + sync.sink("copy", {})
     sync.reload(named("second", sync.name))
-    problem(sync, "second", "already exists.*weir reset second")
+    problem(sync, "second", "already exists.*pg_drop_replication_slot")
+    await_idle_slots(sync)
+    assert "may belong to a stopped consumer" in refused_reset(sync, "second")
+    assert sync.source("select slot_name from pg_replication_slots") == [(sync.name,)]
     sync.source("delete from items where id = 1")
     sync.reload(named("third", "third"))
     problem(sync, "third", "had records before.*weir reset third")
     reset(sync, "third")
     recovers(sync, "third")
+
+
+@full_scenario
+def reset_needs_a_snapshot_and_names_its_filter(sync):
+    start_items(sync)
+    sync.reload(sync.components(source={"snapshot.mode": "never"}))
+    assert 'set snapshot.mode = "initial"' in refused_reset(sync, "shop")
+    sync.apply("items", "delete from items where id = 1")
+    sync.reload(sync.components(source={"snapshot.filter": {"public.items": "id = 2"}}))
+    assert "rows of public.items that snapshot.filter" in reset(sync, "shop")
+    sync.expect("select id from items", 2)
+
+
+@full_scenario
+def reset_without_truncate_events_leaves_a_problem(sync):
+    sync.source(ITEMS)
+    sync.weir.write(component("source", "shop", {
+        "dsn": sync.source.dsn, "format": "flat", "slot.name": sync.name}))
+    sync.weir.start()
+    sync.records(TOPIC, 3)
+    reset(sync, "shop")
+    problem(sync, "shop", "delete its topics and run `weir reset shop")
+    with stopped(sync, "shop"), sync.client() as client:
+        assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+        reset(sync, "shop")
+    sync.records(TOPIC, 3)
+    assert not sync.weir.trace("shop")
+
+
+@full_scenario
+def returning_table_is_a_problem_until_a_reset(sync):
+    sync.source("create table other(id int primary key)")
+    start_items(sync, source=PLAIN)
+    sync.reload(sync.components(source={**PLAIN, "tables": ["public.other"]}))
+    sync.until(lambda: not sync.source(
+        "select from pg_publication_tables where tablename = 'items'"), "items is not published")
+    sync.apply("other", "delete from items where id = 1; insert into other values (1)")
+    sync.reload(sync.components(source=PLAIN))
+    problem(sync, "shop", f"{TOPIC} had records before.*weir reset shop")
+    reset(sync, "shop")
+    recovers(sync, "shop")
 
 
 @full_scenario
@@ -304,6 +356,10 @@ def plans_name_what_stays(sync):
     assert f"clear values of n stay in the topic {TOPIC}" in planned["shop"], planned
     assert "load: a back-fill reads public.items" in planned["shop"], planned
     assert "loss: table public.other does not get" in planned["copy"], planned
+    moved = sync.components({"from": ["next.*"], "table": "${source.table}"})
+    assert "items keeps the rows of a topic" in effects(sync, moved)["copy"]
+    sync.weir.write(sync.components({"state_schema": "elsewhere"}))
+    assert "loaded again, from up to" in weir("plan", sync.weir.file).stdout
     planned = effects(sync, sync.components(source={"heartbeat.every": "3s"}))
     assert not planned["shop"], planned
     planned = effects(sync, "")

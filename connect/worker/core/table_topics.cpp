@@ -51,15 +51,21 @@ void table_topics::set_inherited_topic(std::string topic) {
     inherited_topic_ = std::move(topic);
 }
 
-void table_topics::follow(const route& table) {
+bool table_topics::follow(const route& table) {
     const auto [place, is_added] = entries_.try_emplace(table.name, entry{.topic = table.topic});
     auto& known = place->second;
     known.is_followed = true;
     has_changed_ |= is_added;
-    if (known.topic == table.topic) return;
+    if (known.topic == table.topic) return is_added;
     known.topic = table.topic;
     known.id = 0;
     known.is_lost = has_changed_ = true;
+    return false;
+}
+
+void table_topics::forget_others() {
+    const auto is_other = [](const auto& each) { return !each.second.is_followed; };
+    has_changed_ |= std::erase_if(entries_, is_other) > 0;
 }
 
 void table_topics::set_loading(std::span<const std::string> names) {

@@ -12,6 +12,7 @@
 namespace weir::connect::worker::core {
 
 inline constexpr const char* ledger_partition = R"({"source":"table-topics"})";
+inline constexpr const char* ledger_after_reset = R"({"reset":true})";
 
 class table_topics {
   public:
@@ -24,8 +25,10 @@ class table_topics {
         std::string name;   // as the connector calls the topic
         std::string topic;  // after the source's transforms
     };
-    // The source captures this table in the current run.
-    void follow(const route& table);
+    // The source captures this table in the current run. Returns whether the table is new.
+    bool follow(const route& table);
+    // Forgets the tables that the current run does not capture.
+    void forget_others();
     // The names of all tables whose rows are incomplete. A load that begins replaces what was lost.
     void set_loading(std::span<const std::string> names);
 
@@ -37,7 +40,7 @@ class table_topics {
     // A topic that lacks the rows of its table; empty if there is none.
     std::string lost_topic() const;
 
-    // A topic that had records before the source's first snapshot; empty if there is none.
+    // A topic that had records before the source read its table; empty if there is none.
     const std::string& inherited_topic() const { return inherited_topic_; }
     void set_inherited_topic(std::string topic);
 

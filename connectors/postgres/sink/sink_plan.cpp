@@ -20,7 +20,8 @@ struct written_table {
     target_name name;
     fate is = fate::abandoned;
     std::string other_sink;
-    std::vector<std::string> topics;  // that the sink still writes there
+    std::vector<std::string> topics;   // that the sink still writes there
+    bool may_get_other_topic = false;  // in place of one that has left `from`
 };
 
 struct sink_state {
@@ -46,6 +47,15 @@ database_result<void> find_other_sink(sql_session& on, const sink_options& optio
         table.other_sink = each.text("sink");
     }
     return {};
+}
+
+// Whether `from` may have the same source table under another topic, as after a new topic.prefix.
+bool may_have_successor(const stored_table& feed, const sink_options& options,
+                        const std::vector<std::string>& inputs) {
+    if (options.target_of({"", feed.source.schema, feed.source.table}) != feed.target) return false;
+    return std::ranges::any_of(inputs, [&](const auto& input) {
+        return input.ends_with('*') || input.ends_with(feed.source.table);
+    });
 }
 
 void add_feed(const stored_table& feed, bool is_owned, const sink_options& options,
@@ -90,6 +100,10 @@ database_result<sink_state> read_sink_state(sql_session& on, const sink_options&
     if (!notes) return std::unexpected(notes.error());
     for (const auto& each : *feeds)
         add_feed(each, is_copy(each, options), options, out);
+    for (const auto& each : *feeds)
+        out.tables[each.target.quoted()].may_get_other_topic |=
+            std::ranges::count(out.dropped_topics, each.topic) > 0 &&
+            may_have_successor(each, options, inputs);
     for (const auto& each : *notes)
         add_feed(each, table_note::from_json(each.definition).is_owned, options, out);
     for (auto& [name, table] : out.tables) {
@@ -118,6 +132,15 @@ void report_abandoned(const sdk::change& change, const target_name& table) {
                   "if nothing needs it, run: DROP TABLE " + table.quoted());
 }
 
+// For a table whose topics have left `from`, or go elsewhere.
+void report_unfed(const sdk::change& change, const written_table& table,
+                  const std::string& remedy) {
+    if (!table.may_get_other_topic) return report_abandoned(change, table.name);
+    change.report(WEIR_EFFECT_LEFTOVER,
+                  "table " + table.name.text() + " keeps the rows of a topic that has left `from`",
+                  "if another topic now goes there, " + remedy);
+}
+
 void report_reset(const sdk::change& change, sql_session& on, const sink_state& state) {
     using enum written_table::fate;
     for (const auto& [name, table] : state.tables) {
@@ -125,7 +148,7 @@ void report_reset(const sdk::change& change, sql_session& on, const sink_state& 
         if (!rows) continue;
         const auto subject = *rows + " of table " + table.name.text();
         if (table.is == abandoned) {
-            report_abandoned(change, table.name);
+            report_unfed(change, table, "delete those rows first");
         } else if (table.is == emptied) {
             change.report(WEIR_EFFECT_LOSS,
                           subject + " are deleted; those that its topics still have return");
@@ -163,7 +186,9 @@ void report_edit(const sdk::change& change, const sink_options& options, const s
                       "rename the table, or afterwards " + reset);
     }
     for (const auto& [name, table] : state.tables) {
-        if (table.is == written_table::fate::abandoned) report_abandoned(change, table.name);
+        if (table.is == written_table::fate::abandoned)
+            report_unfed(change, table,
+                         "the sink may stop at it; afterwards delete those rows and " + reset);
     }
     const auto adds = [](const auto& all, const auto& some) {
         return std::ranges::any_of(

@@ -49,11 +49,15 @@ given_pages sight_of(const std::optional<visible_transactions>& seen) {
 
 std::string standing_in_the_way(const source_settings& settings) {
     const auto& slot = settings.slot.name;
+    const auto remedy =
+        settings.slot.is_named_by_user
+            ? "run " + drop_slot_statement(slot) + " and restart the source"
+            : reset_advice(settings) + ", which includes " + drop_slot_statement(slot);
     return "replication slot \"" + slot +
            "\" already exists and was not created by this source, or the source has lost its "
            "position. A snapshot would discard the slot's unread changes. If no other consumer "
            "needs them, " +
-           reset_advice(settings) + ", which includes " + drop_slot_statement(slot) +
+           remedy +
            "; or keep the slot with slot.mode = \"existing\". Otherwise set another slot.name, or "
            "snapshot.mode = \"never\" to continue from the slot without a snapshot";
 }

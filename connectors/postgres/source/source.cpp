@@ -350,6 +350,8 @@ sdk::outcome postgres_source::begin_stream() {
 // ---- the stream --------------------------------------------------------------------------------
 
 sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batch& into) {
+    // The host looks for earlier records in a loading topic, so the first list precedes any row.
+    if (!loading_ && update_loading() && !loading_->empty()) return sdk::ok();
     if ((needs_survey_ || watch_.has_other_tables()) && !events_->is_open()) take_other_tables();
     // A transaction held back the publication that is to follow.
     const bool asks_again = opened_.is_former && !opened_.former_until && !events_->is_open() &&

@@ -55,6 +55,34 @@ database_result<std::optional<slot_facts>> slot_to_reset(sql_session& on,
     return slot;
 }
 
+struct reset_refusal {
+    std::string reason;
+    std::string remedy;
+};
+
+// `slot` is the one that the reset would drop.
+std::optional<reset_refusal> refuse_reset(const source_settings& settings,
+                                          const stored_position& stored,
+                                          const std::optional<slot_facts>& slot) {
+    if (settings.snapshot.mode == snapshot_mode::never && stored.log) {
+        return reset_refusal{
+            "snapshot.mode is \"never\", so nothing would replace the changes that a reset skips",
+            "set snapshot.mode = \"initial\" first; to continue after a gap without the missing "
+            "changes, set on_gap = \"accept\" instead"};
+    }
+    if (!slot || records_slot(stored, slot->name, 0)) return std::nullopt;
+    if (slot->active) {
+        return reset_refusal{"another consumer reads replication slot " + slot->name,
+                             "stop it, or set another slot.name"};
+    }
+    // The default name is derived from the source's, so that slot is its own.
+    if (!settings.slot.is_named_by_user) return std::nullopt;
+    return reset_refusal{"this source has not used replication slot " + slot->name +
+                             ", which may belong to a stopped consumer",
+                         "set another slot.name; or if nothing else needs the slot, first run: " +
+                             drop_slot_statement(slot->name)};
+}
+
 class source_forecast {
   public:
     source_forecast(const sdk::change& change, source_settings settings, stored_position stored)
@@ -104,14 +132,12 @@ class source_forecast {
         const auto slot = slot_to_reset(**session, settings_, stored_);
         if (!slot) return sdk::retry(slot.error().text);
         request.ignores_slot = slot->has_value();
-        is_refused_ = *slot && (*slot)->active && !records_slot(stored_, settings_.slot.name, 0);
-        if (is_refused_) {
-            change_.report(WEIR_EFFECT_REFUSAL,
-                           "another consumer reads replication slot " + settings_.slot.name,
-                           "stop it, or set another slot.name");
-        } else if (*slot) {
-            change_.report(WEIR_EFFECT_LOSS, unread_changes(**slot));
+        if (const auto refusal = refuse_reset(settings_, stored_, *slot)) {
+            is_refused_ = true;
+            change_.report(WEIR_EFFECT_REFUSAL, refusal->reason, refusal->remedy);
+            return sdk::ok();
         }
+        if (*slot) change_.report(WEIR_EFFECT_LOSS, unread_changes(**slot));
         if (stored_.log && !stored_.log->slot.empty() && stored_.log->slot != settings_.slot.name)
             report_slot(stored_.log->slot);
         if (stored_.log && !stored_.claim)
@@ -127,8 +153,36 @@ class source_forecast {
                        "if nothing else reads it, run: " + drop_slot_statement(name));
     }
 
+    void report_unread_rows() const {
+        const auto& wanted = settings_.snapshot;
+        std::vector<std::string> filtered;
+        std::vector<std::string> skipped;
+        for (const auto* each : tables_) {
+            const auto& table = each->of;
+            if (!wanted.only.captures_all() && !wanted.only.captures(table.schema, table.table)) {
+                skipped.push_back(each->name());
+            } else if (text_for(wanted.filters, table) != nullptr ||
+                       text_for(wanted.statements, table) != nullptr) {
+                filtered.push_back(each->name());
+            }
+        }
+        if (!filtered.empty()) {
+            change_.report(WEIR_EFFECT_LOSS,
+                           "the rows of " + first_few(filtered) +
+                               " that snapshot.filter or snapshot.select.statement.overrides "
+                               "leaves out do not return to views and copies",
+                           "to keep all rows, remove that option first");
+        }
+        if (skipped.empty()) return;
+        change_.report(WEIR_EFFECT_LOSS,
+                       "snapshot.include.collection.list leaves out " + first_few(skipped) +
+                           ", whose topics never get the changes that the reset skips",
+                       "to read all tables, remove that option first");
+    }
+
     void report_replaced_rows() const {
         if (!opened_.reads_all) return;
+        report_unread_rows();
         if (settings_.events.format != event_format::flat) {
             return change_.report(
                 WEIR_EFFECT_LOSS,
@@ -295,6 +349,8 @@ sdk::outcome postgres_source::reset(const sdk::host& host, const sdk::change& ch
     for (int tries = 1;; ++tries) {
         const auto slot = slot_to_reset(**session, settings, stored);
         if (!slot) return sdk::retry("cannot read the slot: " + slot.error().text);
+        if (const auto refusal = refuse_reset(settings, stored, *slot))
+            return sdk::fatal(refusal->reason + "; " + refusal->remedy);
         if (!*slot) return sdk::ok();
         const auto dropped = drop_slot(**session, settings.slot.name);
         if (dropped) break;

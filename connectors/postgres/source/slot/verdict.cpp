@@ -160,7 +160,9 @@ slot_verdict judge_slot(const source_settings& settings, const std::optional<pos
 }
 
 std::string reset_advice(const source_settings& settings) {
-    return "run `weir reset " + settings.component + "`";
+    const bool snapshots = settings.snapshot.mode != snapshot_mode::never;
+    return std::string(snapshots ? "" : "set snapshot.mode = \"initial\" and ") +
+           "run `weir reset " + settings.component + "`";
 }
 
 bool records_slot(const stored_position& stored, const std::string& slot, std::uint64_t system_id) {
