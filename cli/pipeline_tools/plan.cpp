@@ -52,7 +52,7 @@ std::expected<std::string, std::string> read_key(const std::filesystem::path& fi
 
 answer ask_for_plan(const http_port& http,
                     const std::vector<connect::pipeline::pipeline_file>& files) {
-    const auto denied = post(http, "/plan", json::object({{"files", json::array()}}));
+    auto denied = post(http, "/plan", json::object({{"files", json::array()}}));
     if (!denied.body["key_file"].is_string()) return denied;
     const auto key = read_key(denied.body["key_file"].string());
     if (!key) return {.problem = key.error()};
@@ -155,12 +155,12 @@ int run_reset(const arguments& given) {
                                 [&](const json& each) { return each["kind"].string() == kind; }))
             planned = std::move(shorter);
     }
-    if (planned.status == 200 && is_confirmed) planned = ask(false);
+    const bool is_refused = exit_status_of(planned.body) == exit_usage;
+    if (planned.status == 200 && is_confirmed && !is_refused) planned = ask(false);
     if (planned.status != 200) {
         fail("reset", planned.problem);
         return planned.status == 404 ? exit_usage : exit_failed;
     }
-    const bool is_refused = exit_status_of(planned.body) == exit_usage;
     const auto* last_line = is_confirmed ? "it has been reset, and starts anew"
                                          : "nothing has changed; add --yes to reset it";
     const int status = print(planned.body, is_json, is_refused ? "nothing has changed" : last_line);

@@ -121,17 +121,17 @@ std::vector<component_plan> requests::plan_file(const file_content& file) {
         add(each, std::nullopt);
     }
     const auto hidden = config::hidden_texts(file.secrets);
-    auto linked = self_.components.linked(file.components);
+    const auto linked = self_.components.linked(file.components);
     for (std::size_t index = 0; index < linked.size(); ++index) {
         const auto& now = file.components[index];
         auto before = predecessors[now.name];
         if (!before) before = self_.components.find(now.name);
         // A change of its links alone restarts nothing.
         const bool is_same = before && before->component->same_as(now);
-        add(before, target_for(std::make_shared<const pipeline::component>(
-                                   is_same ? now : std::move(linked[index])),
-                               pipeline::connector_of(now, file.loader->options().connectors),
-                               hidden, file.loader));
+        add(before,
+            target_for(std::make_shared<const pipeline::component>(is_same ? now : linked[index]),
+                       pipeline::connector_of(now, file.loader->options().connectors), hidden,
+                       file.loader));
         if (!before) suggest_was(removed, now, out.back());
     }
     return out;
@@ -209,7 +209,11 @@ result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) 
                                     fmt::format("source.{} uses the same replication slot", other),
                                     "give one of them another slot.name"});
     }
-    if (is_dry_run || out.components.front().outcome == action::refused) return out;
+    if (is_dry_run) return out;
+    for (const auto& [kind, text, remedy] : out.components.front().effects) {
+        if (kind == effect_kind::refusal)
+            return rejection(errc::conflict, remedy.empty() ? text : text + "; " + remedy);
+    }
     if (const auto owned = offsets::check_owner(*target); !owned) {
         const bool is_foreign = owned.error().code == offsets::errc::foreign;
         return rejection(is_foreign ? errc::conflict : errc::unavailable, owned.error().text);

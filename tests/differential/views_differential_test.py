@@ -175,7 +175,9 @@ def check_state(state, query):
         left = {name for name in state if not name.startswith(("table", "lookup"))}
     else:
         left = set() if streams_of(query) or query.has_total else set(state)
-    assert not left - {"offsets"}, f"state is left: {state}"
+    # The rows of an output that an edit has dropped stay, so that the edit can be undone.
+    kept = {"offsets"} if "INTO other" in query.sql else {"offsets", "output other"}
+    assert not left - kept, f"state is left: {state}"
 
 
 def check_step(case, index, step, reply, published):

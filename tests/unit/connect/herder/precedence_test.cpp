@@ -12,7 +12,7 @@ definition edited(const std::string& checksum, const std::string& name = "f",
                   const std::string& was = {}) {
     auto out = in_file(name);
     out.checksum = checksum;
-    out.revision = checksum[0];
+    out.revision = static_cast<unsigned char>(checksum[0]);
     out.was = was;
     return out;
 }
