@@ -126,8 +126,7 @@ sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into
         auto begun = opened_.exporter ? begin_rest() : end_former();
         if (!begun.is_ok()) return begun;
     }
-    if (phase_ == phase::claiming && opened_.claim == stored_.claim &&
-        committed_batches_ >= claimed_in_) {
+    if (phase_ == phase::claiming && has_given_claim() && committed_batches_ >= claimed_in_) {
         if (auto made = make_slot(); !made.is_ok()) return made;
     }
     if (writer_) writer_->start_batch();
@@ -229,9 +228,14 @@ sdk::outcome postgres_source::await_claim() {
     return sdk::restart("the slot must be recreated, so an incomplete transaction is discarded");
 }
 
+// Only the former slot shows whether deletes are skipped, so that flaw is stored with the claim.
+bool postgres_source::has_given_claim() const {
+    return opened_.claim == stored_.claim && offset_of(stored_.earlier) == offsets_.earlier;
+}
+
 void postgres_source::poll_claim(milliseconds timeout, sdk::source_batch& into) {
     into.drained = true;
-    if (opened_.claim == stored_.claim) return wait(std::min(timeout, claim_wait));
+    if (has_given_claim()) return wait(std::min(timeout, claim_wait));
     stored_.claim = opened_.claim;
     claimed_in_ = batches_ + 1;
     offsets_.claim = offset_of(*stored_.claim);

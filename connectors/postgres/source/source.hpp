@@ -71,6 +71,7 @@ class postgres_source : public sdk::source {
 
     sdk::outcome open();
     sdk::outcome await_claim();
+    bool has_given_claim() const;
     void poll_claim(std::chrono::milliseconds timeout, sdk::source_batch& into);
     sdk::outcome make_slot();
     sdk::outcome begin_reading();
