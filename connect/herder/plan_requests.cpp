@@ -212,7 +212,8 @@ result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) 
     if (is_dry_run) return out;
     for (const auto& [kind, text, remedy] : out.components.front().effects) {
         if (kind == effect_kind::refusal)
-            return rejection(errc::conflict, remedy.empty() ? text : text + "; " + remedy);
+            return rejection(errc::conflict,
+                             remedy.empty() ? text : fmt::format("{}; {}", text, remedy));
     }
     if (const auto owned = offsets::check_owner(*target); !owned) {
         const bool is_foreign = owned.error().code == offsets::errc::foreign;
