@@ -49,7 +49,7 @@ component_plan forecast_in_time(changes::component_edit edit, deadline until) {
     return out;
 }
 
-// A removed component and an added one that differ only in their names and what follows from them.
+// Suggests `was` if `added` differs from a removed component only in its name, group or `was`.
 void suggest_was(const std::vector<local_ptr>& removed, const pipeline::component& added,
                  component_plan& into) {
     for (const auto& each : removed) {

@@ -77,7 +77,7 @@ void removals::find_absent(const file_content& file) {
     }
 }
 
-// Each node must notice when `was` is dropped, also one that has never run the component.
+// Stores each `was`, so that this node refuses its removal even if it has never run the component.
 void removals::note_renames(const file_content& file) {
     for (const auto& each : file.components) {
         if (auto kept = worker_.note_rename(each); !kept) base::log_warn("{}", kept.error());

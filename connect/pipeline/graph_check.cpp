@@ -37,7 +37,7 @@ void check_names(reading& of) {
                      .key = key_of(each) + ".was",
                      .reason = fmt::format(
                          "{} also keeps its state under the name \"{}\"; remove one of them, or "
-                         "give the one that is new a name that no `was` mentions",
+                         "choose another name for the added component",
                          key_of(other), each.state_name())});
             } else if (!each.group.empty() && other.group == each.group) {
                 const auto* effect = each.is_stateful && other.is_stateful

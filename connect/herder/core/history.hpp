@@ -1,6 +1,7 @@
 // history: the order of the definitions that the members' files have had for one name. Pure.
 //
-// A member decides the place of its own definition when it publishes it. Only the newest one runs.
+// Each member inserts its definition into this order when it publishes its file. Only the newest
+// definition runs.
 #pragma once
 
 #include "connect/herder/core/model.hpp"

@@ -21,7 +21,7 @@ struct written_table {
     fate is = fate::abandoned;
     std::string other_sink;
     std::vector<std::string> topics;   // that the sink still writes there
-    bool may_get_other_topic = false;  // in place of one that has left `from`
+    bool may_get_other_topic = false;  // a topic in `from` may replace a removed topic
 };
 
 struct sink_state {

@@ -13,7 +13,7 @@ struct table_note {
     bool is_owned = false;  // the table had no rows when the sink began to write it
     bool has_rows = false;  // when the sink last looked
     std::string flaw;       // why the table lacks rows, with the remedy; empty: it does not
-    // A load that begins after this time mends the flaw; 0 while an earlier load goes on.
+    // A load that begins after this time clears the problem. 0 while an earlier load is running.
     std::int64_t flawed_ms = 0;
 
     static table_note from_json(const std::string& text);

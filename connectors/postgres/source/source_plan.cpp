@@ -60,7 +60,7 @@ struct reset_refusal {
     std::string remedy;
 };
 
-// `slot` is the one that the reset would drop.
+// `slot` describes the replication slot that the reset would drop.
 std::optional<reset_refusal> refuse_reset(const source_settings& settings,
                                           const stored_position& stored,
                                           const std::optional<slot_facts>& slot) {
