@@ -1,0 +1,161 @@
+"""Goal: after an edit, a reset or a loss at a Postgres sink, its copy equals the source, or a
+problem names a remedy that makes it so; and a sink leaves alone the rows of other writers.
+Method: short scenarios (sync_pair.py) that compare the copy with the source's own tables."""
+import contextlib
+
+from node import wait_for
+from pipeline_process import weir
+from postgres_capture import component
+from sync_edits import (ITEMS, PLAIN, TOPIC, problem, recovers, refused_reset, reset, start_items,
+                        stopped)
+from sync_pair import SECONDS, full_scenario, main, scenario
+
+
+@full_scenario
+def copy_reports_the_rows_of_a_topic_that_it_no_longer_reads(sync):
+    start_items(sync, source=PLAIN)
+    sync.reload(component("source", "shop", {"dsn": sync.source.dsn, "slot.name": sync.name}))
+    sync.source("delete from items where id = 1")
+    sync.records(TOPIC, 4)
+    sync.reload(sync.components({"from": ["next.*"]}, {**PLAIN, "topic.prefix": "next"}))
+    problem(sync, "copy", "no longer reads.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def reset_of_a_sink_needs_its_start_and_names_earlier_rows(sync):
+    sync.target("create table items(id int primary key, n int); insert into items values (9)")
+    sync.source(ITEMS)
+    sync.start().expect("select id from items", 1, 2, 3, 9)
+    sync.reload(sync.components({"start": "end"}))
+    assert 'set start = "beginning"' in refused_reset(sync, "copy")
+    sync.expect("select id from items", 1, 2, 3, 9)
+    sync.reload(sync.components())
+    assert "rows from before this sink began" in reset(sync, "copy")
+    recovers(sync, "copy")
+    assert "rows from before" not in reset(sync, "copy")
+
+
+@full_scenario
+def copy_that_skips_the_truncate_of_a_reset_has_a_problem(sync):
+    unwraps = {"table": "flat", "primary.key.mode": "record_key", "insert.mode": "upsert",
+               "transforms": "u", "transforms.u.type": "ExtractNewRecordState"}
+    more = sync.sink("flat", unwraps)
+    sync.source(ITEMS)
+    sync.start({"truncate.enabled": False}, PLAIN, more).equal("items")
+    with stopped(sync, "shop"):
+        sync.source("delete from items where id = 1")
+        reset(sync, "shop")
+    problem(sync, "copy", "set truncate.enabled = true and run `weir reset copy`")
+    problem(sync, "flat", "may keep rows that its source lacks")
+    sync.reload(sync.components(source=PLAIN) + more)
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@scenario
+def emptied_copy_is_a_problem_until_a_reset(sync):
+    start_items(sync)
+    sync.target("create table others(n int); insert into others values (1); delete from items")
+    problem(sync, "copy", "was emptied.*weir reset copy")
+    sync.source("insert into items values (4)")
+    sync.expect("select id from items", 4)
+    sync.target("insert into items values (99)")
+    sync.crash_weir()
+    problem(sync, "copy", "weir reset copy")
+    assert "2 rows of table public.items are deleted" in reset(sync, "copy")
+    recovers(sync, "copy")
+    assert sync.target("select n from others") == [(1,)]
+    # The source may empty its table.
+    sync.apply("items", "delete from items", "insert into items values (5)")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def reset_sink_reports_what_retention_has_removed(sync):
+    start_items(sync)
+    with sync.client() as client:
+        client.delete_records(TOPIC, 0, 3)
+    reset(sync, "copy")
+    problem(sync, "copy", "retention has removed.*weir snapshot")
+    assert weir("snapshot", "shop", "public.items", "--file", sync.weir.file).returncode == 0
+    recovers(sync, "copy")
+
+
+@full_scenario
+def reset_sink_empties_only_its_own_tables(sync):
+    sync.target("create table own(n int); create table used(n int); insert into used values (0)")
+    sync.start_sink({"table": "own"}, sync.sink("guest", {"from": ["events"], "table": "used"}))
+    sync.produce({"n": 1})
+    sync.expect("select n from used", 0, 1)
+    sync.expect("select n from own", 1)
+    sync.target("insert into own values (7)")
+    reset(sync, "copy")
+    assert "may not all be this sink's" in reset(sync, "guest")
+    sync.expect("select n from own", 1)
+    sync.expect("select n from used", 0, 1, 1)
+
+
+@full_scenario
+def reset_sink_keeps_the_rows_of_a_running_sink_with_the_same_topic(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink()
+    sync.produce({"n": 1})
+    sync.expect("select n from events", 1)
+    sync.reload("".join(sync.sink(name, {"from": ["events"]}) for name in ("copy", "twin")))
+    sync.expect("select n from events", 1, 1)
+    assert "the sink twin also writes it" in reset(sync, "copy")
+    sync.expect("select n from events", 1, 1, 1)
+
+
+@scenario
+def reset_of_the_group_moves_the_sink(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink()
+    sync.produce({"n": 0}, {"n": 1})
+    sync.expect("select n from events", 0, 1)
+    with stopped(sync, "copy"), sync.client() as client:
+        wait_for(lambda: client.committed("connect-copy", "events", 0) == (0, 2), SECONDS, "offset")
+        client.commit("connect-copy", "events", 0, 1)
+    sync.expect("select n from events", 0, 1, 1)
+    sync.crash_weir()
+    sync.produce({"n": 2})
+    sync.expect("select n from events", 0, 1, 1, 2)
+
+
+@full_scenario
+def delete_that_compaction_may_have_removed(sync):
+    sync.start_sink()
+    with sync.client() as client:
+        client.create_topics({TOPIC: 1}, configs=(
+            ("cleanup.policy", "compact"), ("delete.retention.ms", "1")))
+    sync.weir.stop()
+    start_items(sync, source={**PLAIN, "compact": True})
+    with stopped(sync, "copy"):
+        sync.source("delete from items where id = 1")
+        sync.captured("items", '"op":"d"')
+    problem(sync, "copy", "delete.retention.ms.*weir reset copy")
+    sync.crash_weir()
+    problem(sync, "copy", "weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def missing_topic_and_lock_holder_are_named(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink({"from": ["events", "evnets"],
+                     "dsn": sync.target.dsn + "?options=-clock_timeout%3D200"})
+    problem(sync, "copy", "does not exist.*evnets")
+    sync.reload(sync.sink("copy", {"from": ["events"],
+                                   "dsn": sync.target.dsn + "?options=-clock_timeout%3D200"}))
+    with contextlib.closing(sync.target.connect()) as session, session.cursor() as blocker:
+        blocker.execute("begin; lock events")
+        sync.produce({"n": 1})
+        problem(sync, "copy", f"lock timeout.*process {session.get_backend_pid()} ")
+    sync.expect("select n from events", 1)
+
+
+if __name__ == "__main__":
+    main()
