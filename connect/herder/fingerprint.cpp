@@ -30,16 +30,18 @@ std::string checksum_of_lines(std::vector<std::string> lines,
     return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
 }
 
-// Logins, certificates and what references contain may differ from worker to worker.
-std::string database_in(std::string_view dsn) {
+// "HOST:PORT/DATABASE" of a URL, or the sorted words with these `keys`. Logins and certificates
+// may differ from worker to worker.
+std::string parts_of(std::string_view dsn, std::string_view keys) {
     if (const auto scheme = dsn.find("://"); scheme < dsn.find('=')) {
         dsn = dsn.substr(scheme + 3, dsn.find('?', scheme) - scheme - 3);
-        return std::string(dsn.substr(dsn.rfind('@') + 1));
+        dsn.remove_prefix(dsn.rfind('@') + 1);
+        if (!keys.contains("host")) dsn.remove_prefix(std::min(dsn.find('/'), dsn.size()));
+        return std::string(dsn);
     }
     std::vector<std::string_view> parts;
     for (const auto each : base::split(dsn, ' ')) {
-        if (configs::matches_any("host=*|hostaddr=*|port=*|dbname=*|service=*", each))
-            parts.push_back(each);
+        if (configs::matches_any(keys, each)) parts.push_back(each);
     }
     std::ranges::sort(parts);
     return fmt::to_string(fmt::join(parts, " "));
@@ -58,7 +60,7 @@ void add_lines(const config::document_value& value, const std::string& key, tabl
     lines.all.push_back(fmt::format("{}={}\n", key, may_vary ? value.written : value.text));
     if (configs::matches_any(database_keys, option)) {
         lines.selecting.push_back(
-            fmt::format("database={}\n", database_in(config::written_form(value))));
+            fmt::format("database={}\n", parts_of(config::written_form(value), "dbname=*")));
         lines.may_hide_an_edit = true;
     } else if (is_selecting) {
         lines.selecting.push_back(lines.all.back());
@@ -79,6 +81,18 @@ std::string fingerprint_of(std::string_view kind, const config::document_value& 
     const bool is_hidden = selection != checksum_of_lines(lines.selecting, secrets);
     out += ":" + selection;
     return is_hidden || lines.may_hide_an_edit ? out + "/" + selection : out;
+}
+
+std::string server_of(const config::document_value& table) {
+    std::vector<std::string> lines;
+    for (const auto& each : config::flattened(table)) {
+        const auto& text = each.value->text;
+        if (configs::matches_any(database_keys, each.name))
+            lines.push_back(parts_of(text, "host=*|hostaddr=*|port=*|dbname=*|service=*"));
+        if (configs::matches_any("database.hostname|database.port|database.dbname", each.name))
+            lines.push_back(fmt::format("{}={}\n", each.name, text));
+    }
+    return lines.empty() ? "" : checksum_of_lines(std::move(lines), {});
 }
 
 }  // namespace weir::connect::herder

@@ -107,6 +107,7 @@ local_ptr load_from_file(pipeline::component component, const file_content& file
     definition.checksum = pipeline::checksum_of(component, file.secrets);
     if (const auto* table = find_table(file.loader->file(), component)) {
         definition.fingerprint = fingerprint_of(definition.kind, *table, file.secrets);
+        definition.server = server_of(*table);
         for (const auto& each : config::flattened(*table)) {
             if (each.name == header_converter) out->problem = header_problem(each.value->text);
         }

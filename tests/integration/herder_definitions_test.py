@@ -137,6 +137,24 @@ def another_database_is_an_edit():
             assert ("would take back" in weir("plan", second.file).stdout) == is_lost
 
 
+def another_address_is_an_edit():
+    def copy(host):
+        dsn = f"host={host} port={port} dbname=shop"
+        return f'[sink.copy]\ntype = "postgres"\nfrom = ["rows"]\ndsn = "{dsn}"\n'
+
+    port = free_port()
+    with Workers(copy("127.0.0.1"), 2, "weir", session_ms=60_000) as group:
+        group.await_joined()
+        first, second = group
+        first.reload_with(copy("localhost"))
+        second.await_problem(f"copy: it cannot run on {second.worker_id}")
+        second.reload_with(copy("127.0.0.2"))
+        for each in group:
+            wait_for(lambda each=each: each.rest.call(
+                "POST", "/connectors/copy/reset?dry_run=true").status == 200, SECONDS,
+                     "each worker may run the sink with its own address")
+
+
 def a_connector_outdates_the_files_that_had_its_name():
     with Workers(clock("clear"), 2, "weir", session_ms=60_000) as group:
         group.await_joined()
@@ -318,5 +336,6 @@ run_scenarios([newest_definition_runs, groups_share_no_offsets,
                a_replaced_worker_takes_its_components_along, an_owner_is_respected_until_it_leaves,
                a_skipped_record_is_not_delivered, an_edit_in_a_referenced_file_counts,
                a_former_name_cannot_change_the_state, another_database_is_an_edit,
+               another_address_is_an_edit,
                a_connector_outdates_the_files_that_had_its_name,
                a_plan_includes_the_stored_connectors, a_lone_worker_keeps_what_it_takes_over])

@@ -29,38 +29,7 @@ void drop_oldest(history& known) {
     if (known.editions.size() > editions_max) known.editions.erase(known.editions.begin());
 }
 
-}  // namespace
-
-bool edition::matches(const edition& other) const {
-    if (fingerprint.empty() || other.fingerprint.empty()) return checksum == other.checksum;
-    const auto own = selection_of(fingerprint);
-    const auto theirs = selection_of(other.fingerprint);
-    if (!own.empty() && !theirs.empty() && own != theirs) return false;
-    return checksum == other.checksum || fingerprint == other.fingerprint;
-}
-
-bool history::is_newest(const definition& component) const {
-    return !editions.empty() && editions.back().matches(edition_of(&component));
-}
-
-edition edition_of(const definition* component) {
-    if (component == nullptr) return {};
-    const auto& checksum = component->checksum;
-    return {.checksum = checksum.empty() ? "-" : checksum, .fingerprint = component->fingerprint};
-}
-
-history with_newest(history known, const file_entry& entry) {
-    const auto own = edition_of(entry.component);
-    std::erase_if(known.editions, [&own](const edition& each) { return each.matches(own); });
-    known.editions.push_back(own);
-    drop_oldest(known);
-    known.modified_ms = entry.modified_ms;
-    known.kind = entry.component != nullptr ? entry.component->kind : "";
-    known.was = entry.component != nullptr ? entry.component->was : "";
-    return known;
-}
-
-history with_entry(history known, const file_entry& entry) {
+history with_edition(history known, const file_entry& entry) {
     const auto own = edition_of(entry.component);
     // Files may have different components, so a name that a file never had is not removed.
     if (own.is_removal() && (!entry.previous || entry.previous->is_removal())) return known;
@@ -83,11 +52,75 @@ history with_entry(history known, const file_entry& entry) {
                                     rules_of(own) != rules_of(known.editions.back());
     const bool may_unmask =
         (entry.lacks_a_mask || keeps_former_rules) && previous_rank != newest_rank;
-    if (is_certain || (entry.modified_ms >= known.modified_ms && !may_unmask))
-        return with_newest(std::move(known), entry);
+    const bool keeps_former_server = !own.is_removal() && known.is_former(entry.previous_server) &&
+                                     known.is_former(entry.component->server);
+    const bool is_later = is_certain || (entry.modified_ms >= known.modified_ms && !may_unmask);
+    if (is_later && !keeps_former_server) return with_newest(std::move(known), entry);
     if (!is_known) known.editions.insert(known.editions.end() - 1, own);
     drop_oldest(known);
     return known;
+}
+
+}  // namespace
+
+bool edition::matches(const edition& other) const {
+    if (fingerprint.empty() || other.fingerprint.empty()) return checksum == other.checksum;
+    const auto own = selection_of(fingerprint);
+    const auto theirs = selection_of(other.fingerprint);
+    if (!own.empty() && !theirs.empty() && own != theirs) return false;
+    return checksum == other.checksum || fingerprint == other.fingerprint;
+}
+
+bool history::is_former(const std::string& server) const {
+    return std::ranges::count(former_servers, server) > 0;
+}
+
+bool history::is_newest(const definition& component) const {
+    return !editions.empty() && editions.back().matches(edition_of(&component)) &&
+           !is_former(component.server);
+}
+
+edition edition_of(const definition* component) {
+    if (component == nullptr) return {};
+    const auto& checksum = component->checksum;
+    return {.checksum = checksum.empty() ? "-" : checksum, .fingerprint = component->fingerprint};
+}
+
+history with_newest(history known, const file_entry& entry) {
+    const auto own = edition_of(entry.component);
+    std::erase_if(known.editions, [&own](const edition& each) { return each.matches(own); });
+    known.editions.push_back(own);
+    drop_oldest(known);
+    known.modified_ms = entry.modified_ms;
+    known.kind = entry.component != nullptr ? entry.component->kind : "";
+    known.was = entry.component != nullptr ? entry.component->was : "";
+    if (own.is_removal()) known.former_servers.clear();
+    return known;
+}
+
+history with_server(history known, const std::string& server,
+                    const std::vector<std::string>& replaced) {
+    auto& former = known.former_servers;
+    for (const auto& each : replaced) {
+        if (!each.empty() && !known.is_former(each)) former.push_back(each);
+    }
+    std::erase(former, server);
+    if (former.size() > editions_max) former.erase(former.begin(), former.end() - editions_max);
+    return known;
+}
+
+history with_entry(history known, const file_entry& entry) {
+    const auto modified_ms = known.modified_ms;
+    known = with_edition(std::move(known), entry);
+    if (entry.component == nullptr || known.editions.empty()) return known;
+    const auto& server = entry.component->server;
+    const auto& previous = entry.previous_server;
+    if (previous.empty() || previous == server || known.is_former(previous)) return known;
+    if (!known.editions.back().matches(edition_of(entry.component))) return known;
+    const bool is_old_file = !entry.is_reload && entry.modified_ms < modified_ms;
+    if (is_old_file && known.is_former(server)) return known;
+    known.modified_ms = std::max(known.modified_ms, entry.modified_ms);
+    return with_server(std::move(known), server, {previous});
 }
 
 }  // namespace weir::connect::herder::core

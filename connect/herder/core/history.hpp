@@ -1,7 +1,8 @@
 // history: the order of the definitions that the members' files have had for one name. Pure.
 //
 // Each member inserts its definition into this order when it publishes its file. Only the newest
-// definition runs.
+// definition runs. Members may reach one database at different addresses, so an address is
+// outdated only after a member has edited it.
 #pragma once
 
 #include "connect/herder/core/model.hpp"
@@ -26,7 +27,9 @@ struct history {
     std::int64_t modified_ms = 0;  // when its file was written
     std::string kind;
     std::string was;
+    std::vector<std::string> former_servers = {};  // the oldest first
 
+    bool is_former(const std::string& server) const;
     bool is_removed() const { return !editions.empty() && editions.back().is_removal(); }
     bool is_newest(const definition& component) const;
     bool operator==(const history&) const = default;
@@ -38,7 +41,8 @@ struct file_entry {
     std::int64_t modified_ms = 0;
     bool lacks_a_mask = false;        // that the newest definition has
     std::optional<edition> previous;  // what the member last published, if that is known
-    bool is_reload = false;           // the same process published `previous`
+    std::string previous_server = {};
+    bool is_reload = false;  // the same process published `previous`
 };
 
 // A removal if `component` is null.
@@ -46,5 +50,7 @@ edition edition_of(const definition* component);
 // The history after the member has published its entry.
 history with_entry(history known, const file_entry& entry);
 history with_newest(history known, const file_entry& entry);
+history with_server(history known, const std::string& server,
+                    const std::vector<std::string>& replaced);
 
 }  // namespace weir::connect::herder::core

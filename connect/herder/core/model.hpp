@@ -52,6 +52,8 @@ struct definition {
     std::string was = {};  // the name under which its state is stored, if it was renamed
     // Of a file's component: it has neither a replication slot nor a state topic to clean up.
     bool is_disposable = false;
+    // Of a file's component: a checksum of the address at which this member reaches its database.
+    std::string server = {};
 };
 
 struct task_report {

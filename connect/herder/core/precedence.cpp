@@ -256,6 +256,7 @@ void plan_history(const group_image& image, const std::string& name, records& ou
         const bool are_own_offers = entry.is_reload || !image.has_joined;
         if (are_own_offers && (has_offer || own->second.keeps_history))
             entry.previous = edition_of(has_offer ? &offered->second.component : nullptr);
+        if (are_own_offers && has_offer) entry.previous_server = offered->second.component.server;
     }
     const auto changed = with_entry(component.editions, entry);
     if (changed.editions.empty()) return;
@@ -272,8 +273,15 @@ void plan_promotion(const group_image& image, const std::string& name, records& 
     const auto& component = image.component(name);
     const auto& own = *component.in_file;
     const file_entry entry{.component = &own, .modified_ms = image.file_modified_ms};
-    if (!component.editions.is_newest(own))
-        add_history(out, name, with_newest(component.editions, entry));
+    if (!component.editions.is_newest(own)) {
+        std::vector<std::string> replaced;
+        for (const auto& [id, offered] : component.offers) {
+            if (component.editions.is_former(own.server))
+                replaced.push_back(offered.component.server);
+        }
+        add_history(out, name,
+                    with_server(with_newest(component.editions, entry), own.server, replaced));
+    }
     const auto renamed = image.renames.find(std::string(state_name(own.was, name)));
     if (renamed == image.renames.end()) return;
     for (const auto& other : renamed->second) {

@@ -169,6 +169,7 @@ std::string write_definition(const definition& component) {
     if (!component.fingerprint.empty()) out.set("fingerprint", component.fingerprint);
     if (!component.was.empty()) out.set("was", component.was);
     if (component.is_disposable) out.set("disposable", true);
+    if (!component.server.empty()) out.set("server", component.server);
     return out.dump();
 }
 
@@ -183,6 +184,7 @@ std::optional<definition> read_definition(std::string_view text) {
     out.fingerprint = in["fingerprint"].string();
     out.was = in["was"].string();
     out.is_disposable = in["disposable"].is_true();
+    out.server = in["server"].string();
     if (out.kind != "source" && out.kind != "sink" && out.kind != "transform") return std::nullopt;
     if (out.tasks < 1 || !in["config"].is_array()) return std::nullopt;
     for (const auto& each : in["config"].items()) {
@@ -266,6 +268,8 @@ std::string write_history(const history& known) {
     out.set("modified_ms", known.modified_ms);
     out.set("kind", known.kind);
     if (!known.was.empty()) out.set("was", known.was);
+    if (!known.former_servers.empty())
+        out.set("former_servers", json::array_of(known.former_servers));
     return out.dump();
 }
 
@@ -283,6 +287,8 @@ std::optional<history> read_history(std::string_view text) {
     out.modified_ms = in["modified_ms"].integer().value_or(0);
     out.kind = in["kind"].string();
     out.was = in["was"].string();
+    for (const auto& each : in["former_servers"].items())
+        out.former_servers.emplace_back(each.string());
     return out;
 }
 

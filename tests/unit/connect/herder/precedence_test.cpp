@@ -98,6 +98,43 @@ TEST_F(precedence, an_edit_that_keeps_outdated_rules_does_not_win) {
     EXPECT_TRUE(first.owns("f", 0) && !second.owns("f", 0));
 }
 
+definition at_server(const std::string& server, const std::string& checksum = "same") {
+    auto out = edited(checksum);
+    out.server = server;
+    out.revision += static_cast<unsigned char>(server[0]) * 256;
+    return out;
+}
+
+TEST_F(precedence, workers_with_their_own_addresses_replace_each_other) {
+    auto& first = start("a", {at_server("pooler of a")});
+    auto& second = start("b", {at_server("local pooler of b")});
+    reload(second, {at_server("moved pooler of b")});
+    EXPECT_TRUE(first.hazards().empty());
+    reload(second, {at_server("moved pooler of b", "masked")});
+    reload(first, {at_server("pooler of a", "masked")});
+    kill_last();
+    now += 3'600'000;
+    run();
+    EXPECT_TRUE(first.owns("f", 0) && first.hazards().empty());
+}
+
+TEST_F(precedence, an_edit_of_an_address_outdates_the_workers_that_keep_it) {
+    auto& first = start("a", {at_server("east")});
+    auto& second = start("b", {at_server("east")});
+    reload(second, {at_server("west")});
+    EXPECT_TRUE(!first.owns("f", 0) && second.owns("f", 0));
+    reload(first, {at_server("east", "faster")});
+    EXPECT_TRUE(!first.owns("f", 0) && second.owns("f", 0));
+    reload(first, {at_server("east")});
+    ASSERT_TRUE(promote_on_first("f"));
+    EXPECT_TRUE(first.owns("f", 0) && !second.owns("f", 0));
+    reload(first, {at_server("north")});
+    reload(second, {at_server("east")});
+    EXPECT_TRUE(first.owns("f", 0) && !second.owns("f", 0));
+    reload(first, {at_server("east")});
+    EXPECT_TRUE(first.hazards().empty());
+}
+
 TEST(hides_more, compares_only_the_rules_and_steps_that_hide_columns) {
     const auto source = [](const std::string& key, const std::string& value) {
         definition out;
