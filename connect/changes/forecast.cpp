@@ -10,6 +10,7 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/pipeline/view_check.hpp"
 #include "connect/state/durable_store.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/state_owner.hpp"
@@ -165,7 +166,8 @@ void forecast_view(const component_edit& edit, component_plan& into) {
     if (!found->refusal.empty() && edit.is_reset)
         return into.add({effect_kind::loss,
                          "it deletes the state of its former SQL, and the rows in its output"});
-    if (!found->refusal.empty()) return into.add({effect_kind::refusal, found->refusal});
+    if (!found->refusal.empty())
+        return into.add({effect_kind::refusal, found->refusal, "", found->misfits_columns});
     const auto& change = found->change;
     for (const auto& each : change.losses)
         into.add({effect_kind::loss, each.what, each.remedy});
@@ -263,9 +265,7 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         return *std::ranges::find(plans.rbegin(), plans.rend(), each.name, &component_plan::name);
     };
     const auto is_sql = [](const std::string& change) { return change.starts_with("sql:"); };
-    const auto misses_column = [](const effect& each) {
-        return each.kind == effect_kind::refusal && each.text.contains("; the columns are");
-    };
+    const auto misfits = [](const effect& each) { return each.misfits_columns; };
     for (const auto& writer : components) {
         if (writer.routes.empty() || std::ranges::none_of(plan_of(writer).changes, is_sql))
             continue;
@@ -274,7 +274,7 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         for (const auto& reader : components) {
             if (&reader == &writer || std::ranges::none_of(reader.routes, is_written)) continue;
             auto& plan = plan_of(reader);
-            if (std::erase_if(plan.effects, misses_column) > 0)
+            if (std::erase_if(plan.effects, misfits) > 0)
                 plan.outcome = plan.changes.empty() ? action::added : action::rebuilt;
             plan.add({effect_kind::unknown,
                       fmt::format("transform.{} changes its input, so it fails if a column that it "
@@ -313,16 +313,11 @@ component_plan forecast(const component_edit& edit) {
     } else if (!has_plan_hook(*edit.now)) {
         forecast_source(edit, out);
     }
-    const auto unwraps = [](const auto& step) {
-        return step.type.contains("ExtractNewRecordState");
-    };
-    if (edit.is_reset && now.kind == component_kind::source &&
-        std::ranges::any_of(now.smt, unwraps)) {
-        out.add(
-            {effect_kind::leftover,
-             "ExtractNewRecordState drops truncate events, so rows that were deleted without an "
-             "event stay in topics, views and copies",
-             "delete the source's topics first"});
+    if (edit.is_reset && pipeline::drops_truncates(now)) {
+        out.add({effect_kind::leftover,
+                 "it writes rows without truncate events, so rows that were deleted without an "
+                 "event stay in topics, views and copies",
+                 "delete the source's topics first"});
     }
     if (edit.is_reset && now.kind == component_kind::transform && !now.is_stateful)
         out.add({effect_kind::leftover, "earlier results stay in the output, before the new ones"});

@@ -18,6 +18,9 @@ struct effect {
     effect_kind kind = effect_kind::leftover;
     std::string text;
     std::string remedy = {};
+    bool misfits_columns = false;  // of a refusal: other input columns may end it
+
+    std::string with_remedy() const { return remedy.empty() ? text : text + "; " + remedy; }
 };
 
 struct component_plan {

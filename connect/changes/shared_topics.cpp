@@ -40,7 +40,7 @@ offsets::result<std::vector<topic_sharer>> find_topic_sharers(const offsets::tar
     std::vector<topic_sharer> out;
     const bool is_capture = own.kind == pipeline::component_kind::source &&
                             worker::source_table(*source.connector).snapshot != nullptr;
-    if (!is_capture || worker::drops_truncates(own)) return out;
+    if (!is_capture || pipeline::drops_truncates(own)) return out;
     const offsets::access to(source);
     auto ledgers = worker::read_all_table_topics(
         {.client = to.client(), .component = {}, .timeout = to.time_left()});

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
+#include "connect/pipeline/stale_readers.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
 
@@ -306,44 +306,17 @@ std::string component_graph::slot_sharer(const pipeline::component& source) cons
     return {};
 }
 
-bool component_graph::has_other_writer(const std::string& topic,
-                                       const pipeline::component& writer) const {
-    component_map found;
-    find_meeting(index_role::writes_topic, topic, found);
-    found.erase(writer.name);
-    const auto meets = [&](const auto& output) { return pipeline::patterns_meet(output, topic); };
-    return std::ranges::any_of(found, [&](const auto& each) {
-        const auto& other = *each.second;
-        if (other.kind == pipeline::component_kind::source && other.smt.empty())
-            return meets(pipeline::pattern_of_source(other));
-        return std::ranges::any_of(output_topics(other), meets);
-    });
-}
-
 std::string component_graph::stale_reader(const std::string& source,
                                           const source_topics& topics) const {
     const std::lock_guard lock(mutex_);
     const auto found = by_name_.find(source);
     if (found == by_name_.end()) return {};
-    const auto& writer = *found->second;
-    for (const auto& [name, each] : by_name_) {
-        const auto& reader = *each;
-        if (!reader.is_stateful && reader.type != writer.type) continue;
-        for (const auto& input : reader.from) {
-            const auto is_read = [&](const std::string& topic) {
-                return base::glob_matches(input, topic) &&
-                       (reader.from_regex.empty() || reader.from_matcher.matches_whole(topic));
-            };
-            if (std::ranges::none_of(topics.abandoned, is_read)) continue;
-            if (std::ranges::any_of(topics.written, is_read)) continue;
-            for (const auto& topic : topics.abandoned) {
-                if (is_read(topic) && !has_other_writer(topic, writer))
-                    return fmt::format("{}.{} reads the topic {}", table_of(reader.kind), name,
-                                       topic);
-            }
-        }
-    }
-    return {};
+    pipeline::component_list all;
+    for (const auto& each : by_name_)
+        all.push_back(each.second.get());
+    const auto readers = pipeline::stale_readers(
+        all, {.names = topics.abandoned, .writer = found->second.get(), .written = topics.written});
+    return readers.empty() ? "" : readers.front();
 }
 
 std::vector<std::string> component_graph::shared_resources() const {

@@ -39,8 +39,7 @@ class component_graph {
         std::span<const std::string> abandoned;
         std::span<const std::string> written;
     };
-    // "KIND.NAME reads the topic T" for a view or a copy with an input that matches an abandoned
-    // topic, and nothing that is still written; empty if there is none. Takes linear time.
+    // The first of pipeline::stale_readers(); empty if there is none. Takes linear time.
     std::string stale_reader(const std::string& source, const source_topics& topics) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with
     // another component. Takes linear time.
@@ -52,7 +51,6 @@ class component_graph {
     void remove(const std::string& name);
     void find_below(const std::string& prefix, component_map& into) const;
     void find_meeting(char role, const std::string& pattern, component_map& into) const;
-    bool has_other_writer(const std::string& topic, const pipeline::component& writer) const;
     void find_downstream(const pipeline::component& component, component_map& into) const;
     void check_pair(const pipeline::component& candidate, const pipeline::component& other,
                     pipeline::reading& into) const;

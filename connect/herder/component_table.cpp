@@ -40,6 +40,7 @@ component_table::component_table(shared_core& core, secret_list& secrets,
     : core_(core),
       secrets_(secrets),
       sink_files_path_(directory / "sink_files.json"),
+      outputs_(directory),
       sink_files_(base::read_bounded(sink_files_path_, sink_files_bytes_max).value_or("")),
       thread_(&component_table::run, this) {}
 
@@ -72,6 +73,8 @@ void component_table::set_file(file_content file) {
     }
     loader_ = std::move(file.loader);
     queue_again(false);
+    outputs_.note_change();
+    has_queued_ = true;
     queued_.notify_all();
 }
 
@@ -103,6 +106,9 @@ local_ptr component_table::unload(const std::string& name) {
     auto out = std::move(found->second);
     entries_.erase(found);
     graph_->erase(name);
+    outputs_.note_change();
+    has_queued_ = true;
+    queued_.notify_all();
     return out;
 }
 
@@ -125,6 +131,15 @@ local_ptr component_table::find(const std::string& name) const {
 std::vector<local_ptr> component_table::of_file() const {
     const std::lock_guard lock(mutex_);
     return of_file_;
+}
+
+std::vector<local_ptr> component_table::loaded() const {
+    const std::lock_guard lock(mutex_);
+    std::vector<local_ptr> out;
+    for (const auto& [name, entry] : entries_) {
+        if (entry->failure.empty()) out.push_back(entry);
+    }
+    return out;
 }
 
 bool component_table::is_ready(const std::string& name) const {
@@ -254,7 +269,8 @@ void component_table::review_conflicts() {
 
 std::vector<std::string> component_table::problems() const {
     const std::lock_guard lock(mutex_);
-    auto out = conflicts_;
+    auto out = outputs_.problems();
+    out.insert(out.end(), conflicts_.begin(), conflicts_.end());
     for (const auto& [name, entry] : entries_) {
         if (!entry->problem.empty()) out.push_back(entry->key() + ": " + entry->problem);
     }
@@ -274,6 +290,7 @@ void component_table::install(const loaded_list& batch) {
         loaded->revision = ++last_revision_;
         entry = loaded;
         changed_.push_back(name);
+        outputs_.note_change();
         has_other_secrets = has_other_secrets || !loaded->secrets.empty();
         if (loaded->failure.empty()) {
             graph_->put(loaded->component);
@@ -381,7 +398,13 @@ void component_table::run() {
         }
         save_sink_files(lock);
         review_conflicts();
+        if (deadline::clock::now() >= outputs_.due_at()) {
+            lock.unlock();
+            outputs_.review([this] { return loaded(); });
+            lock.lock();
+        }
         auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);
+        until = std::min(until, outputs_.due_at());
         if (has_quick_loads()) until = deadline_after(load_turn);
         queued_.wait_until(lock, until, [this] { return is_closed_ || has_queued_; });
     }

@@ -13,6 +13,7 @@
 
 #include "connect/configs/component_graph.hpp"
 #include "connect/herder/background_load.hpp"
+#include "connect/herder/output_watch.hpp"
 #include "connect/herder/secret_list.hpp"
 #include "connect/herder/sink_files.hpp"
 
@@ -38,6 +39,7 @@ class component_table {
 
     local_ptr find(const std::string& name) const;
     std::vector<local_ptr> of_file() const;  // in the file's order
+    std::vector<local_ptr> loaded() const;   // all that have no failure
     // False while it, or at the start any connector that it may be linked to, is being loaded.
     // Neither function waits for the slow load of another connector.
     bool is_ready(const std::string& name) const;
@@ -54,8 +56,8 @@ class component_table {
     // What linked() would return for each of them.
     std::vector<pipeline::component> linked(
         const std::vector<pipeline::component>& components) const;
-    // Conflicts that no request could reject, because one of the connectors was not loaded, and
-    // the problems of configurations.
+    // Conflicts that no request could reject, because one of the connectors was not loaded,
+    // stale readers, and the problems of configurations.
     std::vector<std::string> problems() const;
 
   private:
@@ -79,6 +81,7 @@ class component_table {
     shared_core& core_;
     secret_list& secrets_;
     const std::filesystem::path sink_files_path_;
+    output_watch outputs_;
     const std::shared_ptr<configs::component_graph> graph_ =
         std::make_shared<configs::component_graph>();
 

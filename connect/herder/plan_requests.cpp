@@ -1,9 +1,5 @@
 #include <fmt/format.h>
 
-#include "base/log.hpp"
-#include "base/text/lists.hpp"
-#include "connect/changes/reset.hpp"
-#include "connect/changes/shared_topics.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
@@ -17,9 +13,7 @@ using changes::effect_kind;
 
 // The HTTP server gives a request 90 s.
 constexpr milliseconds plan_time_max{60'000};
-constexpr milliseconds forecast_time_max{15'000};
 constexpr milliseconds warning_time_max{5000};
-constexpr milliseconds reset_time_max{45'000};
 
 void hide_secrets(const changes::component_edit& edit, component_plan& plan) {
     for (const auto* side : {&edit.before, &edit.now}) {
@@ -27,28 +21,11 @@ void hide_secrets(const changes::component_edit& edit, component_plan& plan) {
         const auto& hide = (*side)->options->without_secrets;
         for (auto& each : plan.changes)
             each = hide(std::move(each));
-        for (auto& each : plan.effects)
-            each = {each.kind, hide(std::move(each.text)), hide(std::move(each.remedy))};
+        for (auto& each : plan.effects) {
+            each.text = hide(std::move(each.text));
+            each.remedy = hide(std::move(each.remedy));
+        }
     }
-}
-
-// A server that does not answer must not keep the request.
-component_plan forecast_in_time(changes::component_edit edit, deadline until) {
-    auto out = changes::outline(edit);
-    if (out.outcome == action::kept) return out;
-    const auto left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
-    const auto time_max = std::min(left, forecast_time_max);
-    (edit.now ? edit.now : edit.before)->deadline = deadline_after(time_max * 2 / 3);
-    std::expected<component_plan, std::string> whole =
-        std::unexpected("was skipped for lack of time");
-    if (left > milliseconds(0)) {
-        whole = limits::timed_call("plan " + out.name, time_max,
-                                   [edit] { return changes::forecast(edit); });
-    }
-    if (whole) out = std::move(*whole);
-    if (!whole) out.add({effect_kind::unknown, "the check of its stored state " + whole.error()});
-    hide_secrets(edit, out);
-    return out;
 }
 
 // Suggests `was` if `added` differs from a removed component only in its name, group or `was`.
@@ -106,56 +83,53 @@ definition_ptr stored_copy(shared_core& core, const std::string& name) {
     return stored != nullptr ? std::make_shared<const core::definition>(*stored) : nullptr;
 }
 
-// Adds what the reset of `source` does to the other sources that write its topics. Returns those of
-// this pipeline.
-std::vector<changes::topic_sharer> plan_shared_topics(member& self, offsets::target source,
-                                                      component_plan& into) {
-    const auto names = self.core.lock()->names();
-    source.deadline = deadline_after(forecast_time_max);
-    changes::source_map sources;
-    for (const auto& name : names) {
-        const auto other = self.components.find(name);
-        if (other && other->component->kind == pipeline::component_kind::source)
-            sources[other->component->state_name()] = other->component;
+// Adds the readers that lose their input to the plans of the components that have written it.
+// `now` replaces the components that have a plan.
+void name_stale_readers(const std::vector<local_ptr>& before, pipeline::component_list now,
+                        std::vector<component_plan>& plans) {
+    std::map<std::string, component_plan*> by_name;
+    for (auto& each : plans)
+        by_name[each.name] = &each;
+    std::map<std::string, component_plan*> by_state;
+    for (const auto* each : now)
+        by_state[each->state_name()] = by_name[each->name];
+    for (const auto& each : before) {
+        const auto& former = *each->component;
+        if (!by_name.contains(former.name) && !by_state.contains(former.state_name()))
+            now.push_back(&former);
     }
-    const auto is_in_the_group = [&](const std::string& state_name) {
-        const auto core = self.core.lock();
-        return core->find(state_name) != nullptr || !core->other_holder({}, state_name).empty();
-    };
-    auto found = changes::find_topic_sharers(source, sources);
-    if (!found) {
-        into.add({effect_kind::refusal, found.error().text, "try again"});
-        return {};
-    }
-    for (const auto& each : *found) {
-        const auto text =
-            fmt::format("its truncate events erase the rows that source.{} wrote to the topic {}",
-                        each.name, base::join(each.topics, ", "));
-        const auto read_again = fmt::format("run `weir snapshot {} TABLE`", each.name);
-        if (each.is_unlisted) {
-            into.add({effect_kind::refusal,
-                      fmt::format("source.{} may write the same topics, and has not run since the "
-                                  "upgrade",
-                                  each.name),
-                      "let it run once, or remove it"});
-        } else if (!each.is_here && is_in_the_group(each.name)) {
-            into.add({effect_kind::refusal, text, "ask a worker whose file has both sources"});
-        } else if (!each.is_here) {
-            into.add({effect_kind::loss, text, "if it still exists, afterwards " + read_again});
-        } else if (self.core.lock()->target_of(each.name) == target_state::stopped) {
-            into.add({effect_kind::loss, text, "afterwards resume it, and " + read_again});
-        } else {
-            into.add({effect_kind::refusal, text,
-                      fmt::format("first stop that source with PUT /connectors/{}/stop; after the "
-                                  "reset resume it, and {}",
-                                  each.name, read_again)});
+    for (const auto& each : before) {
+        const auto& former = *each->component;
+        auto* plan = by_name[former.name] ? by_name[former.name] : by_state[former.state_name()];
+        if (plan == nullptr || plan->outcome == action::kept) continue;
+        for (const auto& reader : pipeline::stale_readers(now, former)) {
+            plan->add({effect_kind::leftover,
+                       reader + ", which no component will write, so those rows are not updated",
+                       "change or remove the reader too"});
         }
     }
-    std::erase_if(*found, [](const auto& each) { return !each.is_here; });
-    return std::move(*found);
 }
 
 }  // namespace
+
+// A server that does not answer must not keep the request.
+component_plan requests::forecast_in_time(changes::component_edit edit, deadline until) {
+    auto out = changes::outline(edit);
+    if (out.outcome == action::kept) return out;
+    const auto left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
+    const auto time_max = std::min(left, forecast_time_max);
+    (edit.now ? edit.now : edit.before)->deadline = deadline_after(time_max * 2 / 3);
+    std::expected<component_plan, std::string> whole =
+        std::unexpected("was skipped for lack of time");
+    if (left > milliseconds(0)) {
+        whole = limits::timed_call("plan " + out.name, time_max,
+                                   [edit] { return changes::forecast(edit); });
+    }
+    if (whole) out = std::move(*whole);
+    if (!whole) out.add({effect_kind::unknown, "the check of its stored state " + whole.error()});
+    hide_secrets(edit, out);
+    return out;
+}
 
 // Two plans if the component gets another kind or type.
 std::vector<component_plan> requests::plan_edit(const local_ptr& before,
@@ -224,8 +198,11 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
         std::ranges::move(plans, std::back_inserter(out));
     };
     std::set<std::string_view> names;
-    for (const auto& each : file.components)
+    pipeline::component_list remaining;
+    for (const auto& each : file.components) {
         names.insert(each.name);
+        remaining.push_back(&each);
+    }
     std::map<std::string, local_ptr> predecessors;
     std::vector<local_ptr> removed;
     for (const auto& each : self_.components.of_file()) {
@@ -262,6 +239,7 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
         if (before && !is_same && skips_an_edit(*before, now, file)) out.back().add(skipped_edit());
     }
     changes::doubt_readers(file.components, out);
+    name_stale_readers(self_.components.loaded(), std::move(remaining), out);
     if (!has_other_limits) return out;
     const auto all_names = self_.core.lock()->names();
     for (const auto& name : all_names) {
@@ -272,25 +250,34 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
     return out;
 }
 
-offsets::target requests::target_for(const configs::loaded_connector& loaded,
-                                     const local_ptr& before) {
-    const bool is_same = before && before->component->same_as(loaded.component);
-    auto component =
-        is_same ? loaded.component : self_.components.graph()->linked(loaded.component);
-    return target_for(std::make_shared<const pipeline::component>(std::move(component)),
-                      loaded.connector, loaded.hidden);
+// Of a PUT, or without `loaded` of a DELETE.
+std::vector<component_plan> requests::plan_request(const local_ptr& before,
+                                                   const configs::loaded_connector* loaded,
+                                                   deadline until) {
+    std::optional<offsets::target> target;
+    pipeline::component_list now;
+    if (loaded != nullptr) {
+        const auto& given = loaded->component;
+        const bool is_same = before && before->component->same_as(given);
+        target = target_for(std::make_shared<const pipeline::component>(
+                                is_same ? given : self_.components.graph()->linked(given)),
+                            loaded->connector, loaded->hidden);
+        now.push_back(&given);
+    }
+    auto out = plan_edit(before, std::move(target), until);
+    if (before) name_stale_readers(self_.components.loaded(), std::move(now), out);
+    return out;
 }
 
 // A refused edit is stored all the same, because its remedy may be a reset with the new definition.
 void requests::warn_of_effects(const local_ptr& before, const configs::loaded_connector& loaded,
                                std::vector<std::string>& warnings) {
     const auto until = deadline_after(warning_time_max);
-    for (const auto& plan : plan_edit(before, target_for(loaded, before), until)) {
-        for (const auto& [kind, text, remedy] : plan.effects) {
-            if (kind == effect_kind::unknown) continue;
-            warnings.push_back(
-                fmt::format("{}{}{}{}", kind == effect_kind::refusal ? "it will not start: " : "",
-                            text, remedy.empty() ? "" : "; ", remedy));
+    for (const auto& plan : plan_request(before, &loaded, until)) {
+        for (const auto& each : plan.effects) {
+            if (each.kind == effect_kind::unknown) continue;
+            const auto* prefix = each.kind == effect_kind::refusal ? "it will not start: " : "";
+            warnings.push_back(prefix + each.with_remedy());
         }
     }
 }
@@ -313,7 +300,7 @@ result<changes::plan> requests::plan(const std::string& name,
     const auto until = deadline_after(plan_time_max);
     if (!config && !before)
         return rejection(errc::unavailable, "this worker has not loaded the connector");
-    if (!config) return changes::plan{.components = plan_edit(before, std::nullopt, until)};
+    if (!config) return changes::plan{.components = plan_request(before, nullptr, until)};
 
     auto given = *config;
     const auto masks =
@@ -327,65 +314,8 @@ result<changes::plan> requests::plan(const std::string& name,
         if (const auto tried = try_server({.name = name}, *loaded, warnings); !tried)
             return refused(tried.error());
     }
-    return changes::plan{.components = plan_edit(before, target_for(*loaded, before), until),
+    return changes::plan{.components = plan_request(before, &*loaded, until),
                          .warnings = std::move(warnings)};
-}
-
-result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) {
-    const auto target = offsets_target(name);
-    if (!target) return std::unexpected(target.error());
-    if (const auto own = check_owns_state(name); !own) return std::unexpected(own.error());
-    changes::plan out{
-        .components = {forecast_in_time({.before = *target, .now = *target, .is_reset = true},
-                                        deadline_after(forecast_time_max))}};
-    if (const auto other = self_.components.graph()->slot_sharer(*target->component);
-        !other.empty()) {
-        out.components.front().add({effect_kind::refusal,
-                                    fmt::format("source.{} uses the same replication slot", other),
-                                    "give one of them another slot.name"});
-    }
-    const auto sharers = plan_shared_topics(self_, *target, out.components.front());
-    if (is_dry_run) return out;
-    for (const auto& [kind, text, remedy] : out.components.front().effects) {
-        if (kind == effect_kind::refusal)
-            return rejection(errc::conflict,
-                             remedy.empty() ? text : fmt::format("{}; {}", text, remedy));
-    }
-    // The forecast also continues if the cluster does not name the owner.
-    if (const auto owned = offsets::check_owner(*target); !owned) {
-        const bool is_foreign = owned.error().code == offsets::errc::foreign;
-        return rejection(is_foreign ? errc::conflict : errc::unavailable, owned.error().text);
-    }
-    for (const auto& each : sharers) {
-        const auto note = [&](const offsets::target& other) -> offsets::result<std::string> {
-            const auto noted = changes::note_erased_rows(other, each.topics, name);
-            if (!noted) return std::unexpected(noted.error());
-            return std::string();
-        };
-        if (const auto noted = change_stopped(each.name, note); !noted)
-            return std::unexpected(noted.error());
-    }
-    if (const auto stopped = set_target(name, target_state::stopped); !stopped)
-        return std::unexpected(stopped.error());
-    auto done =
-        change_stopped(name, [](const offsets::target& stopped) -> offsets::result<std::string> {
-            const auto ended =
-                limits::timed_call("reset " + stopped.component->name, reset_time_max,
-                                   [stopped] { return changes::reset(stopped); });
-            if (!ended)
-                return std::unexpected(
-                    offsets::failure{offsets::errc::unavailable, "The reset " + ended.error()});
-            if (!*ended) return std::unexpected(ended->error());
-            return std::string();
-        });
-    if (!done) {
-        return rejection(done.error().code, fmt::format("{}. {} stays stopped; repeat the reset",
-                                                        done.error().message, name));
-    }
-    base::log_info("{}.{}: reset by REST", out.components.front().kind, name);
-    if (const auto resumed = set_target(name, target_state::running); !resumed)
-        return std::unexpected(resumed.error());
-    return out;
 }
 
 }  // namespace weir::connect::herder

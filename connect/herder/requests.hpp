@@ -1,5 +1,5 @@
 // requests: serves the REST API's calls with the parts of a member, on the caller's thread.
-// Implemented in read_requests.cpp, change_requests.cpp, offset_requests.cpp and plan_requests.cpp.
+// Implemented in the files *_requests.cpp.
 #pragma once
 
 #include "connect/changes/forecast.hpp"
@@ -49,6 +49,7 @@ class requests final : public herder {
     static constexpr milliseconds local_wait_max{5000};
     // After this time a read answers from memory.
     static constexpr milliseconds read_wait_max{2000};
+    static constexpr milliseconds forecast_time_max{15'000};
 
     result<void> catch_up();
     result<definition_ptr> find(const std::string& name);
@@ -75,6 +76,7 @@ class requests final : public herder {
     result<std::string> change_settled(const std::string& name, const stopped_change& change);
     void release_state(const local_component& deleted);
 
+    static changes::component_plan forecast_in_time(changes::component_edit edit, deadline until);
     std::vector<changes::component_plan> plan_edit(const local_ptr& before,
                                                    std::optional<offsets::target> now,
                                                    deadline until);
@@ -83,7 +85,9 @@ class requests final : public herder {
                                                      const file_content& file, deadline until);
     bool skips_an_edit(const local_component& before, const pipeline::component& now,
                        const file_content& file);
-    offsets::target target_for(const configs::loaded_connector& loaded, const local_ptr& before);
+    std::vector<changes::component_plan> plan_request(const local_ptr& before,
+                                                      const configs::loaded_connector* loaded,
+                                                      deadline until);
     void warn_of_effects(const local_ptr& before, const configs::loaded_connector& loaded,
                          std::vector<std::string>& warnings);
 

@@ -65,9 +65,13 @@ std::string why_without_cuts(const pipeline& of, const component& view) {
     return {};
 }
 
+bool may_unwrap(const data::transform_step& step) {
+    return step.type.ends_with("ExtractNewRecordState") ||
+           step.type.ends_with("UnwrapFromEnvelope");
+}
+
 bool is_unwrapping(const data::transform_step& step) {
-    return step.predicate.empty() && (step.type.ends_with("ExtractNewRecordState") ||
-                                      step.type.ends_with("UnwrapFromEnvelope"));
+    return step.predicate.empty() && may_unwrap(step);
 }
 
 std::string option_of(const data::transform_step& step, std::string_view name) {
@@ -224,6 +228,11 @@ bool hides_operations(const component& source) {
     return unwraps_rows(source) &&
            !option_of(*std::ranges::find_if(source.smt, is_unwrapping), "add.fields")
                 .contains("op");
+}
+
+bool drops_truncates(const component& source) {
+    return is_capture(source) && (source.settings.text("format") == "flat" ||
+                                  std::ranges::any_of(source.smt, may_unwrap));
 }
 
 std::vector<input_source> input_sources(const pipeline& of, const component& view) {

@@ -19,6 +19,9 @@ bool unwraps_rows(const component& source);
 // The same, and those rows do not say whether they are updates.
 bool hides_operations(const component& source);
 
+// Whether it is a capture whose truncate events may not reach its topics.
+bool drops_truncates(const component& source);
+
 // Each component that may write an input of the transform.
 std::vector<input_source> input_sources(const pipeline& of, const component& view);
 

@@ -48,13 +48,6 @@ core::topic_list whole_loads(core::topic_list loading, const base::json::value& 
 
 }  // namespace
 
-bool drops_truncates(const pipeline::component& source) {
-    return source.settings.text("format") == "flat" ||
-           std::ranges::any_of(source.smt, [](const auto& each) {
-               return each.type.contains("ExtractNewRecordState");
-           });
-}
-
 kafka::client_result<std::map<std::string, core::table_topics>> read_all_table_topics(
     stores::read_options options) {
     auto found = stores::survey_positions(std::move(options), core::ledger_partition_prefix);

@@ -11,8 +11,6 @@
 
 namespace weir::connect::worker {
 
-// Whether no truncate event of this source reaches its topics.
-bool drops_truncates(const pipeline::component& source);
 // The table_topics of all sources, also removed ones, by the name that owns their positions.
 kafka::client_result<std::map<std::string, core::table_topics>> read_all_table_topics(
     stores::read_options options);

@@ -61,8 +61,10 @@ class view_rehearsal {
         return view_forecast{found->empty() ? "" : remains_refusal(setup_, found->front())};
     }
 
-    std::unexpected<run_end> failed(const data::stream_error& error) const {
-        return std::unexpected(statement_failure(setup_, error));
+    std::expected<view_forecast, run_end> failed(const data::stream_error& error) const {
+        auto end = statement_failure(setup_, error);
+        if (error.is_of_registry || error.problem.at < 0) return std::unexpected(std::move(end));
+        return view_forecast{.refusal = std::move(end.reason), .misfits_columns = true};
     }
     std::function<bool()> is_stopping() const {
         return [this] { return setup_.control->is_ending(); };

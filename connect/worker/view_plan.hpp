@@ -15,6 +15,7 @@ struct view_forecast {
     std::string refusal = {};
     data::change_forecast change = {};
     std::string missing_inputs = {};  // the run would wait for these topics; separated by commas
+    bool misfits_columns = false;     // the refusal is an error at a place in the SQL
 };
 
 // Changes nothing, so the former definition may be running. For SQL without state, it reports only

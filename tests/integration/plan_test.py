@@ -253,6 +253,50 @@ def a_source_reports_the_readers_of_a_table_that_it_drops(site):
     site.until(lambda: not site.weir.trace("shop"), "the problem ends")
 
 
+def problems(site):
+    return " ".join(json.loads(site.weir.page("/health")).get("problems", []))
+
+
+@full_scenario
+def readers_of_a_former_output_are_reported(site):
+    start_shop(site)
+    site.more += site.sink("report", {"from": ["totals"]})
+    site.run()
+    moved = site.text().replace('"to" = "totals"', '"to" = "sums"')
+    assert "sink.report reads the topic totals" in effects(plan(site, moved, 3), "totals",
+                                                           "leftover")
+    site.weir.stop()
+    site.weir.start()
+    site.until(lambda: "transform.totals: sink.report reads" in problems(site), "the report")
+    site.reload(site.text())
+    site.until(lambda: not problems(site), "the undo ends the problem")
+
+    removed = plan(site, site.more, 3)
+    assert "sink.report reads" in effects(removed, "totals", "leftover")
+
+
+@full_scenario
+def readers_of_a_renamed_source_are_reported(site):
+    site.source("create table orders(id int primary key); insert into orders values (1)")
+    reader = site.sink("copy", {"from": ["shop.*"]})
+
+    def source(name, **more):
+        return component("source", name, {"dsn": site.source.dsn, **more})
+
+    site.weir.write(source("shop") + reader)
+    site.weir.start()
+    site.connect()
+    site.equal("orders")
+    found = plan(site, source("store") + reader, 3)
+    assert "sink.copy reads the topic shop.*" in effects(found, "shop", "leftover")
+    site.weir.reload()
+    site.until(lambda: 'set was = "shop"' in problems(site), "the remedy")
+    site.reload(source("market", was="shop") + reader)
+    site.source("insert into orders values (2)")
+    site.equal("orders")
+    site.until(lambda: not problems(site), "the problem ends")
+
+
 @scenario
 def a_reader_is_not_judged_by_the_columns_of_a_changing_input(site):
     site.capture = None
@@ -265,6 +309,8 @@ def a_reader_is_not_judged_by_the_columns_of_a_changing_input(site):
     writer.sql = writer.sql.replace("as n", "as hits")
     assert "counts changes its input" in effects(plan(site, site.text(), 3), "most", "unknown")
     reader.sql = reader.sql.replace("(n)", "(hits)")
+    assert actions(plan(site, site.text(), 3)) == {"counts": "rebuilt", "most": "rebuilt"}
+    writer.sql, reader.sql = (each.sql.replace("hits", "ns") for each in (writer, reader))
     assert actions(plan(site, site.text(), 3)) == {"counts": "rebuilt", "most": "rebuilt"}
 
 

@@ -1,0 +1,161 @@
+#include "connect/pipeline/stale_readers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/text/ascii.hpp"
+#include "base/text/glob.hpp"
+#include "base/text/lists.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
+#include "connect/pipeline/view_check.hpp"
+
+namespace weir::connect::pipeline {
+namespace {
+
+// The topics to which a step may move records; empty if it moves none.
+std::string routed_pattern(const data::transform_step& step) {
+    if (step.type.ends_with("RegexRouter")) {
+        const auto replacement = kafka::value_of(step.options, "replacement");
+        const auto group = replacement.find_first_of("$\\");
+        return std::string(replacement.substr(0, group)) + (group == replacement.npos ? "" : "*");
+    }
+    const bool routes = step.type.ends_with("Router") || step.type.contains("ExtractTopic") ||
+                        !kafka::value_of(step.options, "route.by.field").empty();
+    return routes ? "*" : "";
+}
+
+std::span<const std::string> list_of(const component& source, std::string_view option) {
+    const auto* found = source.settings.find(option);
+    return found != nullptr ? std::span(found->items) : std::span<const std::string>();
+}
+
+// An expression that does not compile, because it contained a comma, counts as a match.
+bool matches_an_expression(std::span<const std::string> lists, std::string_view table) {
+    return std::ranges::any_of(lists, [&](const std::string& list) {
+        return std::ranges::any_of(base::split(list, ','), [&](std::string_view each) {
+            const auto compiled = base::regex::compile(base::trim(each), {.ignores_case = true});
+            return !compiled || compiled->matches_whole(table);
+        });
+    });
+}
+
+// Only for a topic that ends with the schema and the table.
+bool excludes_table(const component& source, const std::string& topic) {
+    const auto layout = source.settings.text("topic");
+    if (!layout.ends_with(".{schema}.{table}") || has_wildcard(topic)) return false;
+    const auto table = base::lower(topic.substr(topic.rfind('.', topic.rfind('.') - 1) + 1));
+    const auto expressions = list_of(source, "table.include.list");
+    if (!expressions.empty()) return !matches_an_expression(expressions, table);
+    bool has_inclusions = false;
+    bool is_included = false;
+    for (const auto& each : list_of(source, "tables")) {
+        const bool is_exclusion = each.starts_with('!');
+        const bool matches =
+            base::glob_matches(base::lower(each.substr(is_exclusion ? 1 : 0)), table);
+        if (is_exclusion && matches) return true;
+        has_inclusions |= !is_exclusion;
+        is_included |= matches;
+    }
+    return has_inclusions && !is_included;
+}
+
+bool keeps_rows(const component& reader) {
+    return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
+}
+
+bool reads(const component& reader, const std::string& input, const std::string& topic) {
+    if (has_wildcard(topic)) return patterns_meet(input, topic);
+    return base::glob_matches(input, topic) &&
+           (reader.from_regex.empty() || reader.from_matcher.matches_whole(topic));
+}
+
+// The first view or copy that the records of this input reach; null if there is none.
+const component* find_keeper(const component_list& all, const component& reader,
+                             const std::string& input, std::set<std::string>& seen) {
+    if (keeps_rows(reader)) return &reader;
+    for (const auto& route : reader.routes) {
+        if (route.from != input || route.to.empty() || !seen.insert(route.to).second) continue;
+        for (const auto* next : all) {
+            for (const auto& each : next->from) {
+                if (!reads(*next, each, route.to)) continue;
+                if (const auto* found = find_keeper(all, *next, each, seen)) return found;
+            }
+        }
+    }
+    return nullptr;
+}
+
+// An abandoned topic of this input that nothing writes; empty if there is none.
+std::string unwritten_topic(const component_list& all, const component& reader,
+                            const std::string& input, const abandoned_topics& topics) {
+    const auto is_read = [&](const std::string& topic) { return reads(reader, input, topic); };
+    if (std::ranges::any_of(topics.written, is_read)) return {};
+    for (const auto& each : topics.names) {
+        if (!is_read(each)) continue;
+        const auto& topic = has_wildcard(each) ? input : each;
+        const auto writes_it = [&](const component* other) {
+            const bool only_matches = topics.are_results && other->kind == component_kind::source &&
+                                      pattern_of_source(*other).starts_with('*');
+            return other != topics.writer && !only_matches && may_write(*other, topic);
+        };
+        if (std::ranges::none_of(all, writes_it)) return topic;
+    }
+    return {};
+}
+
+}  // namespace
+
+std::vector<std::string> output_patterns(const component& writer) {
+    std::vector<std::string> out;
+    if (writer.kind == component_kind::source) {
+        const auto own = pattern_of_source(writer);
+        out.push_back(own.empty() ? "*" : own);
+        for (const auto& each : writer.smt)
+            out.push_back(routed_pattern(each));
+    }
+    for (const auto& route : writer.routes)
+        out.push_back(route.to.empty() ? "*" : route.to);
+    out.push_back(writer.late_topic);
+    std::erase(out, "");
+    return out;
+}
+
+bool may_write(const component& writer, const std::string& topic) {
+    const auto patterns = output_patterns(writer);
+    const auto meets = [&](const std::string& each) { return patterns_meet(each, topic); };
+    if (std::ranges::none_of(patterns, meets)) return false;
+    return patterns.size() > 1 || !excludes_table(writer, topic);
+}
+
+std::vector<std::string> stale_readers(const component_list& all, const abandoned_topics& topics) {
+    std::vector<std::string> out;
+    for (const auto* reader : all) {
+        for (const auto& input : reader->from) {
+            const auto topic = unwritten_topic(all, *reader, input, topics);
+            std::set<std::string> seen;
+            const auto* keeper = topic.empty() ? nullptr : find_keeper(all, *reader, input, seen);
+            if (keeper == nullptr) continue;
+            out.push_back(
+                fmt::format("{}.{} reads the topic {}{}", table_of(keeper->kind), keeper->name,
+                            topic, keeper == reader ? "" : " through transform." + reader->name));
+            break;
+        }
+    }
+    return out;
+}
+
+std::vector<std::string> stale_readers(const component_list& all, const component& former) {
+    // Other programs may write the topics that "*" matches.
+    if (std::ranges::count(output_patterns(former), "*") > 0) return {};
+    std::vector<std::string> inputs;
+    for (const auto* reader : all) {
+        for (const auto& each : reader->from) {
+            if (may_write(former, each)) inputs.push_back(each);
+        }
+    }
+    return stale_readers(all, {.names = inputs, .are_results = !former.routes.empty()});
+}
+
+}  // namespace weir::connect::pipeline

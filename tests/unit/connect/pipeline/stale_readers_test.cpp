@@ -1,0 +1,63 @@
+// Goal: a view or a copy is stale exactly if nothing writes an input that it depends on.
+// Method: hand-made components.
+#include "connect/pipeline/stale_readers.hpp"
+
+#include <gmock/gmock.h>
+
+namespace weir::connect::pipeline {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+component capture(const std::string& list, std::vector<std::string> tables) {
+    std::vector<plugin::component_setting> all = {{.name = list, .items = std::move(tables)},
+                                                  {.name = "topic", .text = "db.{schema}.{table}"}};
+    return {.name = "in", .type = "postgres", .settings = {"in", "", std::move(all)}};
+}
+
+component filter(const std::string& from, const std::string& to) {
+    return {.kind = component_kind::transform,
+            .name = to,
+            .from = {from},
+            .routes = {{.from = from, .to = to}}};
+}
+
+component copy(const std::string& from) {
+    return {.kind = component_kind::sink, .name = "copy", .type = "postgres", .from = {from}};
+}
+
+TEST(stale_readers, are_found_behind_stateless_sql_and_not_in_its_loops) {
+    const auto first = filter("raw", "a");
+    const auto second = filter("a", "b");
+    const auto back = filter("b", "a");
+    const auto reader = copy("b");
+    const auto former = filter("input", "raw");
+    EXPECT_THAT(stale_readers({&first, &second, &back}, former), IsEmpty());
+    EXPECT_THAT(stale_readers({&first, &second, &reader}, former),
+                ElementsAre("sink.copy reads the topic raw through transform.a"));
+    EXPECT_THAT(stale_readers({&former, &first, &second, &reader}, former), IsEmpty());
+}
+
+TEST(may_write, follows_the_lists_of_tables) {
+    const auto listed = capture("tables", {"public.*", "!public.tmp_*"});
+    EXPECT_TRUE(may_write(listed, "db.public.orders") && may_write(listed, "db.*"));
+    EXPECT_FALSE(may_write(listed, "db.public.tmp_1") || may_write(listed, "db.sales.orders"));
+    EXPECT_TRUE(may_write(capture("tables", {"!public.a"}), "db.public.b"));
+    const auto included = capture("table.include.list", {R"(public\.(a|b), sales\..*)"});
+    EXPECT_TRUE(may_write(included, "db.public.B") && may_write(included, "db.sales.c"));
+    EXPECT_FALSE(may_write(included, "db.public.c"));
+}
+
+TEST(may_write, counts_only_the_steps_that_route) {
+    auto source = capture("tables", {});
+    source.smt = {{.type = "ExtractNewRecordState"}};
+    EXPECT_FALSE(may_write(source, "rows.a"));
+    source.smt.push_back({.type = "RegexRouter", .options = {{"replacement", "rows.$1"}}});
+    EXPECT_TRUE(may_write(source, "rows.a") && !may_write(source, "totals"));
+    source.smt.push_back({.type = "io.debezium.transforms.outbox.EventRouter"});
+    EXPECT_TRUE(may_write(source, "totals"));
+}
+
+}  // namespace
+}  // namespace weir::connect::pipeline
