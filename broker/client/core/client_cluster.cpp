@@ -61,6 +61,11 @@ void client_core::take_topic(const topic_metadata& from, time_us now) {
     // All indexes up to the highest are there, or the answer is not to be believed.
     if (count > topic->partitions.size() + from.partitions.size()) return;
     queue_.set_partitions(*topic, count);
+    // The epochs of a topic that was created again begin at 0.
+    if (!from.partitions.empty() && std::exchange(topic->id, from.topic_id) != from.topic_id) {
+        for (const auto& each : topic->partitions)
+            each->leader_epoch = -1;
+    }
     for (const auto& each : from.partitions) {
         const auto index = static_cast<std::size_t>(each.partition_index.value());
         if (index >= topic->partitions.size()) continue;

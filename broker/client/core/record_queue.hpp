@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/prng.hpp"
+#include "base/uuid.hpp"
 #include "broker/client/core/client_types.hpp"
 
 namespace weir::broker::client {
@@ -66,6 +67,7 @@ struct partition_queue {
 
 struct topic_queue {
     std::string name;
+    base::uuid id = {};  // zero until metadata has it
     bool known = false;
     error_code error = error_code::none;
     time_us asked_at = 0;

@@ -185,6 +185,18 @@ TEST(client_core, follows_a_leader_and_a_coordinator_that_move) {
     EXPECT_EQ(here.cluster.committed("events", 0).size(), 6U);
 }
 
+TEST(client_core, finds_the_leader_of_a_topic_that_was_created_again_with_a_lower_epoch) {
+    scene here;
+    here.cluster.move_leader("events", 0, 1);
+    for (const auto* value : {"before", "after"}) {
+        here.begin();
+        ASSERT_TRUE(here.world.send("events", 0, value));
+        ASSERT_TRUE(here.commit());
+        EXPECT_EQ(here.cluster.committed("events", 0), std::vector<std::string>{value});
+        here.cluster.make_topic("events", 3);
+    }
+}
+
 TEST(client_core, is_fenced_by_another_producer_of_its_id) {
     for (const std::int16_t version : {1, 2}) {
         scene here(version);

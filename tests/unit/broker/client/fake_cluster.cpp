@@ -36,8 +36,12 @@ constexpr std::int64_t ending_us = 3000;
 }  // namespace
 
 void fake_cluster::make_topic(const std::string& name, int partitions) {
-    for (int index = 0; index < partitions; ++index)
-        partitions_[{name, index}].leader = index % options_.nodes;
+    ++topics_made_;
+    for (int index = 0; index < partitions; ++index) {
+        auto& made = partitions_[{name, index}] = {};
+        made.leader = index % options_.nodes;
+        made.topic_id = topics_made_;
+    }
 }
 
 void fake_cluster::move_leader(const std::string& topic, int index, int node) {
@@ -114,6 +118,7 @@ base::bytes fake_cluster::metadata(protocol::reader& in, std::int16_t version, s
         topic.name = wanted.name;
         for (const auto& [where, known] : partitions_) {
             if (where.first != *wanted.name) continue;
+            topic.topic_id = {.low = known.topic_id};
             auto& each = topic.partitions.emplace_back();
             each.partition_index = partition_index(where.second);
             each.leader_id = node_id(known.leader);

@@ -23,6 +23,7 @@ class fake_cluster {
     };
     explicit fake_cluster(options how) : options_(how) {}
 
+    // If the topic exists, it is deleted first.
     void make_topic(const std::string& name, int partitions);
     // A whole request frame, size included, as `node` gets it at this time; gives the answer's
     // frame without its size.
@@ -54,6 +55,7 @@ class fake_cluster {
     struct partition {
         int leader = 0;
         int leader_epoch = 0;
+        std::uint64_t topic_id = 0;
         std::vector<entry> log;
         std::int16_t epoch = -1;
         std::int32_t next_sequence = 0;
@@ -80,6 +82,7 @@ class fake_cluster {
     std::map<place, partition> partitions_;
     std::vector<broker::error_code> refusals_;
     std::vector<std::string> faults_;
+    std::uint64_t topics_made_ = 0;
     int coordinator_ = 0;
     std::int16_t epoch_ = -1;
     bool ongoing_ = false;
