@@ -86,9 +86,18 @@ std::int64_t closing_mark(const view_state& state) {
     return has_one_window ? state.ledger.open_us : state.context.closed_us;
 }
 
+bool has_other_expression(const view_state& state, std::size_t input) {
+    const auto& before = state.inputs[input].time_text;
+    const auto now = time_text_writer(*state.context.running, input).text();
+    return !before.empty() && !now.empty() && before != now;
+}
+
 bool has_other_times(const view_state& state, const partition_state& of) {
     if (of.time_us == data::no_time) return false;  // its events have expired
     if (of.times.count == of.former_times.count) return of.times.sum != of.former_times.sum;
+    // An earlier release has stored no digest, and no expression either.
+    if (of.times.count < of.former_times.count && has_other_expression(state, of.input))
+        return true;
     const auto& before = state.inputs[of.input].time_columns;
     const auto now = time_columns_of(*state.context.running, of.input);
     return of.time_us != of.former_time_us ||
@@ -128,12 +137,15 @@ std::optional<data::change_loss> moved_times_loss(const view_state& state, std::
     const auto& before = state.inputs[input].time_columns;
     const auto dropped =
         std::ranges::find_if(before, [&](const auto& each) { return !has_name(now, each); });
-    if (now.empty() || dropped == before.end()) return {};
+    const bool is_unverifiable = state.has_expired(input) && has_other_expression(state, input);
+    if (now.empty() || (dropped == before.end() && !is_unverifiable)) return {};
+    const auto change = dropped == before.end()
+                            ? "take their time from another expression"
+                            : fmt::format("no longer take their time from \"{}\"", *dropped);
     return data::change_loss{
-        fmt::format(
-            "the events of \"{}\" no longer take their time from \"{}\"; those that move to "
-            "or from a closed window are left out or counted twice",
-            state.topics[input], *dropped),
+        fmt::format("the events of \"{}\" {}; those that move to or from a closed window are left "
+                    "out or counted twice",
+                    state.topics[input], change),
         fmt::format("afterwards run {}, which computes all windows again",
                     state.definition.reset_command())};
 }
@@ -146,6 +158,12 @@ void keep_former_times(view_state& state, std::size_t input) {
         if (!is_comparable || each.former_time_us != data::no_time) continue;
         each.former_time_us = each.time_us;
         each.former_times = each.times;
+        // The replay finds only the events that move into a closed window, not those that leave
+        // one.
+        const auto first_us = each.marks.time_below(each.first_offset + 1).value_or(data::no_time);
+        const auto open_us = state.ledger.open_us;
+        state.inputs[input].has_closed_event |=
+            first_us != data::no_time && open_us != INT64_MAX && first_us < open_us;
     }
 }
 
@@ -173,10 +191,11 @@ void compare_times(view_state& state) {
 std::string moved_times_problem(const view_state& state, std::size_t input) {
     if (!state.inputs[input].has_moved_times || state.definition.accepts_gaps()) return {};
     return fmt::format(
-        "an edit has changed the times of the events of \"{}\", so those that have moved to or "
+        "an edit {} changed the times of the events of \"{}\", so those that have moved to or "
         "from a closed window are left out or counted twice; run {} to compute the windows again, "
         "or set on_gap = \"accept\"",
-        state.topics[input], state.definition.reset_command());
+        state.has_expired(input) ? "may have" : "has", state.topics[input],
+        state.definition.reset_command());
 }
 
 }  // namespace weir::transforms::views

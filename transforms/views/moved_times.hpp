@@ -2,8 +2,8 @@
 // stay closed, so such events would be counted twice or not at all. Pure.
 //
 // Another expression may give the same times, so the replay decides: it must arrive at the digest
-// that each partition had before. If it reads other events, for example after retention, the
-// columns of the time and the largest time must be the same.
+// that each partition had before. After retention that is impossible, so the expression must be
+// the same. If it is not known, the columns of the time and the largest time must be.
 #pragma once
 
 #include "transforms/views/dataflow.hpp"

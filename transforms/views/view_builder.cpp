@@ -8,6 +8,7 @@
 #include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/moved_times.hpp"
 #include "transforms/views/operators/row_errors.hpp"
+#include "transforms/views/operators/spellings.hpp"
 #include "transforms/views/plan/planner.hpp"
 
 namespace weir::transforms::views {
@@ -19,6 +20,23 @@ bool is_blocked_by_early_errors(view_state& state) {
     row_errors errors(state.context);
     return std::ranges::none_of(state.inputs, &view_input::is_stream) && errors.first() &&
            !errors.may_defer();
+}
+
+// Release 96351ac has not counted the spellings of a group, and has stored no options.
+bool lacks_spellings(const view_state& state) {
+    if (!state.ledger.options.empty() || std::ranges::any_of(state.inputs, &view_input::is_stream))
+        return false;
+    const auto& running = *state.context.running;
+    const auto is_spelled = [&](slot each) { return has_spellings(running.places[each].type.is); };
+    const auto sums_spelled = [&](const aggregate_plan& each) {
+        return each.call.is_distinct && each.method == aggregate_method::sum &&
+               std::ranges::any_of(each.arguments, is_spelled);
+    };
+    return std::ranges::any_of(running.nodes, [&](const plan_node& each) {
+        return each.kind == plan_kind::aggregate &&
+               (std::ranges::any_of(each.group, is_spelled) ||
+                std::ranges::any_of(each.aggregates, sums_spelled));
+    });
 }
 
 std::string key_change_text(const view_input& input) {
@@ -472,6 +490,8 @@ result<void> view_builder::replan(std::optional<std::size_t> changed_input) {
     if (auto prepared = prepare_inputs(); !prepared) return prepared;
     if (fits && is_blocked_by_early_errors(state_))
         discard_flow({"an earlier release has stored errors that the result may not need", false});
+    if (fits && lacks_spellings(state_))
+        discard_flow({"an earlier release has not counted the spellings of equal values", false});
     if (!state_.built_layout.empty()) {
         make_flow();
         note_built();

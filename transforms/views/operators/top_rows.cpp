@@ -59,6 +59,7 @@ class top_operator final : public row_operator {
           stored_(passed_slots(*in_.running, node_)),
           shows_rank_(contains(node_.needed, rank_.into)),
           keeps_all_(!node_.input().is_stream || rank_.limit == no_limit),
+          defers_errors_(node_.is_value && !node_.input().is_stream && !node_.emits_at_close),
           entries_(in_.store),
           compared_(node_.group) {
         for (const auto* order : {&rank_.order, &node_.input().ties}) {
@@ -71,7 +72,7 @@ class top_operator final : public row_operator {
     }
 
     const datum* failed_input(std::size_t) const override {
-        return is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(compared_);
+        return defers_errors_ ? nullptr : failed_order();
     }
 
     // A row changes the ranks of its whole partition.
@@ -83,6 +84,8 @@ class top_operator final : public row_operator {
     }
 
     void push(std::int64_t weight, std::size_t) override {
+        if (const auto* error = in_.has_deferred ? failed_order() : nullptr) [[unlikely]]
+            return push_error(*error, weight);
         begin_key(node_.input(), key_);
         in_.append_key(keys_, key_);
         auto* partition = keeps_all_ && node_.emits_at_close ? nullptr : &find_partition();
@@ -150,6 +153,33 @@ class top_operator final : public row_operator {
         std::size_t trimmed_size = 0;
         std::string_view rejected = {};  // a key that is known to be beyond the limit
     };
+
+    const datum* failed_order() const {
+        return is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(compared_);
+    }
+
+    // Postgres runs a scalar subquery only if its value is read. So a row that has no known place
+    // comes first, with the error in all its columns. If errors are tolerated, it is left out.
+    [[gnu::cold]] void push_error(datum error, std::int64_t weight) {
+        std::string key = prefix_;
+        key.append(rank_.order.size() + node_.input().ties.size() + 2, '\0');
+        const auto row_at = key.size();
+        {
+            const saved_slots saved(in_, stored_);
+            for (const auto each : stored_)
+                in_.row[each] = error;
+            in_.append_row(stored_, key);
+        }
+        const bool is_stored = weight > 0 ? !in_.running->options.definition.is_tolerant
+                                          : in_.store.get(key).has_value();
+        if (!is_stored) {
+            if (!is_discarded_by({this})) raise(error, weight);
+            return;
+        }
+        key_ = prefix_;
+        find_partition();
+        add_counted(in_.store, {key, row_at, weight, std::ssize(prefix_)}, in_.is_damaged);
+    }
 
     std::size_t cached_bytes() const {
         return index_.bytes() + cached_.size() * sizeof(partition_change) +
@@ -255,6 +285,7 @@ class top_operator final : public row_operator {
     slots stored_;
     bool shows_rank_;
     bool keeps_all_;
+    bool defers_errors_;
 
     key_index index_;
     std::vector<partition_change> cached_;

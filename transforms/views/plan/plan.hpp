@@ -233,7 +233,7 @@ struct plan_node {
     bool emits_at_close = false;
     bool rejects_late = false;
     bool is_looked_up = false;  // its rows end in the table of a lookup
-    bool is_value = false;      // the aggregate of a scalar subquery
+    bool is_value = false;      // the aggregate or the LIMIT of a scalar subquery
     bool is_edited = false;     // it has another gap or other bounds than at the last step
     scan_plan scan;
     expand_plan expand;

@@ -124,7 +124,8 @@ result<expression> plan_scalar_subquery(select_tree& tree, const sql::syntax_nod
         return refuse(of.at,
                       "this subquery is not supported as a value: it must be an aggregate without "
                       "GROUP BY, or have LIMIT 1");
-    source->is_value = !is_first_row;
+    // An error can replace the first row only if the value is a column of that row.
+    source->is_value = !is_first_row || source == inner->root;
     // With an inner join, a value that fails leaves the rows out instead of becoming null.
     tree.add_join(*inner->root, may_be_empty || is_first_row ? join_kind::left : join_kind::inner,
                   of.at);

@@ -106,7 +106,12 @@ TEST(failing_rows, an_event_that_looks_a_failed_value_up_names_its_row) {
 }
 
 TEST(failing_rows, a_scalar_subquery_may_fail_while_no_row_reads_it) {
-    for (const auto* value : {"sum(8 / y::int) FROM t", "sum(y) FROM t WHERE 8 / y::int > 0"}) {
+    for (const auto* value :
+         {"sum(8 / y::int) FROM t", "sum(y) FROM t WHERE 8 / y::int > 0",
+          "8 / y::int FROM t LIMIT 1", "y FROM t WHERE 8 / y::int > 0 LIMIT 1",
+          "y FROM t ORDER BY 8 / y::int LIMIT 1", "8 / y::int FROM t ORDER BY 1 DESC LIMIT 1",
+          "2 FROM t WHERE 8 / y::int > 0 LIMIT 1"}) {
+        SCOPED_TRACE(value);
         const auto sql =
             fmt::format("SELECT id, CASE WHEN n::int > 0 THEN (SELECT {}) END AS v FROM tc", value);
         view_rig view({.sql = sql});
@@ -120,6 +125,21 @@ TEST(failing_rows, a_scalar_subquery_may_fail_while_no_row_reads_it) {
         EXPECT_THAT(view.put("t", "{'id':1}", "{'y':2}"),
                     ElementsAre(testing::MatchesRegex(".*'v':[24]\\}")));
     }
+}
+
+TEST(failing_rows, a_first_row_is_unknown_while_any_row_has_no_place) {
+    data::stream_definition definition{
+        .sql = "SELECT id, (SELECT y FROM t ORDER BY 8 / y::int DESC LIMIT 1) AS v FROM tc"};
+    view_rig view(definition);
+    view.add("t", "{'id':1}", "{'y':null}");
+    EXPECT_THAT(view.put("tc", "{'id':7}", "{}"), ElementsAre("{'id':7} {'id':7,'v':null}"));
+    EXPECT_THAT(view.put("t", "{'id':2}", "{'y':0}"), ElementsAre(HasSubstr("blocked division")));
+    EXPECT_THAT(view.put("t", "{'id':2}", "{'y':4}"), IsEmpty());
+    definition.is_tolerant = true;
+    view.restart(definition);
+    EXPECT_THAT(view.put("t", "{'id':1}", "{'y':0}"),
+                testing::UnorderedElementsAre(HasSubstr("error {'id':1}"), HasSubstr("'v':4")));
+    EXPECT_THAT(view.put("t", "{'id':1}", "{'y':2}"), ElementsAre(HasSubstr("'v':2")));
 }
 
 TEST(failing_rows, null_groups_of_a_full_join_are_explained) {

@@ -140,6 +140,27 @@ TEST(edited_times, with_another_column_are_a_problem_after_retention) {
     EXPECT_THAT(view.transform().status().problem, HasSubstr("changed the times"));
 }
 
+TEST(edited_times, with_the_same_columns_and_largest_time_are_a_problem_after_retention) {
+    for (const bool moves : {false, true}) {
+        view_rig view(windows_by("t"));
+        send_times(view, {40, 50, 150, 160});
+        view.first_offset = 1;
+        auto edited = windows_by(moves ? "CASE WHEN t = 150 THEN 60 ELSE t::int END" : "t");
+        edited.sql += " HAVING count(*) > 0";
+        view.restart(edited);
+        view.step();
+        EXPECT_EQ(view.transform().status().problem.contains("changed the times"), moves);
+    }
+}
+
+TEST(edited_times, are_a_problem_if_all_events_leave_the_closed_windows) {
+    view_rig view(windows_by("t"));
+    send_times(view, {50, 150});
+    view.restart(windows_by("t + 100"));
+    view.step();
+    EXPECT_THAT(view.transform().status().problem, HasSubstr("changed the times"));
+}
+
 TEST(edited_times, are_not_suspected_after_an_event_that_was_ahead_of_the_clock) {
     view_rig view(sized_windows(60, false));
     send_times(view, {5, 100, 1'000'064});

@@ -104,13 +104,13 @@ TEST(operator_state, tolerated_errors_are_deferred_once_the_stored_ones_are_gone
     EXPECT_EQ(view.rebuilds, 0);
 }
 
-TEST(operator_state, a_group_may_lose_a_spelling_that_it_has_not_counted) {
-    const data::stream_definition definition{
-        .sql = "SELECT x, sum(DISTINCT x) AS s FROM t GROUP BY x"};
-    view_rig view(definition);
+const data::stream_definition spelled_groups{
+    .sql = "SELECT x, sum(DISTINCT x) AS s FROM t GROUP BY x"};
+
+void restart_with_two_spellings(view_rig& view) {
     view.add("t", "{'id':1}", "{'x':1.0}");
     view.add("t", "{'id':2}", "{'x':1.00}");
-    restart_with(view, definition, R"(
+    restart_with(view, spelled_groups, R"(
         000064,0261332c6f7574322c352c2c312c312c782c2c2c2c2c2c2c362c2c312c332c73756d312c352c2c312c3
         12c782c2c2c2c2c2c2c2c2c2c33322c312c73312c312c742c2c2c2c2c2c2c2c2c2c312c352c2c312c312c782c2
         c2c2c2c2c2c2c2c2c2c2c2c2c85027420313b28313320302066616c73652066616c73656f75742078283132203
@@ -125,10 +125,24 @@ TEST(operator_state, a_group_may_lose_a_spelling_that_it_has_not_counted) {
         010b00,001b312e300b31,01006a07810103696400040481011500,0023312e30300b32,1000747b2278223a31
         7d,117b2278223a312e302c2273223a312e307d01000000,2000040481010b00,04041b312e30020202021400,
         2000040481010b00000481010b00,040e14)");
+}
+
+TEST(operator_state, a_group_may_lose_a_spelling_that_it_has_not_counted) {
+    view_rig view(spelled_groups);
+    restart_with_two_spellings(view);
     EXPECT_THAT(view.put("t", "{'id':2}", "{'x':1.000}"), IsEmpty());
     EXPECT_THAT(view.put("t", "{'id':1}", ""), ElementsAre("{'x':1} {'x':1.000,'s':1.000}"));
     EXPECT_THAT(view.put("t", "{'id':2}", ""), ElementsAre("{'x':1} -"));
-    EXPECT_EQ(view.rebuilds, 0);
+    EXPECT_EQ(view.rebuilds, 1);
+}
+
+TEST(operator_state, a_group_does_not_keep_a_deleted_spelling) {
+    view_rig view(spelled_groups);
+    restart_with_two_spellings(view);
+    EXPECT_THAT(view.step(), IsEmpty());
+    view.restart(spelled_groups);
+    EXPECT_THAT(view.put("t", "{'id':1}", ""), ElementsAre("{'x':1} {'x':1.00,'s':1.00}"));
+    EXPECT_EQ(view.rebuilds, 1);
 }
 
 TEST(operator_state, a_limit_over_the_elements_of_expired_events_continues) {
