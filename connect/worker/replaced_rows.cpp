@@ -10,8 +10,8 @@
 #include "base/text/numbers.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/record_views.hpp"
-#include "connect/worker/cut_input.hpp"
 #include "connect/worker/group_offsets.hpp"
+#include "connect/worker/partition_records.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -39,25 +39,17 @@ std::unexpected<run_end> unknown_offsets(std::string_view topic) {
 }
 
 std::expected<bool, run_end> has_older_record(const task_setup& setup, cut_input& cluster,
-                                              const cut_input::partitions& all,
+                                              const kafka::topic_info& topic,
                                               const kafka::message& truncate) {
-    const auto first = cluster.query(all, cut_input::bound::first);
-    const auto end = first ? cluster.query(all, cut_input::bound::high) : std::nullopt;
-    if (!end) return unknown_offsets(truncate.topic);
     bool out = false;
-    for (const auto& each : all) {
-        const core::partition_name name(each.topic, each.partition);
-        const auto scanned = state::scan_partition(
-            {.topic = each.topic,
-             .partition = each.partition,
-             .range = {core::offset_in(*first, name), core::offset_in(*end, name)},
-             .is_stopping = [&] { return setup.control->is_ending(); },
-             .open_wait_ms = 0},
-            topic_access_of(setup, cluster.cluster()), [&](const kafka::message& message) {
-                out |= message.timestamp_ms < truncate.timestamp_ms;
-                return false;
-            });
-        if (!scanned) return std::unexpected(may_heal(scanned.error().text));
+    const auto visit = [&](const kafka::message& message) {
+        out |= message.timestamp_ms < truncate.timestamp_ms;
+        return false;
+    };
+    for (const auto each : topic.partitions) {
+        const auto scanned =
+            scan_records(setup, cluster, {.from = {topic.name, each}, .open_wait_ms = 0}, visit);
+        if (!scanned) return std::unexpected(scanned.error());
     }
     return out;
 }
@@ -67,8 +59,7 @@ std::expected<bool, run_end> has_older_record(const task_setup& setup, cut_input
 bool shares_output(const task_setup& setup, const std::string& input,
                    const std::vector<kafka::topic_info>& topics) {
     const auto& routes = setup.component->routes;
-    const auto& ask = setup.options->shared_outputs_of;
-    const auto shared = ask ? ask(setup.component->name) : setup.component->shared_outputs;
+    const auto shared = shared_outputs_of(setup);
     const auto reads_other_input = [&](const data::stream_route& route) {
         return std::ranges::any_of(topics, [&](const auto& each) {
             return each.name != input && base::glob_matches(route.from, each.name);
@@ -88,15 +79,17 @@ bool shares_output(const task_setup& setup, const std::string& input,
 }  // namespace
 
 replaced_rows::replaced_rows(const task_setup& setup, data::stream_transform& transform,
-                             transform_output& output, topic_writer& writer)
+                             transform_output& output, topic_writer& writer,
+                             const former_rows& former)
     : setup_(setup),
+      former_(former),
       transform_(setup.component->compact ? dynamic_cast<data::row_retractor*>(&transform)
                                           : nullptr),
       output_(output),
       writer_(writer) {}
 
 read_result replaced_rows::load(const group_reader::partitions& assigned) {
-    if (transform_ == nullptr) return {};
+    if (transform_ == nullptr && !former_.has_passed_edit()) return {};
     std::vector<kafka::group_offset> wanted;
     wanted.reserve(assigned.size());
     for (const auto& each : assigned)
@@ -104,6 +97,7 @@ read_result replaced_rows::load(const group_reader::partitions& assigned) {
     const auto found =
         group_offsets_reader(*setup_.options).read_partitions(setup_, std::move(wanted));
     if (!found) return std::unexpected(may_heal(offsets_problem(setup_, found.error())));
+    if (auto same = former_.confirm(*found); !same || transform_ == nullptr) return same;
     notes_.clear();
     for (const auto& each : *found) {
         auto& into = notes_[{each.topic, each.partition}];
@@ -115,8 +109,7 @@ read_result replaced_rows::load(const group_reader::partitions& assigned) {
         into.cleared_offset =
             base::parse_number<std::int64_t>(rest.substr(0, rest.find(' '))).value_or(0);
         // Another output has no rows of earlier records, and must not get their keys.
-        if (!text.ends_with(outputs_word(*setup_.component)))
-            into = {.cleared_offset = each.offset};
+        if (!text.contains(outputs_word(*setup_.component))) into = {.cleared_offset = each.offset};
     }
     report();
     return {};
@@ -138,6 +131,7 @@ void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
             fmt::format("{}{}{}", has_remains ? remains_prefix : cleared_prefix,
                         std::max<std::int64_t>(cleared_offset, 0), outputs_word(*setup_.component));
     }
+    former_.stamp(offsets);
 }
 
 write_result replaced_rows::remove(const kafka::message& truncate,
@@ -153,10 +147,7 @@ write_result replaced_rows::remove(const kafka::message& truncate,
     } else {
         // A tombstone could follow the new row, which another partition has, or delete a
         // row of another writer.
-        cut_input::partitions all;
-        for (const auto each : topic->partitions)
-            all.push_back({topic->name, each});
-        const auto has_rows = has_older_record(setup_, cluster, all, truncate);
+        const auto has_rows = has_older_record(setup_, cluster, *topic, truncate);
         if (!has_rows) return std::unexpected(has_rows.error());
         notes_[partition_of(truncate)].has_remains |= *has_rows;
     }
@@ -167,9 +158,9 @@ write_result replaced_rows::remove(const kafka::message& truncate,
 write_result replaced_rows::retract(cut_input& cluster, const kafka::message& truncate,
                                     const kafka::membership& member) {
     const auto from = partition_of(truncate);
-    const auto firsts = cluster.query({{from.first, from.second}}, cut_input::bound::first);
-    if (!firsts) return unknown_offsets(from.first);
-    const auto first = std::min(core::offset_in(*firsts, from), truncate.offset);
+    const auto range = offsets_of(cluster, from);
+    if (!range) return std::unexpected(range.error());
+    const auto first = std::min(range->begin, truncate.offset);
     auto& known = notes_[from];
     if (known.cleared_offset < first) {
         const auto rules = writer_.describe(from.first);
@@ -188,15 +179,8 @@ write_result replaced_rows::retract(cut_input& cluster, const kafka::message& tr
         return done.has_value();
     };
     const auto scanned =
-        state::scan_partition({.topic = from.first,
-                               .partition = from.second,
-                               .range = {known.cleared_offset, truncate.offset},
-                               .is_stopping = [this] { return setup_.control->is_ending(); }},
-                              topic_access_of(setup_, cluster.cluster()), visit);
-    if (!done) return done;
-    if (!scanned)
-        return std::unexpected(setup_.control->is_ending() ? asked()
-                                                           : may_heal(scanned.error().text));
+        scan_records(setup_, cluster, {from, known.cleared_offset, truncate.offset}, visit);
+    if (!done || !scanned) return done ? scanned : done;
     known.cleared_offset = truncate.offset;
     return {};
 }
@@ -216,7 +200,7 @@ write_result replaced_rows::commit(const kafka::message& truncate,
 void replaced_rows::report() const {
     const auto found =
         std::ranges::find_if(notes_, [](const auto& each) { return each.second.has_remains; });
-    if (found == notes_.end()) return setup_.control->set_partial_trouble({});
+    if (found == notes_.end()) return setup_.control->set_partial_trouble(former_.problem());
     setup_.control->set_partial_trouble(fmt::format(
         "a new snapshot has replaced the rows of \"{}\", but the topic has several partitions or "
         "expired records, or the output also has other rows, so deleted rows may stay in the "

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "connect/data/row_retractor.hpp"
-#include "connect/worker/group_reader.hpp"
+#include "connect/worker/former_rows.hpp"
 #include "connect/worker/transform_output.hpp"
 
 namespace weir::connect::worker {
@@ -17,7 +17,7 @@ class replaced_rows {
   public:
     // All arguments outlive it.
     replaced_rows(const task_setup& setup, data::stream_transform& transform,
-                  transform_output& output, topic_writer& writer);
+                  transform_output& output, topic_writer& writer, const former_rows& former);
 
     read_result load(const group_reader::partitions& assigned);
     // Before the records of a partition are taken.
@@ -41,6 +41,7 @@ class replaced_rows {
     void report() const;
 
     const task_setup& setup_;
+    const former_rows& former_;
     data::row_retractor* transform_;  // null without `compact`
     transform_output& output_;
     topic_writer& writer_;

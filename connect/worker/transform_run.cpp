@@ -12,10 +12,8 @@
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/replaced_rows.hpp"
 #include "connect/worker/task_memory.hpp"
-#include "connect/worker/topic_watch.hpp"
 #include "connect/worker/transform_avro.hpp"
 #include "connect/worker/transform_warnings.hpp"
-#include "connect/worker/view_remains.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -47,7 +45,8 @@ class transform_run {
           warnings_(setup, transform),
           writer_(setup),
           output_(setup, transform, writer_),
-          replaced_(setup, transform, output_, writer_),
+          former_(setup),
+          replaced_(setup, transform, output_, writer_, former_),
           reader_(setup, {.on_assigned = [this](const auto& all) { return replaced_.load(all); },
                           .on_revoked = [this](const auto&, bool lost) { return release(lost); }}) {
     }
@@ -67,24 +66,15 @@ class transform_run {
         auto opened =
             writer_.open({.transactional_id = transform_transactional_id(setup_),
                           .transaction_timeout = component_.commit_interval + transaction_grace});
-        if (opened) opened = refuse_remains();
+        if (opened) opened = former_.check();
         if (!opened) return opened;
+        control_.set_partial_trouble(former_.problem());
         for (const auto& each : component_.routes) {
             if (each.to.empty()) continue;
             const kafka::record keyed{.topic = each.to, .key = base::bytes_view()};
             if (auto made = writer_.make_topic(keyed); !made) return made;
         }
         return reader_.open();
-    }
-
-    write_result refuse_remains() {
-        const auto listing = setup_.topics->list([this] { return control_.is_ending(); });
-        if (!listing) return std::unexpected(asked());
-        if (listing->error) return std::unexpected(may_heal(listing->error->text));
-        const auto found = topics_with_remains(setup_, listing->topics);
-        if (!found) return std::unexpected(found.error());
-        if (found->empty()) return {};
-        return std::unexpected(cannot_heal(remains_refusal(setup_, found->front())));
     }
 
     write_result step() {
@@ -246,6 +236,7 @@ class transform_run {
     transform_warnings warnings_;
     topic_writer writer_;
     transform_output output_;
+    former_rows former_;
     replaced_rows replaced_;
     group_reader reader_;
     kafka::message_batch messages_;

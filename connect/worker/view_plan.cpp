@@ -7,6 +7,7 @@
 #include "connect/data/memory_store.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/kafka/topic_deletion.hpp"
+#include "connect/worker/former_rows.hpp"
 #include "connect/worker/output_survey.hpp"
 #include "connect/worker/transform_avro.hpp"
 #include "connect/worker/view_remains.hpp"
@@ -58,7 +59,14 @@ class view_rehearsal {
         const std::vector<kafka::topic_info>& topics) const {
         const auto found = topics_with_remains(setup_, topics);
         if (!found) return std::unexpected(found.error());
-        return view_forecast{found->empty() ? "" : remains_refusal(setup_, found->front())};
+        view_forecast out;
+        for (const auto& each : *found) {
+            out.change.losses.push_back(
+                {fmt::format("the rows of its former stateful SQL in \"{}\" are no longer updated",
+                             each),
+                 reset_command(setup_) + " deletes them, and discards that state"});
+        }
+        return out;
     }
 
     std::expected<view_forecast, run_end> failed(const data::stream_error& error) const {
@@ -177,8 +185,9 @@ std::expected<view_forecast, std::string> forecast_view(const task_setup& setup)
 
 std::expected<void, std::string> reset_view(const task_setup& setup) {
     if (!setup.component->is_stateful) {
-        if (const auto done = delete_remains(setup); !done)
-            return std::unexpected(reason_of(done.error()));
+        auto done = delete_remains(setup);
+        if (done) done = delete_former_rows(setup);
+        if (!done) return std::unexpected(reason_of(done.error()));
         return {};
     }
     cut_input cluster(setup, {});

@@ -19,12 +19,12 @@ struct view_forecast {
 };
 
 // Changes nothing, so the former definition may be running. For SQL without state, it reports only
-// a refusal for the rows of a stored view. An error says why the cluster gives no answer.
+// a loss for the rows of a stored view. An error says why the cluster gives no answer.
 std::expected<view_forecast, std::string> forecast_view(const task_setup& setup);
 
 // The next run starts anew from the records that its inputs still have, and deletes the rows of its
 // outputs that it does not compute again. Fences a run that is still active. It may be repeated.
-// For SQL without state, it only deletes what a stored view has left in the outputs.
+// For SQL without state, it only deletes the rows that former SQL has left in the outputs.
 std::expected<void, std::string> reset_view(const task_setup& setup);
 
 }  // namespace weir::connect::worker

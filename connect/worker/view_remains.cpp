@@ -6,11 +6,9 @@
 #include <ranges>
 #include <set>
 
-#include "base/log.hpp"
 #include "base/text/numbers.hpp"
 #include "connect/data/column_types.hpp"
-#include "connect/kafka/topic_deletion.hpp"
-#include "connect/worker/cut_input.hpp"
+#include "connect/worker/partition_records.hpp"
 #include "connect/worker/sink_reader.hpp"
 #include "connect/worker/view_state.hpp"
 
@@ -19,10 +17,6 @@ namespace {
 
 write_result delete_rows(const task_setup& setup, cut_input& cluster,
                          const core::partition_name& from, topic_writer& writer) {
-    const cut_input::partitions wanted = {{from.first, from.second}};
-    const auto first = cluster.query(wanted, cut_input::bound::first);
-    const auto end = first ? cluster.query(wanted, cut_input::bound::high) : std::nullopt;
-    if (!end) return std::unexpected(may_heal("cannot read the offsets of " + from.first));
     std::set<std::string> keys;
     const auto visit = [&](const kafka::message& message) {
         if (!message.key) return true;
@@ -34,13 +28,7 @@ write_result delete_rows(const task_setup& setup, cut_input& cluster,
         }
         return true;
     };
-    const auto scanned = state::scan_partition(
-        {.topic = from.first,
-         .partition = from.second,
-         .range = {core::offset_in(*first, from), core::offset_in(*end, from)},
-         .is_stopping = [&] { return setup.control->is_ending(); }},
-        topic_access_of(setup, cluster.cluster()), visit);
-    if (!scanned) return std::unexpected(may_heal(scanned.error().text));
+    if (auto scanned = scan_records(setup, cluster, {from}, visit); !scanned) return scanned;
     const auto removal = data::write_types_headers({.role = data::record_role::removal}).back();
     const kafka::header header{.key = data::types_header, .value = base::as_bytes(removal)};
     for (const auto& each : keys) {
@@ -92,11 +80,12 @@ std::expected<core::topic_list, run_end> topics_with_remains(
     return out;
 }
 
-std::string remains_refusal(const task_setup& setup, const std::string& topic) {
+std::string remains_problem(const task_setup& setup, const std::string& topic) {
     return fmt::format(
-        "\"{}\" has the rows of this transform's stateful SQL, which SQL without state would never "
-        "update or delete; undo the edit to continue as before, set another `to`, or run {}, which "
-        "deletes them",
+        "\"{}\" has the rows of this transform's former stateful SQL, which SQL without state "
+        "never "
+        "updates or deletes; undo the edit to continue as before, set another `to`, or run {}, "
+        "which deletes them",
         topic, reset_command(setup));
 }
 
@@ -119,22 +108,13 @@ write_result delete_remains(const task_setup& setup) {
             if (done) done = delete_rows(setup, cluster, {topic.name, each}, writer);
         }
     }
+    // The state topic stays, because its deletion would be reported as a loss if the view returns.
     const auto is_marked =
         done ? commit_reset_mark(setup, cluster.cluster(), writer) : std::unexpected(done.error());
-    if (!is_marked) done = std::unexpected(is_marked.error());
-    if (done && !*is_marked) done = writer.commit();
-    if (!done) {
+    if (!is_marked || !*is_marked) {
         writer.abort();
-        return done;
-    }
-    const auto topic = state::state_topic_name(group);
-    const auto deleted =
-        kafka::delete_topic(cluster.cluster(), topic, setup.options->request_timeout);
-    if (!deleted) {
-        const auto text =
-            fmt::format("cannot delete the state topic {}: {}", topic, deleted.error().text);
-        if (!*is_marked) return std::unexpected(may_heal(text));
-        base::log_warn("{}: {}; it is no longer needed", task_name(setup), text);
+        return std::unexpected(is_marked ? may_heal("the state topic has become unusable")
+                                         : is_marked.error());
     }
     delete_local_state(setup, group);
     return {};

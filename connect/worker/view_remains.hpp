@@ -11,11 +11,11 @@ namespace weir::connect::worker {
 // The outputs of a stateless transform that have such rows. `topics` are those of the cluster.
 std::expected<core::topic_list, run_end> topics_with_remains(
     const task_setup& setup, const std::vector<kafka::topic_info>& topics);
-// Why the transform must not run while that topic has them.
-std::string remains_refusal(const task_setup& setup, const std::string& topic);
+// The transform's problem while that topic has them.
+std::string remains_problem(const task_setup& setup, const std::string& topic);
 
-// Writes a tombstone for each row of those outputs, and then deletes the state if the cluster
-// allows that. It may be repeated.
+// Writes a tombstone for each row of those outputs, and marks the state as reset. It may be
+// repeated.
 write_result delete_remains(const task_setup& setup);
 
 }  // namespace weir::connect::worker

@@ -20,6 +20,11 @@ std::string reset_command(const task_setup& setup) {
     return fmt::format("`weir reset {}`", setup.component->name);
 }
 
+std::vector<std::string> shared_outputs_of(const task_setup& setup) {
+    const auto& ask = setup.options->shared_outputs_of;
+    return ask ? ask(setup.component->name) : setup.component->shared_outputs;
+}
+
 state::topic_access topic_access_of(const task_setup& setup, kafka::consumer& cluster) {
     return {.cluster = cluster,
             .reader = reader_options_of(setup, {}),

@@ -9,6 +9,8 @@ namespace weir::connect::worker {
 data::state_owner owner_of(const task_setup& setup);
 // "`weir reset NAME`"
 std::string reset_command(const task_setup& setup);
+// The outputs of a transform that another component writes too, as of now.
+std::vector<std::string> shared_outputs_of(const task_setup& setup);
 state::topic_access topic_access_of(const task_setup& setup, kafka::consumer& cluster);
 
 // `output` is open, so earlier writers have been fenced.

@@ -7,7 +7,6 @@
 #include "base/log.hpp"
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
-#include "connect/worker/captured_topics.hpp"
 #include "connect/worker/core/lost_input.hpp"
 #include "connect/worker/sink_reader.hpp"
 #include "connect/worker/view_state.hpp"
@@ -19,7 +18,6 @@ namespace {
 constexpr std::int64_t watches_per_id_check = 3;
 // A running task is always a little behind, also where tombstones are kept for less than this.
 constexpr std::int64_t watched_retention_ms_min = 60'000;
-constexpr milliseconds positions_interval_min{3000};
 constexpr const char* unanswered = "waiting for the cluster to describe the input topics";
 
 // `is_listed`: a cut has named the topic.
@@ -45,15 +43,9 @@ std::string explain_missing(cut_input& input, const char* otherwise, const std::
     return "access is denied; the task needs Read on the topic " + first->name;
 }
 
-core::topic_list topics_with_deletes(const std::map<std::string, core::table_topics>& ledgers) {
-    core::topic_list out;
-    for (const auto& [source, ledger] : ledgers) {
-        for (const auto& each : ledger.routes(false)) {
-            const auto found = ledger.changes().find(each.name);
-            if (found != ledger.changes().end() && found->second) core::add_topic(out, each.topic);
-        }
-    }
-    return out;
+// Sources with cuts list their changes there.
+bool needs_positions(const pipeline::input_source& source) {
+    return source.is_capture ? source.drops_deletes && !source.has_cuts : !source.origins.empty();
 }
 
 }  // namespace
@@ -145,11 +137,11 @@ bool view_topics::update_changes(data::partition_facts& facts) const {
     bool has_delete = false;
     for (const auto& source : setup_.component->input_sources) {
         if (source.topic != facts.topic) continue;
-        for (const auto& [writer, lists] : cluster_.unwrapped()) {
-            for (const auto& changed : lists.changed) {
+        for (const auto* lists : changes_behind(source)) {
+            for (const auto& changed : lists->changed) {
                 const auto names_it = [&](auto& each) { return base::glob_matches(each, changed); };
                 if (has_delete || std::ranges::none_of(source.origins, names_it)) continue;
-                has_delete = !reads_marks && std::ranges::binary_search(lists.deleted, changed);
+                has_delete = !reads_marks && std::ranges::binary_search(lists->deleted, changed);
                 if (topic.empty() || has_delete) topic = changed;
             }
         }
@@ -226,25 +218,22 @@ std::string view_topics::advice() const {
     return {};
 }
 
-// A source without cuts says so only in its positions, which take longer to read.
-bool view_topics::has_had_delete(const pipeline::input_source& source) {
-    if (source.has_cuts) {
-        return std::ranges::any_of(cluster_.unwrapped(), [&](const auto& each) {
-            return std::ranges::binary_search(each.second.deleted, source.topic);
-        });
+std::vector<const core::unwrapped_changes*> view_topics::changes_behind(
+    const pipeline::input_source& source) const {
+    std::vector<const core::unwrapped_changes*> out;
+    for (const auto& [writer, lists] : cluster_.unwrapped())
+        out.push_back(&lists);
+    if (!needs_positions(source)) return out;
+    for (const auto& [writer, lists] : stored_changes_.lists()) {
+        if (!cluster_.unwrapped().contains(writer)) out.push_back(&lists);
     }
-    if (const auto began_ms = base::steady_ms(); began_ms >= read_positions_at_ms_) {
-        const auto ledgers =
-            read_all_table_topics({.client = client_options_of(setup_, "positions"),
-                                   .component = {},
-                                   .timeout = setup_.options->request_timeout,
-                                   .stop = [this] { return setup_.control->is_ending(); }});
-        if (ledgers) with_deletes_ = topics_with_deletes(*ledgers);
-        const auto now_ms = base::steady_ms();
-        read_positions_at_ms_ = now_ms + std::max<std::int64_t>(positions_interval_min.count(),
-                                                                20 * (now_ms - began_ms));
-    }
-    return std::ranges::binary_search(with_deletes_, source.topic);
+    return out;
+}
+
+bool view_topics::has_had_delete(const pipeline::input_source& source) const {
+    return std::ranges::any_of(changes_behind(source), [&](const auto* each) {
+        return std::ranges::binary_search(each->deleted, source.topic);
+    });
 }
 
 std::string view_topics::problem() {
@@ -300,6 +289,8 @@ std::expected<bool, run_end> view_topics::watch(view_output& output) {
     const auto topic = &data::partition_facts::topic;
     if (!std::ranges::equal(facts, facts_, {}, topic, topic)) return true;
     if (++watched_count_ % watches_per_id_check != 0 || !add_ids_and_offsets(facts)) return false;
+    if (std::ranges::any_of(setup_.component->input_sources, needs_positions))
+        stored_changes_.update(setup_, cluster_, *topics);
     const auto is_compacted = [](const auto& each) { return each.delete_retention_ms >= 0; };
     const bool has_ends = std::ranges::any_of(facts_, is_compacted) && add_ends(facts);
     bool has_changed = has_ends;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "connect/worker/cut_input.hpp"
+#include "connect/worker/source_changes.hpp"
 #include "connect/worker/view_output.hpp"
 
 namespace weir::connect::worker {
@@ -36,7 +37,9 @@ class view_topics {
     std::string add_kinds(fact_list& facts);
     // True if it has changed the facts.
     bool update_changes(data::partition_facts& facts) const;
-    bool has_had_delete(const pipeline::input_source& source);
+    std::vector<const core::unwrapped_changes*> changes_behind(
+        const pipeline::input_source& source) const;
+    bool has_had_delete(const pipeline::input_source& source) const;
     bool add_ends(fact_list& facts);
     std::expected<std::string, run_end> assign(fact_list facts);
     read_result pass_facts();
@@ -49,8 +52,7 @@ class view_topics {
     fact_list facts_;
     std::vector<data::input_partition*> partitions_;
     std::int64_t watched_count_ = 0;
-    core::topic_list with_deletes_;  // according to the positions of the sources
-    std::int64_t read_positions_at_ms_ = 0;
+    source_changes stored_changes_;
 };
 
 }  // namespace weir::connect::worker

@@ -51,6 +51,7 @@ weir_integration_tests("sync;kafka;full_only" sync_kafka sync_cuts)
 weir_integration_tests(views
   views_tables views_cuts views_changes views_streams views_sink views_recovery views_lifecycle
   views_history)
+weir_integration_tests("views;full_only" transform_edits)
 weir_integration_tests("views;herder" plan)
 weir_integration_tests("views;cluster;full_only" views_cluster)
 weir_integration_tests("views;kafka;full_only" views_kafka)

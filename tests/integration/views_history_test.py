@@ -195,9 +195,9 @@ def updates_behind_another_key_are_repaired(views):
 
 
 @full_scenario
-def updates_behind_stateless_sql(views):
+def updates_behind_stateless_sql(views, **capture):
     views.source(ITEMS)
-    views.capture = {"transforms.row.type": "ExtractNewRecordState"}
+    views.capture = {"transforms.row.type": "ExtractNewRecordState", **capture}
     small = "select * from items where n < 100"
     views.more = component("transform", "small", {"sql": small, "to": "small"}, None)
     nested = SUMS.replace("from items", f"from ({small}) small")
@@ -211,6 +211,11 @@ def updates_behind_stateless_sql(views):
     views.run()
     views.agree()
     views.until(lambda: not views.problems(view), "the problem ends")
+
+
+@full_scenario
+def updates_behind_stateless_sql_without_cuts(views):
+    updates_behind_stateless_sql(views, delivery="at_least_once")
 
 
 @full_scenario
@@ -266,7 +271,7 @@ def dropped_deletes_without_cuts(views):
 
 
 @full_scenario
-def sql_without_state_is_refused_until_a_reset(views):
+def rows_of_a_former_view_are_a_problem_until_a_reset(views):
     views.source(ITEMS)
     view = views.add("sums", "kind", SUMS)
     views.run()
@@ -275,9 +280,9 @@ def sql_without_state_is_refused_until_a_reset(views):
         view.sql = "select id, n from items"
         views.weir.write(views.text())
         plan = weir("plan", views.weir.file)
-        assert plan.returncode == 2 and "weir reset sums" in plan.stdout, plan
+        assert plan.returncode == 3 and "weir reset sums" in plan.stdout, plan
         views.run()
-        views.fails(view, "undo the edit", "weir reset sums")
+        views.blocked(view, "undo the edit.*weir reset sums")
         if is_undone:
             view.sql = SUMS
             views.run()
@@ -286,20 +291,19 @@ def sql_without_state_is_refused_until_a_reset(views):
     reset(views, "sums")
     views.until(lambda: sorted(b"kind" in key for key, row in view.rows.items() if row)
                 == [False] * len(views.answer(view)), "only the rows of the stateless SQL")
+    views.until(lambda: not views.problems(view), "the problem ends")
 
 
 @full_scenario
-def reset_of_sql_without_state_need_not_delete_the_state_topic(views):
+def reset_of_sql_without_state_keeps_the_state_topic(views):
     views.source(ITEMS)
-    text = views.text
-    views.text = lambda: '"delete.topic.enable" = false\n' + text()
     view = views.add("sums", "kind", SUMS)
     views.run()
     views.agree()
     view.sql = "select id, n from items"
     view.take = lambda record: view.rows.update({record.key(): record.value()})
     views.run()
-    views.fails(view, "undo the edit")
+    views.blocked(view, "undo the edit")
     reset(views, "sums")
     views.until(lambda: sorted(b"kind" in key for key, row in view.rows.items() if row)
                 == [False] * 3, "only the rows of the stateless SQL")
@@ -308,6 +312,8 @@ def reset_of_sql_without_state_need_not_delete_the_state_topic(views):
     views.run()
     views.until(lambda: sum(b"kind" in key for key, row in view.rows.items() if row)
                 == len(views.answer(view)), "the view publishes its rows again")
+    views.silent(seconds=3)
+    assert "was deleted" not in views.weir.page("/health")
 
 
 @full_scenario
@@ -319,7 +325,7 @@ def sql_without_state_runs_once_the_output_was_deleted(views):
     view.sql = "select id, n from items"
     view.take = lambda _: None
     views.run()
-    views.fails(view, "undo the edit")
+    views.blocked(view, "undo the edit")
     views.admin.delete_topics(["sums"])["sums"].result()
     for count in (1, 2):
         restart(views)

@@ -108,7 +108,8 @@ class sql_transform final : public data::stream_transform, public data::row_retr
 
     std::vector<data::stream_route> routes() const override {
         std::vector<data::stream_route> out;
-        std::ranges::transform(statements_, std::back_inserter(out), &statement::route);
+        for (const auto& each : statements_)
+            out.emplace_back(each.route).is_log = is_log(each);
         return out;
     }
 

@@ -1,0 +1,204 @@
+#include "connect/worker/former_rows.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "connect/worker/group_offsets.hpp"
+#include "connect/worker/row_replay.hpp"
+#include "connect/worker/sink_reader.hpp"
+#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/topic_watch.hpp"
+#include "connect/worker/view_remains.hpp"
+#include "connect/worker/view_state.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+using offset_list = std::vector<kafka::group_offset>;
+
+bool has_admin(const task_setup& setup) {
+    return kafka::builtin::supports_admin(setup.options->client_settings);
+}
+
+kafka::client_result<offset_list> read_group(const task_setup& setup) {
+    if (has_admin(setup))
+        return kafka::builtin::admin(client_options_of(setup, "admin"))
+            .committed_offsets(group_of(setup));
+    const auto client = make_offsets_client(setup);
+    if (!client) return std::unexpected(client.error());
+    return input_offsets(**client, *setup.component, setup.options->request_timeout);
+}
+
+// A transform can run without the right to read its outputs, and without schemas for old records.
+bool is_lasting(const run_end& failure) {
+    return failure.is_denied || failure.how == core::end_kind::cannot_heal;
+}
+
+core::sql_history history_of(const task_setup& setup, const offset_list& offsets) {
+    std::vector<core::stamped_offset> stamps;
+    stamps.reserve(offsets.size());
+    for (const auto& each : offsets)
+        stamps.push_back({each.offset, core::stamp_in(each.metadata),
+                          is_subscribed(each.topic, *setup.component)});
+    return core::history_of(stamps, core::stamp_of_sql(setup.component->stream.sql));
+}
+
+// True also if the cluster does not tell.
+std::expected<bool, run_end> any_may_exist(const task_setup& setup,
+                                           const std::vector<std::string>& topics) {
+    if (topics.empty() || !has_admin(setup)) return !topics.empty();
+    std::vector<weir_partition> ids;
+    ids.reserve(topics.size());
+    for (const auto& each : topics)
+        ids.push_back({.topic = data::text_of(each)});
+    if (auto set = set_topic_ids(setup, ids); !set) return std::unexpected(set.error());
+    return std::ranges::any_of(ids, [](const auto& each) { return each.topic_id != 0; });
+}
+
+// A new transform cannot tell its rows from those of another component.
+std::vector<std::string> own_outputs(const task_setup& setup) {
+    const auto shared = shared_outputs_of(setup);
+    std::vector<std::string> out;
+    for (const auto& each : setup.component->routes) {
+        if (!each.to.empty() && std::ranges::count(shared, each.to) == 0) out.push_back(each.to);
+    }
+    return out;
+}
+
+std::string remedy(const task_setup& setup, const row_replay& replay) {
+    std::string out;
+    if (const auto shared = replay.shared_output(); !shared.empty())
+        out =
+            fmt::format("another component writes \"{}\" too, so set another `to`; then ", shared);
+    if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
+    if (const auto& table = replay.shortened_table(); !table.empty())
+        out += fmt::format("write all rows of \"{}\" again with `weir snapshot`; then ", table);
+    if (replay.misfit().empty()) return out + "run " + reset_command(setup);
+    return fmt::format(
+        "the SQL does not fit earlier records, so write all rows again with `weir snapshot`; then "
+        "restart the task. If the problem stays, set missing_columns = \"null\"; then {}run {}",
+        out, reset_command(setup));
+}
+
+// Empty if the outputs agree with the SQL.
+std::string finding(const task_setup& setup, const row_replay& replay, bool is_edited) {
+    if (is_edited && !replay.shortened_table().empty())
+        return "the SQL was edited, and the output may have rows of the former SQL or lack rows of "
+               "this one; retention has removed the records that would show it";
+    auto found = replay.differences();
+    if (!setup.component->from_beginning) found.missing = 0;
+    if (found == core::row_comparison::differences()) return {};
+    return fmt::format(
+        "the output has rows of former SQL: {} that this SQL leaves out and {} with other values, "
+        "and it lacks {}",
+        found.surplus, found.changed, found.missing);
+}
+
+}  // namespace
+
+former_rows::former_rows(const task_setup& setup)
+    : setup_(setup), own_stamp_(core::stamp_of_sql(setup.component->stream.sql)) {}
+
+read_result former_rows::check() {
+    const auto offsets = read_group(setup_);
+    if (!offsets) return std::unexpected(may_heal(offsets_problem(setup_, offsets.error())));
+    history_ = history_of(setup_, *offsets);
+    for (const auto& each : *offsets)
+        checked_[{each.topic, each.partition}] = each;
+    auto done = find_view_rows();
+    if (done && problem_.empty() && history_ != core::sql_history::same) done = compare_rows();
+    is_mixed_ = !problem_.empty();
+    if (is_mixed_) base::log_warn("{}: {}", task_name(setup_), problem_);
+    return done;
+}
+
+read_result former_rows::find_view_rows() {
+    const auto has_state = any_may_exist(setup_, {state::state_topic_name(group_of(setup_))});
+    if (!has_state) return std::unexpected(has_state.error());
+    if (!*has_state) return {};
+    const auto listing = setup_.topics->list([this] { return setup_.control->is_ending(); });
+    if (!listing) return std::unexpected(asked());
+    if (listing->error) return std::unexpected(may_heal(listing->error->text));
+    const auto found = topics_with_remains(setup_, listing->topics);
+    if (!found) return std::unexpected(found.error());
+    if (!found->empty()) problem_ = remains_problem(setup_, found->front());
+    return {};
+}
+
+read_result former_rows::compare_rows() {
+    const bool is_edited = history_ == core::sql_history::edited;
+    if (!is_edited) {
+        if (!setup_.component->from_beginning || !shared_outputs_of(setup_).empty()) return {};
+        const auto has_output = any_may_exist(setup_, own_outputs(setup_));
+        if (!has_output) return std::unexpected(has_output.error());
+        if (!*has_output) return {};
+    }
+    core::partition_offsets consumed;
+    for (const auto& [name, each] : checked_)
+        core::raise_offset(consumed, name, each.offset);
+    row_replay replay(setup_, is_edited);
+    auto done = replay.open();
+    if (done && !replay.has_tables()) return {};
+    if (done) done = replay.compare(consumed);
+    if (done) {
+        const auto found = finding(setup_, replay, is_edited);
+        if (!found.empty()) problem_ = found + "; " + remedy(setup_, replay);
+        return {};
+    }
+    if (!is_lasting(done.error())) return done;
+    if (is_edited && replay.has_tables())
+        problem_ = fmt::format(
+            "the SQL was edited, and the output cannot be checked for rows of the former SQL: {}; "
+            "repair that, and restart the task",
+            done.error().reason);
+    return {};
+}
+
+read_result former_rows::confirm(const std::vector<kafka::group_offset>& assigned) const {
+    if (!has_passed_edit()) return {};
+    for (const auto& each : assigned) {
+        const auto stamp = core::stamp_in(each.metadata);
+        if (stamp.empty() || stamp == own_stamp_) continue;
+        const auto known = checked_.find({each.topic, each.partition});
+        if (known == checked_.end() || known->second.offset != each.offset)
+            return std::unexpected(may_heal("a task with the former SQL was still running"));
+    }
+    return {};
+}
+
+void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
+    for (auto& each : offsets) {
+        std::string_view word = is_mixed_ ? core::mixed_stamp : std::string_view(own_stamp_);
+        // Until a record is consumed, an undo of the edit needs no comparison.
+        const auto known = is_mixed_ ? checked_.find({each.topic, each.partition}) : checked_.end();
+        if (known != checked_.end() && known->second.offset == each.offset)
+            word = core::stamp_in(known->second.metadata);
+        if (!each.metadata.empty() && !word.empty()) each.metadata += ' ';
+        each.metadata += word;
+    }
+}
+
+read_result delete_former_rows(const task_setup& setup) {
+    const auto offsets = read_group(setup);
+    if (!offsets) return std::unexpected(may_heal(offsets_problem(setup, offsets.error())));
+    const bool is_edited = history_of(setup, *offsets) == core::sql_history::edited;
+    row_replay replay(setup, is_edited);
+    auto done = replay.open();
+    if (done && replay.has_tables()) done = replay.compare(std::nullopt);
+    if (!done) return is_edited || !is_lasting(done.error()) ? done : read_result();
+    // The next run would fail at that record, and never write the deleted rows again.
+    if (!replay.misfit().empty() && is_edited)
+        return std::unexpected(cannot_heal("the SQL does not fit earlier records: " + replay.misfit()));
+    if (!replay.misfit().empty() || replay.differences().surplus == 0) return {};
+    topic_writer writer(setup);
+    done = writer.open({.transactional_id = transform_transactional_id(setup),
+                        .transaction_timeout = long_transaction_timeout,
+                        .needs_ownership = false});
+    if (done) done = replay.delete_surplus(writer);
+    if (!done) writer.abort();
+    return done;
+}
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,26 @@
+// partition_records: reads a range of one partition beside a task's own input. The functions block
+// while they wait for the cluster.
+#pragma once
+
+#include "connect/state/durable_store.hpp"
+#include "connect/worker/cut_input.hpp"
+
+namespace weir::connect::worker {
+
+// The first offset and the high watermark.
+std::expected<state::changelog_range, run_end> offsets_of(cut_input& cluster,
+                                                          const core::partition_name& partition);
+
+struct record_range {
+    core::partition_name from;
+    // Both are limited to the offsets that the partition has.
+    std::int64_t begin = 0;
+    std::int64_t end = INT64_MAX;
+    std::int64_t open_wait_ms = -1;  // see state::partition_scan
+};
+
+// Visits the committed records until `visit` returns false.
+read_result scan_records(const task_setup& setup, cut_input& cluster, const record_range& range,
+                         const std::function<bool(const kafka::message&)>& visit);
+
+}  // namespace weir::connect::worker

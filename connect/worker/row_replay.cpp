@@ -1,0 +1,228 @@
+#include "connect/worker/row_replay.hpp"
+
+#include <algorithm>
+
+#include "base/text/glob.hpp"
+#include "base/time/clock.hpp"
+#include "connect/converters/converter.hpp"
+#include "connect/data/column_types.hpp"
+#include "connect/data/generated_key.hpp"
+#include "connect/kafka/record_views.hpp"
+#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/view_state.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+// Enough to pass tombstones, which do not always show what they belong to.
+constexpr std::int64_t sampled_records = 100;
+constexpr std::int64_t tombstones_per_commit = 10'000;
+
+bool is_row_key(std::optional<std::string_view> key) {
+    return key && !key->starts_with(data::generated_key_prefix);
+}
+
+bool names_output(const pipeline::component& transform, std::string_view topic) {
+    return std::ranges::count(transform.routes, topic, &data::stream_route::to) > 0;
+}
+
+write_result send_tombstone(const task_setup& setup, const kafka::message& row,
+                            topic_writer& writer) {
+    static const auto removal = data::write_types_headers({.role = data::record_role::removal});
+    std::vector<kafka::header> headers;
+    for (const auto& each : row.headers()) {
+        if (each.key == converters::schema_header_name(true)) headers.push_back(each);
+    }
+    if (setup.component->stream.format == data::stream_format::rows)
+        headers.push_back({.key = data::types_header, .value = base::as_bytes(removal.back())});
+    const kafka::record tombstone{
+        .topic = row.topic, .partition = row.partition, .key = row.key, .headers = headers};
+    return writer.send({&tombstone, 1}, 0);
+}
+
+}  // namespace
+
+row_replay::row_replay(const task_setup& setup, bool is_edited)
+    : setup_(setup),
+      is_edited_(is_edited),
+      avro_(setup),
+      cluster_(setup, {}),
+      shared_(shared_outputs_of(setup)) {}
+
+std::vector<core::partition_name> row_replay::partitions_of(
+    const std::set<std::string>& topics) const {
+    std::vector<core::partition_name> out;
+    for (const auto& topic : topics_) {
+        if (!topics.contains(topic.name)) continue;
+        for (const auto each : topic.partitions)
+            out.emplace_back(topic.name, each);
+    }
+    return out;
+}
+
+bool row_replay::is_change(const kafka::message& message) {
+    memory_.clear();
+    const auto record = kafka::topic_record_of(message, memory_);
+    const auto& decoded = decoder_.decode(record, memory_);
+    return decoded.is_of_view || !decoded.change.empty();
+}
+
+std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::string& topic) {
+    std::optional<bool> out;
+    std::int64_t count = 0;
+    const auto visit = [&](const kafka::message& message) {
+        out = is_row_key(kafka::optional_text(message.key)) && is_change(message);
+        return !*out && ++count < sampled_records;
+    };
+    for (const auto& each : partitions_of({topic})) {
+        const auto done = scan_records(setup_, cluster_, {.from = each, .open_wait_ms = 0}, visit);
+        if (!done) return std::unexpected(done.error());
+        if (out == true || count >= sampled_records) break;
+    }
+    return out;
+}
+
+// If all records have expired, the results still show what they were made of.
+std::expected<bool, run_end> row_replay::is_table(const std::string& topic) {
+    auto found = has_changes(topic);
+    for (const auto& each : setup_.component->routes) {
+        if (found && !*found && base::glob_matches(each.from, topic)) found = has_changes(each.to);
+    }
+    if (!found) return std::unexpected(found.error());
+    return found->value_or(false);
+}
+
+read_result row_replay::open() {
+    if (!setup_.options->streams) return {};
+    const auto definition = avro_.definition();
+    auto made = setup_.options->streams(definition);
+    if (!made) return {};
+    transform_ = std::move(*made);
+    decoder_.set_input(data::stream_input::automatic, definition.registries);
+    if (auto connected = cluster_.connect(); !connected) return connected;
+    auto topics = cluster_.list_topics();
+    if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+    topics_ = std::move(*topics);
+    const auto routes = transform_->routes();
+    for (const auto& topic : topics_) {
+        if (!is_subscribed(topic.name, *setup_.component)) continue;
+        const auto has_rows = is_table(topic.name);
+        if (!has_rows) return std::unexpected(has_rows.error());
+        for (const auto& each : routes) {
+            if (!base::glob_matches(each.from, topic.name)) continue;
+            const bool is_view = *has_rows && !each.is_log;
+            (is_view ? outputs_ : event_outputs_).insert(each.to);
+            if (is_view) tables_.insert(topic.name);
+        }
+    }
+    std::erase_if(outputs_, [this](const auto& each) { return event_outputs_.contains(each); });
+    if (outputs_.empty()) tables_.clear();
+    return {};
+}
+
+// Without an origin, the record is not consumed yet.
+void row_replay::take_results(std::optional<std::uint32_t> origin) {
+    for (const auto& each : results_) {
+        if (!is_row_key(each.key)) continue;
+        const core::keyed_row row{each.topic, *each.key, each.value};
+        if (!origin) {
+            rows_.add_pending(row);
+            continue;
+        }
+        std::string topic(each.topic);
+        if (!outputs_.contains(topic)) {
+            if (!outputs_.contains("") || event_outputs_.contains(topic)) continue;
+            outputs_.insert(std::move(topic));
+        }
+        rows_.add_computed(row, *origin);
+    }
+}
+
+// A record for which the SQL fails has no rows.
+read_result row_replay::compute(const record_range& range, std::optional<std::uint32_t> origin) {
+    auto* retractor = dynamic_cast<data::row_retractor*>(transform_.get());
+    const bool follows_truncates =
+        setup_.component->compact && partitions_of({range.from.first}).size() == 1;
+    const auto now_us = base::wall_us();
+    read_result done;
+    const auto visit = [&](const kafka::message& message) {
+        memory_.clear();
+        results_.clear();
+        const auto record = kafka::topic_record_of(message, memory_);
+        const auto applied = transform_->apply(record, now_us, memory_, results_);
+        if (!applied && applied.error().is_of_registry) {
+            done = std::unexpected(cannot_heal(applied.error().problem.reason));
+            return false;
+        }
+        if (!applied && applied.error().is_of_statement && misfit_.empty())
+            misfit_ = applied.error().problem.reason;
+        if (record.key) rows_.add_input(*record.key, record.value.has_value());
+        take_results(origin);
+        const bool truncates = retractor != nullptr && retractor->take_snapshot_truncate();
+        if (truncates && follows_truncates && origin) rows_.remove_computed(*origin);
+        return true;
+    };
+    const auto scanned = scan_records(setup_, cluster_, range, visit);
+    return done ? scanned : done;
+}
+
+read_result row_replay::read_output(const core::partition_name& partition) {
+    using enum core::row_claim;
+    const auto& topic = partition.first;
+    const bool is_own =
+        names_output(*setup_.component, topic) && std::ranges::count(shared_, topic) == 0;
+    const auto claim = is_edited_ && is_own ? always : if_input_has_key;
+    return scan_records(setup_, cluster_, {partition}, [&](const kafka::message& message) {
+        const auto key = kafka::optional_text(message.key);
+        if (!is_row_key(key)) return true;
+        rows_.add_published({topic, *key, kafka::optional_text(message.value)},
+                            message.value && is_change(message) ? claim : never);
+        return true;
+    });
+}
+
+// The later records are read last, so they include all whose results the outputs have by then.
+read_result row_replay::compare(const std::optional<core::partition_offsets>& consumed) {
+    const auto inputs = partitions_of(tables_);
+    const auto end_of = [&](const auto& each) {
+        return consumed ? core::offset_in(*consumed, each) : INT64_MAX;
+    };
+    std::uint32_t origin = 0;
+    for (const auto& each : inputs) {
+        const auto range = offsets_of(cluster_, each);
+        if (!range) return std::unexpected(range.error());
+        if (range->begin > 0) shortened_table_ = each.first;
+        if (auto done = compute({each, 0, end_of(each), 0}, ++origin); !done) return done;
+    }
+    for (const auto& each : partitions_of(outputs_)) {
+        if (auto done = read_output(each); !done) return done;
+    }
+    for (const auto& each : inputs) {
+        if (auto done = compute({each, end_of(each), INT64_MAX, 0}, {}); !done) return done;
+    }
+    return {};
+}
+
+std::string row_replay::shared_output() const {
+    const auto found = std::ranges::find_first_of(shared_, outputs_);
+    return found == shared_.end() ? "" : *found;
+}
+
+write_result row_replay::delete_surplus(topic_writer& writer) {
+    write_result done;
+    std::int64_t count = 0;
+    const auto visit = [&](const kafka::message& row) {
+        if (!row.key || !rows_.take_surplus({row.topic, base::as_text(*row.key)})) return true;
+        done = send_tombstone(setup_, row, writer);
+        if (done && ++count % tombstones_per_commit == 0) done = writer.commit();
+        return done.has_value();
+    };
+    for (const auto& each : partitions_of(outputs_)) {
+        if (std::ranges::count(shared_, each.first) > 0) continue;
+        auto scanned = scan_records(setup_, cluster_, {each}, visit);
+        if (!done || !scanned) return done ? scanned : done;
+    }
+    return writer.commit();
+}
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,67 @@
+// row_replay: runs stateless SQL over the tables among its inputs again, and compares the results
+// with the rows of its outputs. An input is a table if its records are changes, as those of a
+// capture or a view are. The functions block while they wait for the cluster.
+#pragma once
+
+#include <set>
+
+#include "connect/converters/decoded_record.hpp"
+#include "connect/worker/core/row_comparison.hpp"
+#include "connect/worker/partition_records.hpp"
+#include "connect/worker/transform_avro.hpp"
+
+namespace weir::connect::worker {
+
+class row_replay {
+  public:
+    // After an edit, the transform claims all rows that a view has written to its own outputs.
+    // Otherwise it claims only those with the key of an input row.
+    row_replay(const task_setup& setup, bool is_edited);
+
+    // Finds the tables, and the outputs that have only their rows.
+    read_result open();
+    bool has_tables() const { return !tables_.empty(); }
+    // Only the records below `consumed` count; without it, all do. Other tasks may run meanwhile.
+    read_result compare(const std::optional<core::partition_offsets>& consumed);
+
+    core::row_comparison::differences differences() const { return rows_.count(); }
+    // A table that has lost records to retention; empty if none has.
+    const std::string& shortened_table() const { return shortened_table_; }
+    // Why the SQL does not fit the columns of an earlier record; empty if it fits all.
+    const std::string& misfit() const { return misfit_; }
+    // One of the compared outputs that another component writes too; empty if there is none.
+    std::string shared_output() const;
+    // Writes a tombstone for each surplus row, except in shared outputs, and commits.
+    write_result delete_surplus(topic_writer& writer);
+
+  private:
+    using visitor = std::function<bool(const kafka::message&)>;
+    std::vector<core::partition_name> partitions_of(const std::set<std::string>& topics) const;
+    // Nothing if the topic has no records.
+    std::expected<std::optional<bool>, run_end> has_changes(const std::string& topic);
+    std::expected<bool, run_end> is_table(const std::string& topic);
+    bool is_change(const kafka::message& message);
+    read_result compute(const record_range& range, std::optional<std::uint32_t> origin);
+    void take_results(std::optional<std::uint32_t> origin);
+    read_result read_output(const core::partition_name& partition);
+
+    const task_setup& setup_;
+    bool is_edited_;
+    transform_avro avro_;
+    std::unique_ptr<data::stream_transform> transform_;
+    converters::value_decoder decoder_;
+    cut_input cluster_;
+    std::vector<kafka::topic_info> topics_;
+    std::vector<std::string> shared_;
+    std::set<std::string> tables_;
+    std::set<std::string> outputs_;
+    // The outputs of streams and logs of changes. The empty name stands for computed topics.
+    std::set<std::string> event_outputs_;
+    std::string shortened_table_;
+    std::string misfit_;
+    core::row_comparison rows_;
+    data::arena memory_;
+    std::vector<data::topic_record> results_;
+};
+
+}  // namespace weir::connect::worker

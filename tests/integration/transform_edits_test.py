@@ -1,0 +1,168 @@
+"""Goal: after an edit of stateless SQL over a table, the output is right, or /health has a problem
+whose remedy makes it right. Method: edits of a running pipeline, compared with Postgres."""
+from pipeline_process import weir
+from postgres_capture import component
+from sync_pair import full_scenario
+from views_pipeline import main, parse
+
+ITEMS = """create table items(id int primary key, n int, secret text);
+    insert into items select g, g, 'x' from generate_series(1, 9) g"""
+LOW = "select id, n from items where n <= 5"
+HIGH = "select id, n from items where n >= 3"
+
+
+def start(views, sql=LOW, **options):
+    views.source(ITEMS)
+    view = views.add("some", "id", sql, **options)
+
+    def take(record):
+        row = record.value() and parse(record.value())
+        if row and options.get("format") == "debezium":
+            row = row["after"]
+        view.rows[record.key()] = row
+        if not row:
+            del view.rows[record.key()]
+
+    view.take = take
+    views.run()
+    views.agree()
+    return view
+
+
+def edit(views, view, sql):
+    view.sql = sql
+    views.run()
+
+
+def reset(views, name):
+    done = weir("reset", name, "--yes", "--file", views.weir.file)
+    assert done.returncode == 0, done
+
+
+def is_right(views, view):
+    """A further row shows that the task has started."""
+    views.commit("insert into items select max(id) + 1, 4, 'x' from items")
+    views.until(lambda: not views.problems(view), "no problem")
+
+
+@full_scenario
+def edited_where(views, **options):
+    view = start(views, **options)
+    edit(views, view, HIGH)
+    views.blocked(view, "2 that this SQL leaves out and 0 .* lacks 4; run `weir reset some`")
+    views.source("delete from items where id = 4")
+    views.until(lambda: len(view.rows) == 4, "the edited SQL runs")
+    views.weir.kill()
+    views.run()
+    views.blocked(view, "weir reset some")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
+def edited_where_of_events_with_several_tasks(views):
+    views.capture = {"partitions": 3}
+    edited_where(views, format="debezium", tasks=2, compact=True)
+
+
+@full_scenario
+def edited_columns(views):
+    view = start(views, "select id, n, secret from items", compact=True)
+    edit(views, view, "select id, n from items")
+    views.blocked(view, "9 with other values")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
+def harmless_and_undone_edits(views):
+    view = start(views, compact=True)
+    views.commit("update items set n = 7 where id = 1", "delete from items where id = 2")
+    reset(views, "shop")
+    is_right(views, view)
+    edit(views, view, LOW + " and id < 1000")
+    is_right(views, view)
+    for is_expired in (False, True):
+        if is_expired:
+            views.expire("items")
+        before = view.sql
+        edit(views, view, HIGH)
+        views.blocked(view, "weir snapshot.*weir reset" if is_expired else "weir reset")
+        edit(views, view, before + " -- undone\n")
+        is_right(views, view)
+
+
+@full_scenario
+def edit_after_retention(views):
+    view = start(views)
+    views.expire("items")
+    edit(views, view, HIGH)
+    views.blocked(view, '"items" again with `weir snapshot`; then run `weir reset some`')
+    done = weir("snapshot", "shop", "public.items", "--file", views.weir.file)
+    assert done.returncode == 0, done
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
+def edit_reads_an_added_column(views):
+    view = start(views)
+    views.source("alter table items add m int default 7")
+    edit(views, view, LOW.replace("id, n", "id, n, m"))
+    views.blocked(view, "`weir snapshot`; then restart the task")
+    done = weir("reset", "some", "--yes", "--file", views.weir.file)
+    assert done.returncode != 0 and "missing_columns" in done.stderr + done.stdout, done
+    views.turn(view, "resume", "RUNNING")
+    views.silent()
+    assert len(view.rows) == 5
+    done = weir("snapshot", "shop", "public.items", "--file", views.weir.file)
+    assert done.returncode == 0, done
+    views.agree()
+    views.weir.ask("POST", "/connectors/some/tasks/0/restart")
+    is_right(views, view)
+
+
+@full_scenario
+def new_name_and_other_sql(views):
+    view = start(views)
+    view.name, view.options = "renamed", {"to": "some"}
+    edit(views, view, HIGH)
+    views.blocked(view, "2 that this SQL leaves out")
+    reset(views, "renamed")
+    is_right(views, view)
+
+
+@full_scenario
+def shared_output_keeps_the_other_rows(views):
+    view = start(views)
+    views.more = component("transform", "rest", {
+        "sql": "select id, n from items where n > 7", "to": "some"}, None)
+    views.run()
+    views.until(lambda: len(view.rows) == 7, "the rows of both")
+    assert "former SQL" not in views.weir.page("/health")
+    edit(views, view, LOW + " and n > 1")
+    views.blocked(view, "set another `to`")
+    reset(views, "some")
+    views.source("insert into items values (90, 4)")
+    views.until(lambda: len(view.rows) == 8, "a further row, and no tombstone")
+
+
+@full_scenario
+def streams_and_logs_keep_their_results(views):
+    views.source(ITEMS)
+    log = views.add("log", None, "select id, _op from items where n < 3")
+    events = views.add("events", None, "select id from clicks where id < 3")
+    views.run()
+    views.create("clicks")
+    views.send("clicks", {"id": 1}, {"id": 5}, counts=False)
+    views.until(lambda: (len(log.records), len(events.records)) == (2, 1), "the results")
+    for each in (log, events):
+        each.sql = each.sql.replace("< 3", "> 3")
+    views.run()
+    views.source("insert into items values (90, 4)")
+    views.send("clicks", {"id": 6}, counts=False)
+    views.until(lambda: (len(log.records), len(events.records)) == (3, 2), "the later results")
+    assert not views.problems(log) and not views.problems(events)
+
+
+main()
