@@ -190,7 +190,8 @@ read_result delete_former_rows(const task_setup& setup) {
     if (!done) return is_edited || !is_lasting(done.error()) ? done : read_result();
     // The next run would fail at that record, and never write the deleted rows again.
     if (!replay.misfit().empty() && is_edited)
-        return std::unexpected(cannot_heal("the SQL does not fit earlier records: " + replay.misfit()));
+        return std::unexpected(
+            cannot_heal("the SQL does not fit earlier records: " + replay.misfit()));
     if (!replay.misfit().empty() || replay.differences().surplus == 0) return {};
     topic_writer writer(setup);
     done = writer.open({.transactional_id = transform_transactional_id(setup),

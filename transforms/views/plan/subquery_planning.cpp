@@ -22,6 +22,21 @@ result<expression> only_column(const planned_select& of, int at) {
     return of.columns.front().value;
 }
 
+// Whether the value fails if all columns of `source` have failed.
+bool always_reads(const plan& in, const expression& value, const plan_node& source) {
+    using enum sql::expression_kind;
+    const auto reads = [&](const expression& each) { return always_reads(in, each, source); };
+    if (value.kind == column) {
+        if (in.provides(source, value.index)) return true;
+        const auto& computed = in.places[value.index].origin->assignments;
+        const auto found = std::ranges::find(computed, value.index, &assignment::into);
+        return found != computed.end() && reads(found->value);
+    }
+    if (value.kind == call || value.kind == cast)
+        return std::ranges::any_of(value.arguments, reads);
+    return (value.kind == coalesce || value.kind == case_when) && reads(value.arguments.front());
+}
+
 // EXISTS (...), or value IN (...).
 result<void> plan_semi_join(select_tree& tree, const sql::syntax_node& of, join_kind kind,
                             sql::binder& with) {
@@ -124,12 +139,14 @@ result<expression> plan_scalar_subquery(select_tree& tree, const sql::syntax_nod
         return refuse(of.at,
                       "this subquery is not supported as a value: it must be an aggregate without "
                       "GROUP BY, or have LIMIT 1");
-    // An error can replace the first row only if the value is a column of that row.
-    source->is_value = !is_first_row || source == inner->root;
+    auto value = only_column(*inner, of.at);
+    if (!value) return value;
+    // An error may take the place of the first row only if it is certain to reach the value.
+    source->is_value = !is_first_row || (!may_be_empty && always_reads(tree.all, *value, *source));
     // With an inner join, a value that fails leaves the rows out instead of becoming null.
     tree.add_join(*inner->root, may_be_empty || is_first_row ? join_kind::left : join_kind::inner,
                   of.at);
-    return only_column(*inner, of.at);
+    return value;
 }
 
 }  // namespace weir::transforms::views

@@ -110,7 +110,7 @@ TEST(failing_rows, a_scalar_subquery_may_fail_while_no_row_reads_it) {
          {"sum(8 / y::int) FROM t", "sum(y) FROM t WHERE 8 / y::int > 0",
           "8 / y::int FROM t LIMIT 1", "y FROM t WHERE 8 / y::int > 0 LIMIT 1",
           "y FROM t ORDER BY 8 / y::int LIMIT 1", "8 / y::int FROM t ORDER BY 1 DESC LIMIT 1",
-          "2 FROM t WHERE 8 / y::int > 0 LIMIT 1"}) {
+          "coalesce(2 + y::int, 0) FROM t WHERE 8 / y::int > 0 LIMIT 1"}) {
         SCOPED_TRACE(value);
         const auto sql =
             fmt::format("SELECT id, CASE WHEN n::int > 0 THEN (SELECT {}) END AS v FROM tc", value);
@@ -125,6 +125,13 @@ TEST(failing_rows, a_scalar_subquery_may_fail_while_no_row_reads_it) {
         EXPECT_THAT(view.put("t", "{'id':1}", "{'y':2}"),
                     ElementsAre(testing::MatchesRegex(".*'v':[24]\\}")));
     }
+}
+
+TEST(failing_rows, a_constant_does_not_hide_the_failed_condition_of_its_subquery) {
+    view_rig view(
+        {.sql = "SELECT id, (SELECT 2 FROM t WHERE 8 / y::int > 0 LIMIT 1) AS v FROM tc"});
+    view.add("t", "{'id':1}", "{'y':0}");
+    EXPECT_THAT(view.put("tc", "{'id':7}", "{}"), ElementsAre(HasSubstr("blocked division")));
 }
 
 TEST(failing_rows, a_first_row_is_unknown_while_any_row_has_no_place) {
