@@ -12,20 +12,23 @@
 namespace weir::connectors::postgres {
 namespace {
 
-// The address tells apart shards that were cloned from one server.
+// Without the address, which has many spellings and changes at a failover.
 std::uint32_t table_identity(const opened_stream& opened, const table_facts& table) {
-    const auto& place = opened.catalogue->place();
-    return base::java_hash(std::to_string(opened.server.system_id) + " " + place.host + " " +
-                           place.port + " " + opened.server.database + " " + table.name());
+    return base::java_hash(std::to_string(opened.server.system_id) + " " + opened.server.database +
+                           " " + table.name());
 }
 
 }  // namespace
 
 void postgres_source::create_events() {
     if (settings_.events.format == event_format::exact) {
+        const auto on_unrepaired = [this](const relation& table) {
+            if (!settings_.snapshot.repairs && has_existing_rows(settings_, opened_, table))
+                note_unrepaired(table.schema + "." + table.table, false);
+        };
         exact_ = std::make_unique<exact_events>(
             exact_events::tools{host_, settings_, opened_, *writer_, types_, columns_,
-                                [this](const relation& table) { suspect(table); }},
+                                [this](const relation& table) { suspect(table); }, on_unrepaired},
             std::exchange(stored_.layouts, {}));
     }
     const auto on_described = [this](const table_facts& live, const relation& streamed,
