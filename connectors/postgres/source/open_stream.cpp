@@ -169,14 +169,30 @@ class opener {
         out_.at.slot = settings_.slot.name;
         use(streamed_);
         const auto decision = decide(verdict);
-        if (decision.only_rest) {
+        const bool keeps_slot = decision.snapshot && out_.continues && is_snapshot_partial();
+        if (decision.only_rest || keeps_slot) {
             out_.at.at = verdict.from;
+            if (!decision.only_rest) read_from_first_row();
             return export_beside();
         }
         if (decision.snapshot) return make_slot(true);
         if (verdict.is == kind::create || !verdict.from.is_set()) return make_slot(false);
         out_.at.at = verdict.from;
         return {};
+    }
+
+    // Only the stream has the changes of the rows that such a snapshot leaves out.
+    bool is_snapshot_partial() const {
+        const auto& wanted = settings_.snapshot;
+        return first_left_out(settings_, out_) != nullptr || !wanted.filters.empty() ||
+               !wanted.statements.empty();
+    }
+
+    void read_from_first_row() {
+        out_.reads_all = true;
+        out_.at.snapshot = snapshot_state::running;
+        out_.at.snapshot_at = {};
+        if (settings_.events.format != event_format::exact) out_.flaw = find_repeated_rows();
     }
 
     bool is_forecast() const { return request_.history.is_forecast; }
@@ -349,21 +365,26 @@ class opener {
     // Why a snapshot alone does not make the topics equal to their tables.
     std::string find_flaw() const {
         // A reset leaves a claim if the source has had a position.
-        const bool skips_changes =
-            request_.at ? !is_slot_usable_ || !out_.gap.empty() : request_.claim.has_value();
+        const bool skips_changes = request_.at || request_.claim;
         if (const auto* left = first_left_out(settings_, out_); left != nullptr && skips_changes)
             return "a new snapshot has left out " + left->name() + ", whose topic may lack changes";
         if (request_.earlier.next == earlier_events::snapshot::replaces) return {};
-        for (const auto* each : captured_tables(out_.captured.tables, out_.captured.via_root)) {
-            if (record_key(each->of, settings_.events).empty())
-                return "a new snapshot has repeated the rows of " + each->name() +
-                       ", which has no key";
-        }
+        if (auto repeated = find_repeated_rows(); !repeated.empty()) return repeated;
         const bool has_all =
             is_slot_usable_ && out_.gap.empty() &&
             !may_hold_deletes(*out_.catalogue, settings_.slot.name, streamed_.name);
         if (has_all) return {};
         return "rows that were deleted before a new snapshot may have got no event";
+    }
+
+    std::string find_repeated_rows() const {
+        for (const auto* each : captured_tables(out_.captured.tables, out_.captured.via_root)) {
+            const bool is_read = settings_.snapshot.lists(each->of.schema, each->of.table);
+            if (is_read && record_key(each->of, settings_.events).empty())
+                return "a new snapshot has repeated the rows of " + each->name() +
+                       ", which has no key";
+        }
+        return {};
     }
 
     // The slot stays. The stream skips its changes up to the snapshot of a temporary one.

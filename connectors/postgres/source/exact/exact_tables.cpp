@@ -95,7 +95,7 @@ table_definition exact_events::describe(const relation& table, const table_facts
 
 void exact_events::begin_snapshot(const std::vector<oid>& tables, bool follows_events) {
     const change_place place = {.at = with_.opened.at.at, .now_us = base::wall_us()};
-    const bool resumes = with_.opened.exporter != nullptr;
+    const bool resumes = with_.opened.exporter != nullptr && !with_.opened.reads_all;
     surveyed_at_.reset();
     to_truncate_.clear();
     awaited_.clear();
