@@ -48,6 +48,7 @@ std::string unread_changes(const slot_facts& slot) {
 struct doomed_slot {
     slot_facts facts;
     bool is_recorded = false;  // the position or the claim names it
+    bool is_own = false;       // and no other consumer has recreated or read it since
 };
 
 // The slot that `weir reset` must drop, if there is one.
@@ -59,7 +60,9 @@ database_result<std::optional<doomed_slot>> slot_to_reset(sql_session& on,
     const auto slot = read_slot(on, settings.slot.name);
     if (!slot) return std::unexpected(slot.error());
     if (!*slot || !reset_drops(settings, stored, *server, **slot)) return std::nullopt;
-    return doomed_slot{**slot, records_slot(stored, settings.slot.name, server->system_id)};
+    return doomed_slot{.facts = **slot,
+                       .is_recorded = records_slot(stored, settings.slot.name, server->system_id),
+                       .is_own = why_not_own(stored, *server, **slot).empty()};
 }
 
 // The tables that the source has captured so far, and that its snapshots leave out.
@@ -96,15 +99,17 @@ std::optional<reset_refusal> refuse_reset(const source_settings& settings,
                                  ", so nothing would replace the changes that a reset skips",
                              "remove that option first"};
     }
-    if (!slot || slot->is_recorded) return std::nullopt;
+    if (!slot || slot->is_own) return std::nullopt;
     const auto& name = slot->facts.name;
     if (slot->facts.active) {
         return reset_refusal{"another consumer reads replication slot " + name,
                              "stop it, or set another slot.name"};
     }
     // Also with the default name: another pipeline may have a source of the same name.
-    return reset_refusal{"this source has not used replication slot " + name +
-                             ", which may belong to a stopped consumer",
+    const std::string cause = slot->is_recorded
+                                  ? "another client has recreated or advanced replication slot "
+                                  : "this source has not used replication slot ";
+    return reset_refusal{cause + name + ", which may belong to a stopped consumer",
                          "set another slot.name; or if nothing else needs the slot, first run: " +
                              drop_slot_statement(name)};
 }
@@ -172,8 +177,10 @@ class source_forecast {
             change_.report(WEIR_EFFECT_REFUSAL, "cannot connect: " + explain(session.error()));
             return sdk::ok();
         }
-        const auto slot = slot_to_reset(**session, settings_, stored_);
+        auto slot = slot_to_reset(**session, settings_, stored_);
         if (!slot) return sdk::retry(slot.error().text);
+        // The slot of a running source is ahead of the positions that were fetched.
+        if (auto& found = *slot; found && found->facts.active) found->is_own = found->is_recorded;
         request.ignores_slot = slot->has_value();
         if (const auto refusal = refuse_reset(settings_, stored_, *slot)) {
             is_refused_ = true;

@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
+#include "connectors/postgres/source/slot/statements.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -93,7 +94,7 @@ std::string slot_gap(const source_settings& settings, const position& stored,
 }
 
 slot_verdict settle_gap(const source_settings& settings, const server_situation& now,
-                        std::string gap) {
+                        std::string gap, bool is_slot_ahead = false) {
     using kind = slot_verdict::kind;
     const bool snapshots = settings.snapshot.mode != snapshot_mode::never;
     if (settings.slot.on_gap == gap_action::resnapshot ||
@@ -107,8 +108,15 @@ slot_verdict settle_gap(const source_settings& settings, const server_situation&
                 .from = usable ? now.slot->confirmed_flush : lsn(),
                 .text = std::move(gap)};
     }
+    // `weir reset` keeps a slot that another consumer may use.
+    const auto advice = is_slot_ahead && !settings.slot.is_existing
+                            ? ". If another consumer uses the slot, first set another slot.name. "
+                              "To read all tables again, run " +
+                                  drop_slot_statement(settings.slot.name) +
+                                  " if none does, and use `weir reset`,"
+                            : ". To read all tables again, " + reset_advice(settings);
     return {.is = kind::refuse,
-            .text = std::move(gap) + ". To read all tables again, " + reset_advice(settings) +
+            .text = std::move(gap) + advice +
                     " or set on_gap = \"resnapshot\"; to continue without the missing changes, "
                     "set on_gap = \"accept\""};
 }
@@ -147,7 +155,8 @@ slot_verdict judge_slot(const source_settings& settings, const std::optional<pos
     auto gap = history_gap(*stored, now);
     if (gap.empty()) gap = slot_gap(settings, *stored, now);
     if (!gap.empty()) {
-        auto settled = settle_gap(settings, now, std::move(gap));
+        const bool is_slot_ahead = now.slot && now.slot->confirmed_flush > stored->at;
+        auto settled = settle_gap(settings, now, std::move(gap), is_slot_ahead);
         if (settled.is != kind::refuse || !now.in_recovery || now.slot) return settled;
         return {.is = kind::promote,
                 .text =
@@ -198,7 +207,8 @@ std::string why_not_own(const stored_position& stored, const server_facts& serve
                         const slot_facts& slot) {
     if (!records_slot(stored, slot.name, server.system_id)) return "this source has not used it";
     // A source confirms only what it has stored. With a claim, the slot is newer than the position.
-    if (!stored.claim && slot.confirmed_flush > stored.log->at)
+    const bool is_claimed = stored.claim && stored.claim->slot == slot.name;
+    if (!is_claimed && slot.confirmed_flush > stored.log->at)
         return "another consumer has read it since";
     return {};
 }

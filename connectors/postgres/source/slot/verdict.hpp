@@ -65,7 +65,7 @@ bool records_slot(const stored_position& stored, const std::string& slot, std::u
 // Whether the slot that has the configured name must go for `weir reset`.
 bool reset_drops(const source_settings& settings, const stored_position& stored,
                  const server_facts& server, const slot_facts& slot);
-// Why the slot of a removed source is not its own any more; empty: it is.
+// Why the slot is not the stopped source's own; empty: it is.
 std::string why_not_own(const stored_position& stored, const server_facts& server,
                         const slot_facts& slot);
 

@@ -161,6 +161,11 @@ TEST(verdict, a_slot_is_the_source_s_own_only_as_far_as_it_has_read) {
     EXPECT_NE(why_not_own(stored, {.system_id = 1}, slot), "");
     ++slot.confirmed_flush.bytes;
     EXPECT_NE(why_not_own(stored, {}, slot), "");
+    auto claimed = stored;
+    claimed.claim = {.slot = "another"};
+    EXPECT_NE(why_not_own(claimed, {}, slot), "");
+    claimed.claim->slot = slot.name;
+    EXPECT_EQ(why_not_own(claimed, {}, slot), "");
 }
 
 TEST(verdict, a_slot_at_or_before_the_position_goes_on) {
