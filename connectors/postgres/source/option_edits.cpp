@@ -1,34 +1,39 @@
 #include "connectors/postgres/source/option_edits.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 #include "connectors/postgres/source/publication/table_drift.hpp"
+#include "connectors/postgres/source/rules/hashing.hpp"
 #include "connectors/postgres/source/table_reading.hpp"
 #include "connectors/postgres/types/codec.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
-// FNV-1a. It is stored, so what goes into it must stay the same, also the values of enums.
+// It is stored, so what goes into it must stay the same, also the values of enums.
 class checksum {
   public:
-    void add(std::string_view text) {
-        for (const char each : text)
-            add_number(each);
-        add_number(0);
-    }
+    void add(std::string_view text) { text_.append(text).push_back('\0'); }
     template <class... Numbers>
     void add_number(Numbers... numbers) {
-        ((sum_ = (sum_ ^ static_cast<std::uint32_t>(numbers)) * 16'777'619U), ...);
+        (add(std::to_string(static_cast<std::uint32_t>(numbers))), ...);
     }
-    std::uint32_t value() const { return std::max(sum_, 1U); }
+    // 0 if nothing was added.
+    std::uint32_t value() const {
+        if (text_.empty()) return 0;
+        const auto digits = short_digest(text_).substr(0, 8);
+        std::uint32_t out = 0;
+        (void)std::from_chars(digits.data(), digits.data() + digits.size(), out, 16);
+        return std::max(out, 1U);
+    }
 
   private:
-    std::uint32_t sum_ = 2'166'136'261U;
+    std::string text_;
 };
 
 // One of the forms whose values are the same in plain JSON.
@@ -63,12 +68,16 @@ void add_values(const column& field, const source_settings& settings, const type
                       each->scale);
 }
 
-std::uint32_t options_checksum(const event_options& events, bool has_distinct_keys) {
+std::uint32_t options_checksum(const source_settings& settings, const event_options& events,
+                               bool has_distinct_keys) {
     const auto& values = events.values;
     checksum out;
     out.add_number(values.decimal, values.time, values.interval, values.binary, values.hstore,
                    values.money_fraction_digits, values.unknown_types, events.format, events.form,
-                   events.field_names, has_distinct_keys, rules_checksum(events.columns));
+                   events.field_names, events.schema_names, has_distinct_keys,
+                   rules_checksum(events.columns));
+    out.add(settings.key_converter);
+    out.add(events.prefix);
     for (const auto& rule : events.keys) {
         for (const auto& each : rule.patterns)
             out.add(each.text());
@@ -76,26 +85,61 @@ std::uint32_t options_checksum(const event_options& events, bool has_distinct_ke
     return out.value();
 }
 
+std::string flaw_of_table(const source_settings& settings, const stored_position& stored,
+                          const std::string& name, const table_form& now) {
+    // Without snapshots, a topic has only changes.
+    if (settings.snapshot.mode == snapshot_mode::never || settings.accepts_differences) return {};
+    const auto found = stored.earlier.forms.find(name);
+    if (found == stored.earlier.forms.end()) return {};
+    if (stored.tables && !stored.tables->has(name)) return {};
+    const auto& was = found->second;
+    // DDL is not judged here, and the exact format repairs the effects of these options itself.
+    const bool repairs_itself = was.is_exact && now.is_exact && settings.snapshot.repairs;
+    const bool is_edited = was.options != now.options && !repairs_itself;
+    if (is_edited && was.key != now.key)
+        return "an edit changes the record keys of " + name +
+               ", whose earlier records stay under their former keys";
+    if ((was.skipped & ~now.skipped) != 0)
+        return "the topic of " + name + " lacks the changes that skipped.operations has left out";
+    const auto is_revealed = [&](auto number) {
+        return std::ranges::count(now.hidden, number) == 0;
+    };
+    if (is_edited && !now.is_exact && std::ranges::any_of(was.hidden, is_revealed))
+        return "the earlier records of " + name + " lack values that a column rule has hidden";
+    return {};
+}
+
+// `now`, but it leaves out only what both forms do.
+table_form with_losses_of(const table_form& was, table_form now) {
+    now.skipped &= was.skipped;
+    std::erase_if(now.hidden, [&](auto each) { return std::ranges::count(was.hidden, each) == 0; });
+    return now;
+}
+
 }  // namespace
 
 record_forms forms_of(const source_settings& settings, const opened_stream& opened,
                       const type_map& types, bool has_distinct_keys) {
     const auto events = events_of(settings, opened);
-    record_forms out = {.options = options_checksum(events, has_distinct_keys),
-                        .key_converter = settings.key_converter,
-                        .skipped = events.skipped,
-                        .is_exact = events.format == event_format::exact,
-                        .tables = {}};
-    std::erase_if(out.skipped, [](char each) { return !std::string_view("cud").contains(each); });
+    table_form common = {.options = options_checksum(settings, events, has_distinct_keys),
+                         .is_exact = events.format == event_format::exact};
+    for (const char each : events.skipped)
+        common.skipped |= operation_bit(each);
+    const bool keys_have_schema = events.avro_keys || settings.key_converter == "json_schema";
+    record_forms out;
     for (const auto* table : captured_tables(opened.captured.tables, opened.captured.via_root)) {
         const auto& of = table->of;
-        auto& into = out.tables[table->name()];
+        auto& into = out[table->name()] = common;
         for (const auto& each : of.columns) {
             if (!events.columns.captures(of, each) || events.columns.change_of(of, each) != nullptr)
                 into.hidden.push_back(static_cast<std::uint32_t>(each.number));
         }
+        const auto places = record_key(of, events);
+        if (places.empty()) continue;
         checksum key;
-        for (const auto place : record_key(of, events)) {
+        key.add(settings.key_converter);
+        if (keys_have_schema) key.add(struct_name_of(full_name(of, events), events));
+        for (const auto place : places) {
             const auto& field = of.columns[place];
             key.add(field_name_of(field.name, events));
             const auto* change = events.columns.change_of(of, field);
@@ -103,37 +147,53 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
                 key.add_number(table->key_rules, has_distinct_keys);
             if (change == nullptr || change->is == column_change::kind::truncate)
                 add_values(field, settings, types, key);
-            into.key = key.value();
         }
+        into.key = key.value();
     }
     return out;
 }
 
 std::string flaw_of_edit(const source_settings& settings, const stored_position& stored,
                          const record_forms& now) {
-    const auto& before = stored.earlier.forms;
-    // Without snapshots, a topic has only changes.
-    if (before.options == 0 || settings.snapshot.mode == snapshot_mode::never) return {};
-    const bool is_taken_up =
-        std::ranges::any_of(before.skipped, [&](char each) { return !now.skipped.contains(each); });
-    // DDL is not judged here, and the exact format repairs the effects of these options itself.
-    const bool is_edited = before.options != now.options && !(before.is_exact && now.is_exact);
-    for (const auto& [name, table] : now.tables) {
-        const auto found = before.tables.find(name);
-        if (found == before.tables.end() || (stored.tables && !stored.tables->has(name))) continue;
-        const auto& was = found->second;
-        if ((is_edited && was.key != table.key) ||
-            (before.key_converter != now.key_converter && table.key != 0))
-            return "an edit changes the record keys of " + name +
-                   ", whose earlier records stay under their former keys";
-        if (is_taken_up) return "the topics lack the changes that skipped.operations has left out";
-        const auto is_revealed = [&](auto number) {
-            return std::ranges::count(table.hidden, number) == 0;
-        };
-        if (is_edited && !now.is_exact && std::ranges::any_of(was.hidden, is_revealed))
-            return "the earlier records of " + name + " lack values that a column rule has hidden";
+    for (const auto& [name, form] : now) {
+        if (auto flaw = flaw_of_table(settings, stored, name, form); !flaw.empty()) return flaw;
     }
     return {};
+}
+
+record_forms forms_without_losses(record_forms now) {
+    for (auto& [name, form] : now)
+        form = with_losses_of({}, form);
+    return now;
+}
+
+void adopt_forms(const source_settings& settings, const record_forms& now,
+                 stored_position& stored) {
+    auto out = now;
+    for (auto& [name, form] : out) {
+        const auto was = stored.earlier.forms.find(name);
+        if (was == stored.earlier.forms.end()) continue;
+        const bool fits = flaw_of_table(settings, stored, name, form).empty();
+        form = fits ? with_losses_of(was->second, form) : was->second;
+    }
+    stored.earlier.forms = std::move(out);
+}
+
+std::string add_activities(const source_settings& settings, const record_forms& now,
+                           const table_activities& activities, stored_position& stored) {
+    std::string flaw;
+    for (const auto& [name, activity] : activities) {
+        const auto form = now.find(name);
+        const auto was = stored.earlier.forms.find(name);
+        if (form == now.end() || was == stored.earlier.forms.end()) continue;
+        if (activity.has_rows) {
+            if (flaw.empty()) flaw = flaw_of_table(settings, stored, name, form->second);
+            was->second = with_losses_of(was->second, form->second);
+            was->second.hidden = form->second.hidden;
+        }
+        was->second.skipped |= activity.skipped;
+    }
+    return flaw;
 }
 
 }  // namespace weir::connectors::postgres

@@ -98,7 +98,7 @@ constexpr option rows[] = {
      .type = boolean,
      .initial = "true",
      .text = "Whether a table is back-filled when its rows have changed without events, for "
-             "example by ADD COLUMN with a default. If false, Weir only logs a warning."},
+             "example by ADD COLUMN with a default. If false, Weir reports a problem."},
     {.name = "heartbeat.every",
      .type = duration,
      .initial = "10s",
@@ -139,6 +139,11 @@ constexpr option rows[] = {
      .valid = "refuse|resnapshot|accept",
      .text = "Action when the slot has lost changes. refuse: stop with an error; resnapshot: read "
              "all tables again; accept: continue without the lost changes."},
+    {.name = "on_difference",
+     .initial = "report",
+     .valid = "report|accept",
+     .text = "Action when a topic may differ from its table. report: show a problem until it is "
+             "repaired; accept: forget the difference."},
 
     // ---- Debezium's names
     {.name = "database.hostname", .text = "Host name of the server; an alternative to dsn."},

@@ -290,6 +290,7 @@ class settings_reader {
             from_.has("snapshot.max.threads") ? from_.integer("snapshot.max.threads") : threads);
         to.chunk_rows = from_.integer("snapshot.chunk_rows");
         to.backfill_rows = from_.integer("incremental.snapshot.chunk.size");
+        out_.accepts_differences = from_.text("on_difference") == "accept";
         to.repairs = !from_.has("snapshot.repair") || from_.boolean("snapshot.repair");
         add_tables("snapshot.include.collection.list", {}, to.only);
         to.filters = from_.map("snapshot.filter");

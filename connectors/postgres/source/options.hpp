@@ -83,6 +83,7 @@ struct source_settings {
     publication_settings publication;
     snapshot_settings snapshot;
     signal_settings signals;
+    bool accepts_differences = false;             // on_difference
     std::chrono::milliseconds heartbeat{10'000};  // 0: none
     std::string heartbeat_statement;  // heartbeat.action.query; empty: a logical message
     bool heartbeat_records = false;   // heartbeat.interval.ms: a record in the heartbeat topic

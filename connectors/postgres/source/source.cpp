@@ -198,7 +198,7 @@ sdk::outcome postgres_source::open() {
     if (has_finished(settings_, given_, stored_.tables)) {
         host_.info("the snapshot is complete: snapshot.mode is initial_only");
         phase_ = phase::ended;
-        database_check_at_ = clock::now();
+        database_check_.due_at = clock::now();
         return sdk::ok();
     }
     if (auto chosen = choose_key_hash(); !chosen.is_ok()) return chosen;

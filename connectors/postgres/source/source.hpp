@@ -97,6 +97,9 @@ class postgres_source : public sdk::source {
     // In source_earlier.cpp.
     void follow_topics();
     void follow_options(const type_map& types);
+    void follow_records();
+    void note_unrepaired(const std::string& table, bool needs_reset);
+    void note_ended_reads(std::span<const backfill_entry> ended);
     void note_flaw(std::string flaw);
     void begin_tables();
     void poll_ended(std::chrono::milliseconds timeout);
@@ -121,6 +124,7 @@ class postgres_source : public sdk::source {
                                                  const std::string& prefix);
     backfill_state current_queue() const;
     void set_queue(backfill_state queue);
+    bool take_ended_backfills();
     void note_backfill_queue();
     // In source_signals.cpp.
     void receive_signal(std::span<const cell> row);
@@ -234,8 +238,15 @@ class postgres_source : public sdk::source {
     bool lacks_publication_ = false;               // for the next open()
     bool lacked_publication_ = false;              // it was looked for
     // Of a source that had finished before this task. Undoing the edit ends the flaw.
-    std::optional<clock::time_point> database_check_at_;
-    std::string database_flaw_;
+    struct {
+        std::optional<clock::time_point> due_at;
+        std::string flaw;
+    } database_check_;
+    // The forms of new records. The flaw is not stored before a record has such a form.
+    struct {
+        record_forms forms;
+        std::string flaw;
+    } edit_;
 };
 
 }  // namespace weir::connectors::postgres

@@ -27,10 +27,41 @@ void postgres_source::follow_topics() {
 }
 
 void postgres_source::follow_options(const type_map& types) {
-    auto now = forms_of(settings_, opened_, types, distinct_keys_);
-    if (given_ || stored_.earlier.next == earlier_events::snapshot::follows)
-        note_flaw(flaw_of_edit(settings_, stored_, now));
-    stored_.earlier.forms = std::move(now);
+    follow_records();
+    edit_.forms = forms_of(settings_, opened_, types, distinct_keys_);
+    if (!given_ && stored_.earlier.next != earlier_events::snapshot::follows)
+        stored_.earlier.forms = forms_without_losses(edit_.forms);
+    adopt_forms(settings_, edit_.forms, stored_);
+    edit_.flaw = flaw_of_edit(settings_, stored_, edit_.forms);
+    std::erase_if(stored_.earlier.unrepaired,
+                  [&](const auto& each) { return !edit_.forms.contains(each.first); });
+}
+
+void postgres_source::follow_records() {
+    if (writer_)
+        note_flaw(add_activities(settings_, edit_.forms, writer_->take_activities(), stored_));
+}
+
+// The rows of the table have changed without events, and snapshot.repair is false.
+void postgres_source::note_unrepaired(const std::string& table, bool needs_reset) {
+    if (needs_reset || !can_read_again(settings_, opened_, table))
+        return note_flaw("the rows of " + table + " have changed without events");
+    stored_.earlier.unrepaired[table] = false;
+}
+
+// A read that began before the table changed does not count, nor one of only some rows.
+void postgres_source::note_ended_reads(std::span<const backfill_entry> ended) {
+    auto& tables = stored_.earlier.unrepaired;
+    for (const auto& each : ended) {
+        const auto found = tables.find(each.schema + "." + each.name);
+        if (found == tables.end() || !found->second) continue;
+        const auto is_queued = [&](const auto& next) {
+            return next.schema == each.schema && next.name == each.name && next.condition.empty();
+        };
+        const bool is_whole = each.state == "done" && each.condition.empty();
+        if (is_whole && std::ranges::none_of(current_queue().tables, is_queued))
+            tables.erase(found);
+    }
 }
 
 void postgres_source::note_flaw(std::string flaw) {
@@ -55,28 +86,32 @@ void postgres_source::begin_tables() {
     }
     const bool replaces_rows = exact_ ? opened_.reads_all : truncates;
     const bool is_streamed = settings_.snapshot.mode != snapshot_mode::initial_only;
-    if (replaces_rows && (!is_streamed || first_left_out(settings_, opened_) == nullptr))
-        earlier.flaw.clear();
+    if (opened_.reads_all) earlier.unrepaired.clear();
+    if (!replaces_rows || (is_streamed && first_left_out(settings_, opened_) != nullptr)) return;
+    follow_records();
+    earlier.flaw.clear();
+    earlier.forms = forms_without_losses(edit_.forms);
+    edit_.flaw.clear();
 }
 
 // A finished source needs no server. If the server does not answer, retry later without a problem.
 void postgres_source::poll_ended(std::chrono::milliseconds timeout) {
     constexpr std::chrono::seconds check_again{60};
-    if (!database_check_at_ || clock::now() < *database_check_at_) return wait(timeout);
+    if (!database_check_.due_at || clock::now() < *database_check_.due_at) return wait(timeout);
     const auto server = read_server_of(settings_, stop_.get_token());
-    database_check_at_ = clock::now() + check_again;
+    database_check_.due_at = clock::now() + check_again;
     if (!server) return;
-    database_check_at_.reset();
+    database_check_.due_at.reset();
     // A position of an earlier release has no database, and is adopted.
     const bool is_other = given_->database != 0 && !is_of_database(*given_, *server);
-    if (is_other && settings_.snapshot.repairs) {
-        database_flaw_ = other_database_flaw(*server);
+    if (is_other && !settings_.accepts_differences) {
+        database_check_.flaw = other_database_flaw(*server);
         return;
     }
     auto adopted = *given_;
     adopted.system_id = server->system_id;
     adopted.database = server->database_id;
-    if (adopted != *given_ || !settings_.snapshot.repairs) give(adopted);
+    if (adopted != *given_ || settings_.accepts_differences) give(adopted);
 }
 
 // A snapshot that has yet to begin may still remove the flaw.
@@ -85,7 +120,11 @@ bool postgres_source::is_settled() const {
 }
 
 void postgres_source::give_earlier() {
-    if (!settings_.snapshot.repairs && is_settled()) stored_.earlier.flaw.clear();
+    follow_records();
+    if (settings_.accepts_differences && is_settled()) {
+        stored_.earlier.flaw.clear();
+        stored_.earlier.unrepaired.clear();
+    }
     if (stored_.earlier == offsets_.of_earlier) return;
     offsets_.of_earlier = stored_.earlier;
     offsets_.earlier = offset_of(stored_.earlier);
@@ -93,12 +132,22 @@ void postgres_source::give_earlier() {
 }
 
 std::string postgres_source::flaw_problem() const {
-    const auto& flaw = database_flaw_.empty() ? stored_.earlier.flaw : database_flaw_;
-    if (flaw.empty() || !settings_.snapshot.repairs || !is_settled()) return {};
+    if (settings_.accepts_differences || !is_settled()) return {};
+    const auto problem = [](const std::string& flaw, const std::string& remedy) {
+        return flaw + ", so views and copies may differ from the tables; " + remedy +
+               ", or accept that by running the source once with on_difference = \"accept\"";
+    };
     const bool is_flat = settings_.events.format == event_format::flat;
-    return flaw + ", so views and copies may differ from the tables; " +
-           (is_flat ? "delete the source's topics and " : "") + reset_advice(settings_) +
-           ", or accept that by running it once with snapshot.repair = false";
+    for (const auto* flaw : {&database_check_.flaw, &stored_.earlier.flaw, &edit_.flaw}) {
+        if (flaw->empty()) continue;
+        return problem(
+            *flaw, (is_flat ? "delete the source's topics and " : "") + reset_advice(settings_));
+    }
+    if (stored_.earlier.unrepaired.empty()) return {};
+    const auto& table = stored_.earlier.unrepaired.begin()->first;
+    return problem("the rows of " + table + " have changed without events",
+                   "run `weir snapshot " + settings_.component + " " + table +
+                       "`, or set snapshot.repair = true");
 }
 
 }  // namespace weir::connectors::postgres

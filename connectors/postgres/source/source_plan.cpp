@@ -311,7 +311,7 @@ class source_forecast {
     }
 
     void report_other_forms() const {
-        if (!stored_.log) return;
+        if (!stored_.log || settings_.accepts_differences) return;
         const bool has_distinct_keys = settings_.distinct_keys.value_or(stored_.log->distinct_keys);
         const auto now = forms_of(settings_, opened_, opened_.types, has_distinct_keys);
         if (const auto flaw = flaw_of_edit(settings_, stored_, now); !flaw.empty())
@@ -326,7 +326,9 @@ class source_forecast {
             for (auto& each : stored_.tables->tables)
                 each.id = 0;
         }
-        return find_owed_rows(settings_, opened_, stored_.tables, {}).whole;
+        return find_owed_rows(settings_, opened_, stored_.tables, {},
+                              overdue_tables(settings_, stored_.earlier))
+            .whole;
     }
 
     void report_loads() {

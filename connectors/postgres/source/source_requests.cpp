@@ -134,6 +134,9 @@ sdk::outcome postgres_source::add_to_backfill(const backfill_state& added,
     auto queue = current_queue();
     for (const auto& each : added.tables) {
         enqueue(queue, each);
+        auto& unrepaired = stored_.earlier.unrepaired;
+        const auto found = unrepaired.find(each.schema + "." + each.name);
+        if (found != unrepaired.end() && each.condition.empty()) found->second = true;
         host_.info(prefix + "a back-fill of " + each.schema + "." + each.name + " was requested" +
                    (each.kind == backfill_kind::paused ? "; it waits for resume-snapshot" : ""));
     }
@@ -171,17 +174,25 @@ backfill_state postgres_source::current_queue() const {
 void postgres_source::set_queue(backfill_state queue) {
     has_request_ = loading_is_stale_ = true;
     if (auto* reads = events_->backfilling()) {
-        (void)reads->take_ended(ended_backfills_);
+        (void)take_ended_backfills();
         if (reads->requeue(queue)) return events_->note_backfill();
     }
     events_->set_backfill(std::make_unique<backfill>(
         host_, options_of_backfill(settings_, opened_, columns_), std::move(queue)));
 }
 
+// Returns whether any has ended.
+bool postgres_source::take_ended_backfills() {
+    auto* reads = events_ ? events_->backfilling() : nullptr;
+    const auto first = ended_backfills_.size();
+    if (reads == nullptr || !reads->take_ended(ended_backfills_)) return false;
+    note_ended_reads(std::span(ended_backfills_).subspan(first));
+    return true;
+}
+
 // Called for each position. Neither a request nor its end is reported before it is durable.
 void postgres_source::note_backfill_queue() {
-    auto* reads = events_ ? events_->backfilling() : nullptr;
-    const bool has_ended = reads != nullptr && reads->take_ended(ended_backfills_);
+    const bool has_ended = take_ended_backfills();
     if (std::exchange(has_request_, false) || has_ended) queue_stored_in_ = batches_ + 1;
     if (ended_backfills_.size() > ended_backfills_max)
         ended_backfills_.erase(ended_backfills_.begin(),

@@ -117,8 +117,10 @@ void postgres_source::begin_backfill() {
     needs_survey_ = reads != nullptr && !reads->ended();
     const auto left =
         backfill_state::from_text(events_->reached().backfill, events_->reached().backfill_kinds);
-    auto owed = find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()),
-                               exact_ ? exact_->owed() : std::set<std::string>());
+    auto due = overdue_tables(settings_, stored_.earlier);
+    if (exact_) due.merge(exact_->owed());
+    auto owed =
+        find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()), due);
     if (exact_) exact_->surveyed();
     suspects_.clear();
     waiting_ = {owed.forbidden.begin(), owed.forbidden.end()};
@@ -131,6 +133,10 @@ void postgres_source::begin_backfill() {
         return;
     }
     if (exact_) exact_->queued(owed);
+    for (const auto& [name, needs_reset] : owed.unrepaired)
+        note_unrepaired(name, needs_reset);
+    std::erase_if(stored_.earlier.unrepaired,
+                  [&](const auto& each) { return owed.whole.contains(each.first); });
     note_surveyed_names(owed.known);
     tables_are_due_ |= stored_.tables != owed.known;
     stored_.tables = std::move(owed.known);

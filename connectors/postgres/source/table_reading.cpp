@@ -1,6 +1,7 @@
 #include "connectors/postgres/source/table_reading.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/publication/table_drift.hpp"
@@ -89,11 +90,15 @@ void keep_earlier_shapes(const opened_stream& opened, const snapshot_place& plac
 
 bool repairs_table(const source_settings& settings, const opened_stream& opened,
                    const relation& table) {
-    const auto& wanted = settings.snapshot;
     if (opened.server.version < version_with_ranges || opened.server.in_recovery) return false;
-    if (wanted.mode == snapshot_mode::never || opened.at.snapshot == snapshot_state::none)
-        return false;
-    return wanted.repairs && wanted.lists(table.schema, table.table);
+    return settings.snapshot.repairs && has_existing_rows(settings, opened, table);
+}
+
+bool has_existing_rows(const source_settings& settings, const opened_stream& opened,
+                       const relation& table) {
+    const auto& wanted = settings.snapshot;
+    return wanted.mode != snapshot_mode::never && opened.at.snapshot != snapshot_state::none &&
+           wanted.lists(table.schema, table.table);
 }
 
 const relation* table_to_survey(const source_settings& settings, const opened_stream& opened,
@@ -149,6 +154,21 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
         };
     }
     return find_owed(now.tables, now.via_root, now.listed, std::move(history));
+}
+
+std::set<std::string> overdue_tables(const source_settings& settings,
+                                     const earlier_events& earlier) {
+    if (!settings.snapshot.repairs) return {};
+    const auto names = std::views::keys(earlier.unrepaired);
+    return {names.begin(), names.end()};
+}
+
+bool can_read_again(const source_settings& settings, const opened_stream& opened,
+                    const std::string& name) {
+    if (opened.server.version < version_with_ranges || opened.server.in_recovery) return false;
+    const auto table = std::ranges::find(opened.captured.tables, name, &table_facts::name);
+    return settings.events.format == event_format::exact || table == opened.captured.tables.end() ||
+           !record_key(table->of, settings.events).empty();
 }
 
 backfill_options options_of_backfill(const source_settings& settings, const opened_stream& opened,

@@ -32,6 +32,15 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
 // Whether the source can and may read the table's rows again.
 bool repairs_table(const source_settings& settings, const opened_stream& opened,
                    const relation& table);
+// Whether the table's topic is meant to have its existing rows, not only its changes.
+bool has_existing_rows(const source_settings& settings, const opened_stream& opened,
+                       const relation& table);
+// The tables that are back-filled because snapshot.repair is no longer false.
+std::set<std::string> overdue_tables(const source_settings& settings,
+                                     const earlier_events& earlier);
+// Whether `weir snapshot` can read the whole table.
+bool can_read_again(const source_settings& settings, const opened_stream& opened,
+                    const std::string& name);
 // If `live` is new or may have changed without events: the table that names its records; else null.
 const relation* table_to_survey(const source_settings& settings, const opened_stream& opened,
                                 const known_tables& known, const table_facts& live);

@@ -77,7 +77,10 @@ class event_writer::state {
             notices_.skipped_truncate(*change.of);
             return {};
         }
-        if (is_skipped) return {};
+        if (is_skipped) {
+            activities_.of(*change.of).skipped |= operation_bit(op.front());
+            return {};
+        }
         ++rows_;
         relation_ = change.of;
         takes_any_label_ = false;
@@ -86,6 +89,7 @@ class event_writer::state {
         in_ = in;
         place_ = &place;
         if (change.op == operation::truncate) return truncate();
+        activities_.of(*change.of).has_rows = true;
         const auto first = records_.size();
         const auto refusal = options_.checks_encoding
                                  ? write_row(repair_encoding(change, *table_, memory_, notices_))
@@ -184,6 +188,7 @@ class event_writer::state {
     }
 
     std::vector<std::string> take_notices() { return notices_.take(); }
+    table_activities take_activities() { return activities_.take(); }
     std::span<const weir_record> records() const { return records_; }
     std::size_t bytes() const {
         return memory_.used_bytes() + records_.size() * sizeof(weir_record);
@@ -551,6 +556,7 @@ class event_writer::state {
     } prefixes_;                                                             // of messages
     std::unordered_map<std::string, std::unique_ptr<table_schema>> tables_;  // by fingerprint
     std::unordered_map<table_version, known_table, version_hash> versions_;
+    activity_log activities_;
     table_version last_version_;
     known_table last_;
     std::uint64_t generation_ = 0;
@@ -615,6 +621,9 @@ const table_schema& event_writer::schema_of(const relation& table) {
 }
 std::vector<std::string> event_writer::take_notices() {
     return state_->take_notices();
+}
+table_activities event_writer::take_activities() {
+    return state_->take_activities();
 }
 std::span<const weir_record> event_writer::records() const {
     return state_->records();

@@ -19,6 +19,7 @@
 #include "connect/abi/plugin.h"
 #include "connectors/postgres/model/change.hpp"
 #include "connectors/postgres/source/events/event_options.hpp"
+#include "connectors/postgres/source/events/table_activity.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -65,6 +66,8 @@ class event_writer {
 
     // What an operator should know of the tables since the last call: sentences for the log.
     std::vector<std::string> take_notices();
+    // The tables whose rows were written or skipped since the last call.
+    table_activities take_activities();
 
     // Until the next start_batch(); another call may move them.
     std::span<const weir_record> records() const;

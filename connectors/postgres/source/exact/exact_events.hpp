@@ -25,6 +25,8 @@ class exact_events {
         type_map& types;
         column_memory& columns;
         std::function<void(const relation&)> on_owed;  // the table needs a back-fill
+        // It needs one, but cannot get it.
+        std::function<void(const relation&)> on_unrepaired = {};
     };
     exact_events(tools with, const table_layouts& stored);
     ~exact_events();

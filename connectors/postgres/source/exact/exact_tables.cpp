@@ -247,10 +247,12 @@ void exact_events::owe(const relation& table, std::string_view reason) {
     if (failure_ || awaited_.contains(name) || tables_[name].layout.owed != owed_repair::none)
         return;
     const auto text = "table " + name + " " + std::string(reason);
-    if (!can_back_fill(table))
+    if (!can_back_fill(table)) {
+        if (with_.on_unrepaired) with_.on_unrepaired(table);
         return with_.host.warn(text +
                                ": a copy may differ from the table. Reading its rows again needs "
                                "a primary of Postgres 14 or newer, snapshots and snapshot.repair");
+    }
     with_.host.info(text + ": Weir reads its rows again");
     set_owed(name, owed_repair::back_fill);
     with_.on_owed(table);

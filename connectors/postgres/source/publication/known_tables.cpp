@@ -94,6 +94,8 @@ class comparison {
         const bool is_due = is_listed || (drift ? drift->needs_read && history_.repairs
                                                 : is_owed(*each.table, before));
         if (drift) warn_of(each, *drift, is_wanted && is_due);
+        if (drift && drift->needs_read && is_wanted && !history_.repairs)
+            out_.unrepaired[now.name] |= needs_more_than_read(*each.table, *before, *drift);
         if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
             return out_.forbidden.push_back(now.name);
@@ -146,6 +148,13 @@ class comparison {
             return may_be_enum || version == table.versions.end() ||
                    !is_before(version->written_by, history_.known->listed_at);
         });
+    }
+
+    bool needs_more_than_read(const table_facts& table, const known_table& before,
+                              const table_drift& drift) const {
+        // The table had no replica identity, or the user has accepted a gap.
+        const bool was_unpublished = before.since == 0;
+        return drift.changes_keys || (!was_unpublished && leaves_rows(table, drift));
     }
 
     // Removes the rows of a partition that is gone. False if that is not possible.

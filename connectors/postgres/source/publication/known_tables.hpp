@@ -2,6 +2,7 @@
 // those that are there now (README.md, "Which rows are owed"). Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -56,6 +57,8 @@ struct owed_tables {
     // may have rows that the table lacks.
     std::set<std::string> whole;
     std::set<std::string> stale;
+    // Without `repairs`: the tables that need a back-fill; true if that would not be enough.
+    std::map<std::string, bool> unrepaired;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

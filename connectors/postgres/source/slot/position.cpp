@@ -278,33 +278,43 @@ std::optional<table_layout> layout_from(const json::value& from) {
 
 // What cannot be read is adopted again.
 record_forms forms_from(const json::value& from) {
-    if (!from["tables"].is_object()) return {};
-    record_forms out = {.options = small(from, "options").value_or(0),
-                        .key_converter = std::string(from["key_converter"].string()),
-                        .skipped = std::string(from["skipped"].string()),
-                        .is_exact = from["exact"].is_true(),
-                        .tables = {}};
-    for (const auto& [name, content] : from["tables"].members()) {
+    constexpr std::size_t fixed_parts = 4;
+    record_forms out;
+    if (!from.is_object()) return out;
+    for (const auto& [name, content] : from.members()) {
         const auto text = content.string();
-        const auto parts =
-            numbers_from(text, static_cast<std::size_t>(std::ranges::count(text, ':')) + 1);
-        if (parts) out.tables[name] = {parts->front(), {parts->begin() + 1, parts->end()}};
+        const auto count = static_cast<std::size_t>(std::ranges::count(text, ':')) + 1;
+        const auto parts = numbers_from(text, count);
+        if (!parts || count < fixed_parts) continue;
+        out[name] = {.options = (*parts)[0],
+                     .key = (*parts)[1],
+                     .skipped = (*parts)[2],
+                     .is_exact = (*parts)[3] != 0,
+                     .hidden = {parts->begin() + fixed_parts, parts->end()}};
     }
     return out;
 }
 
 json::value json_of(const record_forms& forms) {
-    auto tables = json::value::object();
-    for (const auto& [name, each] : forms.tables) {
-        auto numbers = each.hidden;
-        numbers.insert(numbers.begin(), each.key);
-        tables.set(name, numbers_text(numbers));
+    auto out = json::value::object();
+    for (const auto& [name, each] : forms) {
+        number_list numbers = {each.options, each.key, each.skipped, each.is_exact ? 1U : 0U};
+        numbers.insert(numbers.end(), each.hidden.begin(), each.hidden.end());
+        out.set(name, numbers_text(numbers));
     }
-    auto out = json::value::object({{"options", forms.options},
-                                    {"key_converter", forms.key_converter},
-                                    {"skipped", forms.skipped},
-                                    {"exact", forms.is_exact}});
-    out.set("tables", std::move(tables));
+    return out;
+}
+
+std::expected<earlier_events, std::string> earlier_from(const json::value& from) {
+    const auto next = small(from, "snapshot");
+    if (!next || *next > std::to_underlying(earlier_events::snapshot::replaces))
+        return wrong("snapshot");
+    earlier_events out = {.next = static_cast<earlier_events::snapshot>(*next),
+                          .flaw = std::string(from["flaw"].string()),
+                          .forms = forms_from(from["records"])};
+    if (!from["unrepaired"].is_object()) return out;
+    for (const auto& [name, is_requested] : from["unrepaired"].members())
+        out.unrepaired[name] = is_requested.is_true();
     return out;
 }
 
@@ -420,7 +430,11 @@ std::string offset_of(const earlier_events& events) {
     auto out = json::value::object({{"version", offset_version},
                                     {"snapshot", std::int64_t{std::to_underlying(events.next)}},
                                     {"flaw", events.flaw}});
-    if (events.forms.options != 0) out.set("forms", json_of(events.forms));
+    if (!events.forms.empty()) out.set("records", json_of(events.forms));
+    auto unrepaired = json::value::object();
+    for (const auto& [name, is_requested] : events.unrepaired)
+        unrepaired.set(name, is_requested);
+    if (!events.unrepaired.empty()) out.set("unrepaired", std::move(unrepaired));
     return stored_text(out);
 }
 
@@ -448,12 +462,9 @@ std::expected<bool, std::string> take_position(std::string_view partition, std::
         if (auto known = check_version(*given); !known) return std::unexpected(known.error());
     }
     if (is_earlier) {
-        const auto next = given ? small(*given, "snapshot") : std::nullopt;
-        if (!next || *next > std::to_underlying(earlier_events::snapshot::replaces))
-            return wrong("snapshot");
-        into.earlier = {.next = static_cast<earlier_events::snapshot>(*next),
-                        .flaw = std::string((*given)["flaw"].string()),
-                        .forms = forms_from((*given)["forms"])};
+        auto earlier = given ? earlier_from(*given) : wrong("snapshot");
+        if (!earlier) return std::unexpected(std::move(earlier.error()));
+        into.earlier = std::move(*earlier);
         return true;
     }
     if (is_layout) {

@@ -60,22 +60,17 @@ struct slot_claim {
     bool operator==(const slot_claim&) const = default;
 };
 
-// What its options make of a source's records; see option_edits.hpp.
-struct record_forms {
-    struct table {
-        std::uint32_t key = 0;              // checksum of the form of its keys; 0: it has none
-        std::vector<std::uint32_t> hidden;  // the numbers of the columns that rules apply to
-
-        bool operator==(const table&) const = default;
-    };
-    std::uint32_t options = 0;  // checksum of those that affect keys or hide columns; 0: not known
-    std::string key_converter;  // empty for plain JSON
-    std::string skipped;        // letters of c u d
+// The form of a table's records; see option_edits.hpp.
+struct table_form {
+    std::uint32_t options = 0;  // checksum of those that affect keys or hide columns
+    std::uint32_t key = 0;      // checksum of the form of its keys; 0: it has none
+    std::uint32_t skipped = 0;  // bits of the operations that are left out
     bool is_exact = false;
-    std::map<std::string, table> tables;
+    std::vector<std::uint32_t> hidden = {};  // the numbers of the columns that rules apply to
 
-    bool operator==(const record_forms&) const = default;
+    bool operator==(const table_form&) const = default;
 };
+using record_forms = std::map<std::string, table_form>;
 
 // What a source knows about the events that its topics had before their rows were read again.
 struct earlier_events {
@@ -87,6 +82,8 @@ struct earlier_events {
     snapshot next = snapshot::none;
     std::string flaw;  // why the topics may differ from their tables; empty: they do not
     record_forms forms = {};
+    // Tables that need the back-fill that snapshot.repair = false withholds; true: it is requested.
+    std::map<std::string, bool> unrepaired = {};
 
     bool operator==(const earlier_events&) const = default;
 };

@@ -156,6 +156,7 @@ TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
             history_.repairs = repairs;
             const auto got = find();
             EXPECT_EQ(got.to_read.empty(), warning.empty() || !repairs) << warning;
+            EXPECT_EQ(got.unrepaired.empty(), warning.empty() || repairs) << warning;
             ASSERT_EQ(got.warnings.size(), warning.empty() ? 0U : 1U) << warning;
             EXPECT_THAT(got.warnings, testing::Each(testing::HasSubstr(warning)));
         }
