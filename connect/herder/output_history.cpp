@@ -28,34 +28,48 @@ output_history::output_history(std::string_view saved) {
     if (content["version"].integer() == output_history_version && content["writers"].is_object()) {
         for (const auto& [name, stored] : content["writers"].members()) {
             entries_[name].options = stored["options"].string();
-            for (const auto& each : stored["topics"].items())
-                entries_[name].topics.emplace(each.string());
+            if (!stored["topics"].is_object()) continue;
+            for (const auto& [topic, former_name] : stored["topics"].members())
+                entries_[name].topics[topic] = former_name.string();
         }
     }
     (void)take_changed_text();
 }
 
-std::vector<std::string> output_history::review(const pipeline::component_list& all,
-                                                bool is_complete) {
-    std::map<std::string, const pipeline::component*> by_name;
-    std::map<std::string, const pipeline::component*> by_options;
-    for (const auto* each : all) {
-        if (each->kind == pipeline::component_kind::sink) continue;
-        auto& own = entries_[each->state_name()];
-        own.options = options_of(*each);
-        by_name[each->state_name()] = by_options[own.options] = each;
-        // A Postgres source reports its former topics itself.
-        if (each->type == "postgres") own.topics.clear();
-        for (auto& topic : pipeline::output_patterns(*each)) {
-            if (!topic.starts_with('*')) own.topics.insert(std::move(topic));
+void output_history::note_outputs(const pipeline::component& writer, const writer_map& present) {
+    const auto [place, is_added] = entries_.try_emplace(writer.state_name());
+    auto& own = place->second;
+    own.options = options_of(writer);
+    if (is_added) {
+        for (auto& [name, other] : entries_) {
+            if (other.options != own.options || present.contains(name)) continue;
+            for (const auto& [topic, former_name] : std::exchange(other.topics, {}))
+                own.topics[topic] = former_name.empty() ? name : former_name;
         }
     }
+    // A Postgres source reports its own former topics itself.
+    if (writer.type == "postgres")
+        std::erase_if(own.topics, [](const auto& each) { return each.second.empty(); });
+    for (const auto& topic : pipeline::output_patterns(writer)) {
+        if (!topic.starts_with('*')) own.topics[topic] = "";
+    }
+}
+
+std::vector<std::string> output_history::review(const pipeline::component_list& all,
+                                                bool is_complete) {
+    writer_map present;
+    for (const auto* each : all) {
+        if (each->kind != pipeline::component_kind::sink) present[each->state_name()] = each;
+    }
+    for (const auto& [name, writer] : present)
+        note_outputs(*writer, present);
     std::vector<std::string> out;
     for (auto& [name, own] : entries_) {
-        const auto* writer = by_name[name] != nullptr ? by_name[name] : by_options[own.options];
+        const auto* writer = present.contains(name) ? present.at(name) : nullptr;
         const auto written = writer ? output_patterns(*writer) : std::vector<std::string>();
-        std::erase_if(own.topics, [&](const std::string& topic) {
-            if (by_name[name] != nullptr && std::ranges::count(written, topic) > 0) return false;
+        std::erase_if(own.topics, [&](const auto& each) {
+            const auto& [topic, former_name] = each;
+            if (std::ranges::count(written, topic) > 0) return false;
             const auto readers =
                 stale_readers(all, {.names = {&topic, 1},
                                     .written = written,
@@ -66,22 +80,25 @@ std::vector<std::string> output_history::review(const pipeline::component_list& 
                 "{}.{}: {}, which this component no longer writes, so those rows are no longer "
                 "updated; {}, or change or remove the reader",
                 table_of(writer->kind), writer->name, readers.front(),
-                by_name[name] != nullptr
+                former_name.empty()
                     ? "write that topic again"
-                    : fmt::format("if it is renamed, set was = \"{}\"", name)));
+                    : fmt::format("if it is renamed, set was = \"{}\"", former_name)));
             return false;
         });
     }
-    std::erase_if(entries_, [](const auto& each) { return each.second.topics.empty(); });
+    std::erase_if(entries_, [&](const auto& each) {
+        return each.second.topics.empty() && !present.contains(each.first);
+    });
     return out;
 }
 
 std::optional<std::string> output_history::take_changed_text() {
     auto writers = json::object();
     for (const auto& [name, each] : entries_) {
-        const std::vector topics(each.topics.begin(), each.topics.end());
-        writers.set(name,
-                    json::object({{"options", each.options}, {"topics", json::array_of(topics)}}));
+        auto topics = json::object();
+        for (const auto& [topic, former_name] : each.topics)
+            topics.set(topic, former_name);
+        writers.set(name, json::object({{"options", each.options}, {"topics", topics}}));
     }
     auto text = json::object({{"version", output_history_version}, {"writers", writers}}).dump();
     if (text == saved_) return std::nullopt;

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <map>
-#include <set>
 
 #include "connect/pipeline/stale_readers.hpp"
 
@@ -23,8 +22,12 @@ class output_history {
   private:
     struct entry {
         std::string options;  // a checksum, without the name
-        std::set<std::string> topics;
+        // For each topic, the name under which it was written before a rename; empty if none.
+        std::map<std::string, std::string> topics;
     };
+    using writer_map = std::map<std::string, const pipeline::component*>;
+
+    void note_outputs(const pipeline::component& writer, const writer_map& present);
 
     std::map<std::string, entry> entries_;  // by the name that owns the state
     std::string saved_;

@@ -213,6 +213,7 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
         if (successor != nullptr && predecessors.emplace(successor->name, each).second) continue;
         if (const auto stored = stored_copy(self_.core, former.name)) {
             add(plan_stored(each, stored, file, until));
+            remaining.push_back(&former);
             out.back().add({effect_kind::leftover,
                             "the connector that was made by REST returns, with its own options",
                             fmt::format("first send DELETE /connectors/{}", former.name)});

@@ -31,14 +31,20 @@ std::span<const std::string> list_of(const component& source, std::string_view o
     return found != nullptr ? std::span(found->items) : std::span<const std::string>();
 }
 
-// An expression that does not compile, because it contained a comma, counts as a match.
-bool matches_an_expression(std::span<const std::string> lists, std::string_view table) {
-    return std::ranges::any_of(lists, [&](const std::string& list) {
-        return std::ranges::any_of(base::split(list, ','), [&](std::string_view each) {
-            const auto compiled = base::regex::compile(base::trim(each), {.ignores_case = true});
-            return !compiled || compiled->matches_whole(table);
+// Whether Debezium's lists KIND.include.list and KIND.exclude.list leave the name out. An
+// expression that does not compile, because it contained a comma, leaves out nothing.
+bool lists_exclude(const component& source, const std::string& kind, std::string_view name) {
+    const auto matches = [&](std::span<const std::string> lists, bool if_invalid) {
+        return std::ranges::any_of(lists, [&](const std::string& list) {
+            return std::ranges::any_of(base::split(list, ','), [&](std::string_view each) {
+                const auto made = base::regex::compile(base::trim(each), {.ignores_case = true});
+                return made ? made->matches_whole(name) : if_invalid;
+            });
         });
-    });
+    };
+    const auto included = list_of(source, kind + ".include.list");
+    return (!included.empty() && !matches(included, true)) ||
+           matches(list_of(source, kind + ".exclude.list"), false);
 }
 
 // Only for a topic that ends with the schema and the table.
@@ -46,19 +52,32 @@ bool excludes_table(const component& source, const std::string& topic) {
     const auto layout = source.settings.text("topic");
     if (!layout.ends_with(".{schema}.{table}") || has_wildcard(topic)) return false;
     const auto table = base::lower(topic.substr(topic.rfind('.', topic.rfind('.') - 1) + 1));
-    const auto expressions = list_of(source, "table.include.list");
-    if (!expressions.empty()) return !matches_an_expression(expressions, table);
+    if (lists_exclude(source, "table", table) ||
+        lists_exclude(source, "schema", table.substr(0, table.find('.'))))
+        return true;
     bool has_inclusions = false;
     bool is_included = false;
     for (const auto& each : list_of(source, "tables")) {
         const bool is_exclusion = each.starts_with('!');
-        const bool matches =
-            base::glob_matches(base::lower(each.substr(is_exclusion ? 1 : 0)), table);
+        auto pattern = base::lower(each.substr(is_exclusion ? 1 : 0));
+        if (!pattern.contains('.') && pattern != "*") pattern.insert(0, "public.");
+        const bool matches = base::glob_matches(pattern, table);
         if (is_exclusion && matches) return true;
         has_inclusions |= !is_exclusion;
         is_included |= matches;
     }
     return has_inclusions && !is_included;
+}
+
+// Without `counts_any`, a source's pattern that begins with a wildcard is ignored.
+bool may_write(const component& writer, const std::string& topic, bool counts_any) {
+    const auto patterns = output_patterns(writer);
+    const auto meets = [&](const std::string& each) {
+        const bool is_any = writer.kind == component_kind::source && each.starts_with('*');
+        return (counts_any || !is_any) && patterns_meet(each, topic);
+    };
+    if (std::ranges::none_of(patterns, meets)) return false;
+    return patterns.size() > 1 || !excludes_table(writer, topic);
 }
 
 bool keeps_rows(const component& reader) {
@@ -96,9 +115,7 @@ std::string unwritten_topic(const component_list& all, const component& reader,
         if (!is_read(each)) continue;
         const auto& topic = has_wildcard(each) ? input : each;
         const auto writes_it = [&](const component* other) {
-            const bool only_matches = topics.are_results && other->kind == component_kind::source &&
-                                      pattern_of_source(*other).starts_with('*');
-            return other != topics.writer && !only_matches && may_write(*other, topic);
+            return other != topics.writer && may_write(*other, topic, !topics.are_results);
         };
         if (std::ranges::none_of(all, writes_it)) return topic;
     }
@@ -123,10 +140,7 @@ std::vector<std::string> output_patterns(const component& writer) {
 }
 
 bool may_write(const component& writer, const std::string& topic) {
-    const auto patterns = output_patterns(writer);
-    const auto meets = [&](const std::string& each) { return patterns_meet(each, topic); };
-    if (std::ranges::none_of(patterns, meets)) return false;
-    return patterns.size() > 1 || !excludes_table(writer, topic);
+    return may_write(writer, topic, true);
 }
 
 std::vector<std::string> stale_readers(const component_list& all, const abandoned_topics& topics) {

@@ -79,8 +79,8 @@ void captured_topics::check_ids() {
     const bool is_due = !question_ && base::steady_ms() >= check_at_ms_;
     if (!is_due) return;
     check_at_ms_ = base::steady_ms() + topic_check_interval_ms;
-    if (!keeps_tables(*setup_.component)) return;
     find_stale_reader(ledger_.topics(false));
+    if (!keeps_tables(*setup_.component)) return;
     auto topics = ledger_.topics(true);
     if (topics.empty() || !kafka::builtin::supports_admin(setup_.options->client_settings)) return;
     question_ = std::make_shared<id_question>();

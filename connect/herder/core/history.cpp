@@ -29,6 +29,17 @@ void drop_oldest(history& known) {
     if (known.editions.size() > editions_max) known.editions.erase(known.editions.begin());
 }
 
+history with_server_edit(history known, const server_edit& edit) {
+    auto& edits = known.server_edits;
+    std::erase_if(edits, [&](const server_edit& each) { return each.former == edit.next; });
+    for (auto& each : edits) {
+        if (each.next == edit.former) each.next = edit.next;
+    }
+    edits.push_back(edit);
+    if (edits.size() > editions_max) edits.erase(edits.begin());
+    return known;
+}
+
 history with_edition(history known, const file_entry& entry) {
     const auto own = edition_of(entry.component);
     // Files may have different components, so a name that a file never had is not removed.
@@ -72,7 +83,7 @@ bool edition::matches(const edition& other) const {
 }
 
 bool history::is_former(const std::string& server) const {
-    return std::ranges::count(former_servers, server) > 0;
+    return std::ranges::count(server_edits, server, &server_edit::former) > 0;
 }
 
 bool history::is_newest(const definition& component) const {
@@ -94,33 +105,32 @@ history with_newest(history known, const file_entry& entry) {
     known.modified_ms = entry.modified_ms;
     known.kind = entry.component != nullptr ? entry.component->kind : "";
     known.was = entry.component != nullptr ? entry.component->was : "";
-    if (own.is_removal()) known.former_servers.clear();
     return known;
 }
 
-history with_server(history known, const std::string& server,
-                    const std::vector<std::string>& replaced) {
-    auto& former = known.former_servers;
-    for (const auto& each : replaced) {
-        if (!each.empty() && !known.is_former(each)) former.push_back(each);
-    }
-    std::erase(former, server);
-    if (former.size() > editions_max) former.erase(former.begin(), former.end() - editions_max);
-    return known;
+history with_former_server(history known, const std::string& server) {
+    const auto found = std::ranges::find(known.server_edits, server, &server_edit::former);
+    if (found == known.server_edits.end()) return known;
+    const server_edit undo{.former = found->next, .next = server};
+    return with_server_edit(std::move(known), undo);
 }
 
 history with_entry(history known, const file_entry& entry) {
     const auto modified_ms = known.modified_ms;
+    const bool was_removed = known.is_removed();
     known = with_edition(std::move(known), entry);
     if (entry.component == nullptr || known.editions.empty()) return known;
+    if (!known.editions.back().matches(edition_of(entry.component))) return known;
     const auto& server = entry.component->server;
+    if (was_removed) return with_former_server(std::move(known), server);
     const auto& previous = entry.previous_server;
     if (previous.empty() || previous == server || known.is_former(previous)) return known;
-    if (!known.editions.back().matches(edition_of(entry.component))) return known;
+    // As with editions, a member that joins with a known address has an old file.
+    const bool has_joined = !entry.previous;
     const bool is_old_file = !entry.is_reload && entry.modified_ms < modified_ms;
-    if (is_old_file && known.is_former(server)) return known;
+    if (known.is_former(server) && (is_old_file || has_joined)) return known;
     known.modified_ms = std::max(known.modified_ms, entry.modified_ms);
-    return with_server(std::move(known), server, {previous});
+    return with_server_edit(std::move(known), {.former = previous, .next = server});
 }
 
 }  // namespace weir::connect::herder::core

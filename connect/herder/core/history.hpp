@@ -21,13 +21,20 @@ struct edition {
 
 inline constexpr std::size_t editions_max = 256;
 
+struct server_edit {
+    std::string former;
+    std::string next;
+
+    bool operator==(const server_edit&) const = default;
+};
+
 struct history {
     std::vector<edition> editions;  // the oldest first
     // Of the newest edition:
     std::int64_t modified_ms = 0;  // when its file was written
     std::string kind;
     std::string was;
-    std::vector<std::string> former_servers = {};  // the oldest first
+    std::vector<server_edit> server_edits = {};  // the oldest first
 
     bool is_former(const std::string& server) const;
     bool is_removed() const { return !editions.empty() && editions.back().is_removal(); }
@@ -41,6 +48,7 @@ struct file_entry {
     std::int64_t modified_ms = 0;
     bool lacks_a_mask = false;        // that the newest definition has
     std::optional<edition> previous;  // what the member last published, if that is known
+    // Of `previous`. For a member that lacked the name: the one that all other members share.
     std::string previous_server = {};
     bool is_reload = false;  // the same process published `previous`
 };
@@ -50,7 +58,7 @@ edition edition_of(const definition* component);
 // The history after the member has published its entry.
 history with_entry(history known, const file_entry& entry);
 history with_newest(history known, const file_entry& entry);
-history with_server(history known, const std::string& server,
-                    const std::vector<std::string>& replaced);
+// Returns to a former server, in place of the one that has replaced it.
+history with_former_server(history known, const std::string& server);
 
 }  // namespace weir::connect::herder::core

@@ -122,6 +122,15 @@ bool lacks_a_mask(const component_image& component) {
            });
 }
 
+// The server of all other offers; empty unless there are several, and they agree.
+std::string common_server(const group_image& image, const component_image& component) {
+    std::multiset<std::string> servers;
+    for (const auto& [id, offered] : component.offers) {
+        if (id != image.self.id) servers.insert(offered.component.server);
+    }
+    return servers.size() > 1 && *servers.begin() == *servers.rbegin() ? *servers.begin() : "";
+}
+
 void add_history(records& out, const std::string& name, const history& changed) {
     add_record(out, {.type = record_type::history, .name = name}, write_history(changed));
 }
@@ -258,6 +267,7 @@ void plan_history(const group_image& image, const std::string& name, records& ou
             entry.previous = edition_of(has_offer ? &offered->second.component : nullptr);
         if (are_own_offers && has_offer) entry.previous_server = offered->second.component.server;
     }
+    if (!has_offer) entry.previous_server = common_server(image, component);
     const auto changed = with_entry(component.editions, entry);
     if (changed.editions.empty()) return;
     if (component.history_at == 0 || changed != component.editions) add_history(out, name, changed);
@@ -273,15 +283,9 @@ void plan_promotion(const group_image& image, const std::string& name, records& 
     const auto& component = image.component(name);
     const auto& own = *component.in_file;
     const file_entry entry{.component = &own, .modified_ms = image.file_modified_ms};
-    if (!component.editions.is_newest(own)) {
-        std::vector<std::string> replaced;
-        for (const auto& [id, offered] : component.offers) {
-            if (component.editions.is_former(own.server))
-                replaced.push_back(offered.component.server);
-        }
+    if (!component.editions.is_newest(own))
         add_history(out, name,
-                    with_server(with_newest(component.editions, entry), own.server, replaced));
-    }
+                    with_former_server(with_newest(component.editions, entry), own.server));
     const auto renamed = image.renames.find(std::string(state_name(own.was, name)));
     if (renamed == image.renames.end()) return;
     for (const auto& other : renamed->second) {

@@ -268,8 +268,10 @@ std::string write_history(const history& known) {
     out.set("modified_ms", known.modified_ms);
     out.set("kind", known.kind);
     if (!known.was.empty()) out.set("was", known.was);
-    if (!known.former_servers.empty())
-        out.set("former_servers", json::array_of(known.former_servers));
+    auto edits = json::array();
+    for (const auto& each : known.server_edits)
+        edits.push_back(pair_of(each.former, each.next));
+    if (!known.server_edits.empty()) out.set("servers", std::move(edits));
     return out.dump();
 }
 
@@ -287,8 +289,12 @@ std::optional<history> read_history(std::string_view text) {
     out.modified_ms = in["modified_ms"].integer().value_or(0);
     out.kind = in["kind"].string();
     out.was = in["was"].string();
-    for (const auto& each : in["former_servers"].items())
-        out.former_servers.emplace_back(each.string());
+    for (const auto& each : in["servers"].items()) {
+        if (!is_pair(each)) return std::nullopt;
+        auto& added = out.server_edits.emplace_back();
+        added.former = each.items()[0].string();
+        added.next = each.items()[1].string();
+    }
     return out;
 }
 

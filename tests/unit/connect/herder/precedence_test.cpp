@@ -135,6 +135,26 @@ TEST_F(precedence, an_edit_of_an_address_outdates_the_workers_that_keep_it) {
     EXPECT_TRUE(first.hazards().empty());
 }
 
+TEST_F(precedence, an_address_stays_outdated_after_a_removal_or_with_replaced_workers) {
+    auto& first = start("a", {at_server("east")});
+    start("b", {at_server("east")});
+    auto& third = start("c", {at_server("west")});
+    EXPECT_TRUE(!first.owns("f", 0) && third.owns("f", 0));
+    reload(third, {});
+    reload(third, {at_server("west")});
+    EXPECT_THAT(third.hazards(), ElementsAre(HasSubstr("f: it cannot run on a, b,")));
+    EXPECT_FALSE(start("d", {at_server("east")}).owns("f", 0));
+    EXPECT_TRUE(third.owns("f", 0));
+}
+
+TEST_F(precedence, a_promotion_outdates_only_the_address_that_replaced_its_own) {
+    auto& first = start("a", {at_server("east")});
+    start("b", {at_server("pooler")});
+    reload(start("c", {at_server("east")}), {at_server("west")});
+    ASSERT_TRUE(promote_on_first("f"));
+    EXPECT_THAT(first.hazards(), ElementsAre(HasSubstr("f: it cannot run on c,")));
+}
+
 TEST(hides_more, compares_only_the_rules_and_steps_that_hide_columns) {
     const auto source = [](const std::string& key, const std::string& value) {
         definition out;

@@ -44,6 +44,8 @@ TEST(may_write, follows_the_lists_of_tables) {
     EXPECT_TRUE(may_write(listed, "db.public.orders") && may_write(listed, "db.*"));
     EXPECT_FALSE(may_write(listed, "db.public.tmp_1") || may_write(listed, "db.sales.orders"));
     EXPECT_TRUE(may_write(capture("tables", {"!public.a"}), "db.public.b"));
+    EXPECT_TRUE(may_write(capture("tables", {"orders"}), "db.public.orders"));
+    EXPECT_FALSE(may_write(capture("schema.exclude.list", {"pub.*"}), "db.public.orders"));
     const auto included = capture("table.include.list", {R"(public\.(a|b), sales\..*)"});
     EXPECT_TRUE(may_write(included, "db.public.B") && may_write(included, "db.sales.c"));
     EXPECT_FALSE(may_write(included, "db.public.c"));
@@ -57,6 +59,8 @@ TEST(may_write, counts_only_the_steps_that_route) {
     EXPECT_TRUE(may_write(source, "rows.a") && !may_write(source, "totals"));
     source.smt.push_back({.type = "io.debezium.transforms.outbox.EventRouter"});
     EXPECT_TRUE(may_write(source, "totals"));
+    const auto reader = copy("totals");
+    EXPECT_EQ(stale_readers({&source, &reader}, filter("a", "totals")).size(), 1U);
 }
 
 }  // namespace
