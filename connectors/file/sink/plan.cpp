@@ -30,7 +30,7 @@ sdk::outcome file_sink::plan(const sdk::host&, const sdk::change& change) {
                       "to write the earlier ones there too, afterwards " + reset);
     } else if (appends && before->list("columns") != now->list("columns")) {
         change.report(WEIR_EFFECT_LEFTOVER,
-                      files + " keep their header, and the sink waits if the columns have moved",
+                      files + " keep their columns, and the sink waits if the new ones do not fit",
                       "move those files away");
     } else if (has_other("format") || before->list("columns") != now->list("columns")) {
         change.report(WEIR_EFFECT_LEFTOVER, files + " keep their format and columns",

@@ -19,6 +19,49 @@ bool is_blank_text(const weir_value& value) {
     return text && base::trim({value.of.data, value.count}).empty();
 }
 
+std::vector<std::string> first_row(std::string_view text, const row_options& options) {
+    std::vector<std::string> cells(1);
+    bool is_quoted = false;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char each = text[at];
+        if (!is_quoted && (each == '\r' || each == '\n')) break;
+        if (each == '"') {
+            if (!is_quoted && at > 0 && text[at - 1] == '"') cells.back() += each;
+            is_quoted = !is_quoted;
+        } else if (each == options.separator && !is_quoted) {
+            cells.emplace_back();
+        } else {
+            cells.back() += each;
+        }
+    }
+    return cells;
+}
+
+// A file that the user has begun may have a title or comments above its header. The header is the
+// first line that names a column, or has the right number of cells.
+std::vector<std::string> header_names(std::string_view head, const row_options& options) {
+    constexpr int preamble_lines_max = 20;
+    if (head.starts_with("\xEF\xBB\xBF")) head.remove_prefix(3);
+    auto rest = head;
+    for (int line = 0; line < preamble_lines_max && !rest.empty(); ++line) {
+        auto names = first_row(rest, options);
+        if (names.size() == options.columns.size() ||
+            std::ranges::find_first_of(names, options.columns) != names.end())
+            return names;
+        rest.remove_prefix(std::min(rest.find('\n'), rest.size() - 1) + 1);
+    }
+    return first_row(head, options);
+}
+
+bool has_moved(const std::vector<std::string>& names, const std::vector<std::string>& columns) {
+    if (names.size() != columns.size()) return true;
+    for (std::size_t index = 0; index < names.size(); ++index) {
+        if (names[index] != columns[index] && std::ranges::count(names, columns[index]) > 0)
+            return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 std::string_view row_writer::append_json_line(std::string& out, const weir_value& value) {
@@ -99,25 +142,23 @@ void row_writer::append_header(std::string& out) {
 
 bool contradicts_header(const row_options& options, std::string_view head) {
     if (options.format != row_format::csv || !options.header) return false;
-    if (head.starts_with("\xEF\xBB\xBF")) head.remove_prefix(3);
-    std::vector<std::string> names(1);
-    bool is_quoted = false;
-    for (const char each : head) {
-        if (!is_quoted && (each == '\r' || each == '\n')) break;
-        if (each == '"') {
-            is_quoted = !is_quoted;
-        } else if (each == options.separator && !is_quoted) {
-            names.emplace_back();
-        } else {
-            names.back() += each;
-        }
+    return has_moved(header_names(head, options), options.columns);
+}
+
+std::string column_list(const row_options& options) {
+    std::string out;
+    for (const auto& each : options.columns) {
+        if (&each != options.columns.data()) out += options.separator;
+        base::append_csv_cell(out, each, {options.separator, false});
     }
-    if (names.size() != options.columns.size()) return true;
-    for (std::size_t index = 0; index < names.size(); ++index) {
-        const auto& column = options.columns[index];
-        if (names[index] != column && std::ranges::count(names, column) > 0) return true;
-    }
-    return false;
+    return out + '\n';
+}
+
+bool contradicts_earlier_columns(const row_options& options, const csv_file& file) {
+    if (!file.column_list.ends_with('\n') || file.column_list == column_list(options)) return false;
+    if (!options.header) return has_moved(first_row(file.column_list, options), options.columns);
+    // The user may have corrected the header.
+    return header_names(file.head, options) != options.columns;
 }
 
 bool row_writer::has_column(std::size_t field_index) const {

@@ -86,6 +86,17 @@ class row_writer {
 // begins with `head`. A header that only spells a name differently still fits.
 bool contradicts_header(const row_options& options, std::string_view head);
 
+// The columns and the separator as one line, which is stored beside a file that is appended to.
+std::string column_list(const row_options& options);
+
+struct csv_file {
+    std::string_view head;
+    std::string_view column_list;  // of its rows; empty if it is not known
+};
+// Whether an edit of `columns` would put values under another name, or without a header, in
+// another place.
+bool contradicts_earlier_columns(const row_options& options, const csv_file& file);
+
 // Finds where the rows of a file that was cut off anywhere end. Takes the file piece by piece.
 class row_end_finder {
   public:

@@ -55,6 +55,55 @@ TEST_F(appended, a_torn_row_is_cut_off) {
     EXPECT_EQ(data, "a\r\n\"x\ny\"\r\n2\r\n") << "and no second header";
 }
 
+sink_options csv_with(std::vector<std::string> columns, bool has_header = true) {
+    auto options = options_for("out.csv");
+    options.rows.format = row_format::csv;
+    options.rows.columns = std::move(columns);
+    options.rows.header = has_header;
+    return options;
+}
+
+TEST_F(appended, a_renamed_column_waits_until_the_header_is_corrected) {
+    start(csv_with({"id", "name"}));
+    EXPECT_TRUE(take(0, R"({"id":1,"name":"x"})").is_ok());
+    EXPECT_TRUE(task_->flush().is_ok());
+    start(csv_with({"id", "city"}));
+    EXPECT_EQ(take(1, R"({"id":2,"city":"y"})").status, WEIR_RETRY);
+    auto& data = medium_.names.at("./out.csv")->data;
+    EXPECT_EQ(data, "id,name\r\n1,x\r\n");
+    data.replace(3, 4, "city");
+    EXPECT_TRUE(take(1, R"({"id":2,"city":"y"})").is_ok());
+    EXPECT_TRUE(task_->flush().is_ok());
+    EXPECT_EQ(data, "id,city\r\n1,x\r\n2,y\r\n");
+}
+
+TEST_F(appended, reordered_columns_without_a_header_wait_for_a_new_file) {
+    const std::string row = R"({"a":1,"b":2,"c":3})";
+    for (const auto* second : {"b", "c"}) {
+        start(csv_with({"a", second}, false));
+        EXPECT_TRUE(take(0, row).is_ok()) << "a column may be renamed in its place";
+        EXPECT_TRUE(task_->flush().is_ok());
+    }
+    start(csv_with({"c", "a"}, false));
+    EXPECT_EQ(take(1, row).status, WEIR_RETRY);
+    medium_.names.erase("./out.csv");
+    EXPECT_TRUE(take(1, row).is_ok());
+    EXPECT_TRUE(task_->flush().is_ok());
+    EXPECT_EQ(medium_.names.at("./out.csv")->data, "3,1\r\n");
+}
+
+TEST_F(appended, the_users_own_title_and_header_fit_after_each_restart) {
+    auto& at = medium_.names["./out.csv"];
+    at = std::make_shared<node>();
+    at->data = "Orders of 2026\n\nId,Name\n";
+    for (int run = 0; run < 2; ++run) {
+        start(csv_with({"id", "name"}));
+        EXPECT_TRUE(take(run, R"({"id":1,"name":"x"})").is_ok());
+        EXPECT_TRUE(task_->flush().is_ok());
+    }
+    EXPECT_TRUE(medium_.names.at("./out.csv")->data.ends_with("Id,Name\n1,x\r\n1,x\r\n"));
+}
+
 TEST_F(appended, a_long_torn_row_is_found_from_behind) {
     auto& at = medium_.names["./out.jsonl"];
     at = std::make_shared<node>();
