@@ -6,8 +6,8 @@ import contextlib
 from node import wait_for
 from pipeline_process import weir
 from postgres_capture import component
-from sync_edits import (ITEMS, PLAIN, TOPIC, problem, recovers, refused_reset, reset, start_items,
-                        stopped)
+from sync_edits import (ITEMS, PLAIN, TOPIC, await_idle_slots, other_database, problem, recovers,
+                        refused_reset, reset, start_items, stopped)
 from sync_pair import SECONDS, full_scenario, main, scenario
 
 
@@ -21,6 +21,110 @@ def copy_reports_the_rows_of_a_topic_that_it_no_longer_reads(sync):
     problem(sync, "copy", "no longer reads.*weir reset copy")
     reset(sync, "copy")
     recovers(sync, "copy")
+
+
+@full_scenario
+def copy_that_is_right_after_a_new_prefix_has_no_problem(sync):
+    start_items(sync, source=PLAIN)
+    sync.reload(sync.components({"from": ["next.*"]}, {**PLAIN, "topic.prefix": "next"}))
+    sync.records("next.public.items", 3)
+    sync.apply("items", "delete from items where id = 1")
+    sync.expect("select definition->>'former_before_xid', definition->>'written' from weir.notes",
+                (None, "true"), (None, "false"))
+    sync.crash_weir()
+    # The former topic no longer counts as a second writer of the table.
+    with stopped(sync, "shop"):
+        sync.source("delete from items where id = 2")
+        reset(sync, "shop")
+    sync.equal("items")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def return_to_a_table_is_a_problem_only_if_it_missed_changes(sync):
+    start_items(sync, source=PLAIN)
+    sync.reload(sync.components({"table": "empty"}, PLAIN))
+    problem(sync, "copy", "public.empty was emptied or replaced")
+    sync.reload(sync.components(source=PLAIN))
+    sync.apply("items", "insert into items values (4)")
+    assert not sync.weir.trace("copy")
+    sync.target("create table other(like items including all); insert into other table items")
+    sync.reload(sync.components({"table": "other"}, PLAIN))
+    sync.source("delete from items where id = 1")
+    sync.expect("select id from other", 2, 3, 4)
+    assert not sync.weir.trace("copy")
+    sync.reload(sync.components(source=PLAIN))
+    problem(sync, "copy", "wrote to another table.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+def snapshot(sync, source, *flags):
+    done = weir("snapshot", source, "public.items", "--file", sync.weir.file, *flags)
+    assert done.returncode == 0, done
+
+
+@full_scenario
+def truncate_of_one_exact_source_keeps_the_rows_of_another(sync):
+    start_items(sync)
+    # A table that replaces another one is no second writer.
+    sync.apply("items", "drop table items;" + ITEMS + "delete from items where id = 3")
+    sync.apply("items", "truncate items; insert into items values (1), (2), (3)")
+    assert not sync.weir.trace("copy")
+    with other_database(sync) as other:
+        sync.reload(sync.components() + component(
+            "source", "east", {"dsn": other.dsn, "format": "exact", "topic.prefix": "shop"}))
+        sync.expect("select id from items", 1, 2, 3, 11, 12)
+        sync.crash_weir()
+        with stopped(sync, "shop"):
+            sync.source("delete from items where id = 1; insert into items values (4)")
+            await_idle_slots(sync, sync.name)
+            sync.weir.ask("DELETE", "/connectors/shop/offsets")
+        problem(sync, "copy", "several sources.*delete the topic.*weir snapshot.*weir reset copy")
+        other("truncate items; insert into items values (13)")
+        sync.expect("select id from items", 1, 2, 3, 4, 11, 12, 13)
+        with sync.client() as client:
+            assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+        for each in ("shop", "east"):
+            snapshot(sync, each)
+        reset(sync, "copy")
+        sync.expect("select id from items", 2, 3, 4, 13)
+        sync.until(lambda: not any(map(sync.weir.trace, ("shop", "east", "copy"))), "no problem")
+
+
+def copy_has_key(sync, columns):
+    sync.expect("select pg_get_constraintdef(oid) from pg_constraint "
+                "where conrelid = to_regclass('items')", f"PRIMARY KEY ({columns})")
+
+
+@full_scenario
+def reset_sink_passes_the_events_with_a_former_key(sync):
+    sync.source(ITEMS + "update items set n = 10 * id; alter table items replica identity full")
+    sync.start(source=PLAIN).equal("items")
+    sync.reload(sync.components(source=PLAIN | {"message.key.columns": "public.items:n"}))
+    reset(sync, "shop")
+    sync.apply("items", "update items set id = 7 where id = 1")
+    copy_has_key(sync, "n")
+    sync.target("insert into items values (99, 99)")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+    copy_has_key(sync, "n")
+
+
+@full_scenario
+def reset_sink_follows_a_primary_key_that_old_rows_lack(sync):
+    start_items(sync, source=PLAIN)
+    sync.source("alter table items drop constraint items_pkey, add uid serial primary key;"
+                "insert into items values (1, 5)")
+    problem(sync, "copy", "no unique constraint.*weir reset copy")
+    reset(sync, "copy")
+    problem(sync, "copy", "only with a former key.*weir snapshot")
+    reset(sync, "shop")
+    recovers(sync, "copy")
+    sync.target("delete from items where uid = 1")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+    copy_has_key(sync, "uid")
 
 
 @full_scenario
@@ -64,7 +168,7 @@ def emptied_copy_is_a_problem_until_a_reset(sync):
     sync.target("insert into items values (99)")
     sync.crash_weir()
     problem(sync, "copy", "weir reset copy")
-    assert "2 rows of table public.items are deleted" in reset(sync, "copy")
+    assert "2 rows of table public.items are deleted, whoever wrote them" in reset(sync, "copy")
     recovers(sync, "copy")
     assert sync.target("select n from others") == [(1,)]
     # The source may empty its table.
@@ -79,7 +183,7 @@ def reset_sink_reports_what_retention_has_removed(sync):
         client.delete_records(TOPIC, 0, 3)
     reset(sync, "copy")
     problem(sync, "copy", "retention has removed.*weir snapshot")
-    assert weir("snapshot", "shop", "public.items", "--file", sync.weir.file).returncode == 0
+    snapshot(sync, "shop")
     recovers(sync, "copy")
 
 
@@ -107,6 +211,31 @@ def reset_sink_keeps_the_rows_of_a_running_sink_with_the_same_topic(sync):
     sync.expect("select n from events", 1, 1)
     assert "the sink twin also writes it" in reset(sync, "copy")
     sync.expect("select n from events", 1, 1, 1)
+
+
+@full_scenario
+def reset_keeps_the_rows_of_a_sink_with_an_application_name(sync):
+    sync.target("create table events(n int)")
+    sync.start_sink()
+    sync.produce({"n": 1})
+    sync.expect("select n from events", 1)
+    own = sync.sink("copy", {"from": ["events"]})
+    twin = {"from": ["events"], "dsn": sync.target.dsn + "?application_name=mine"}
+    for rows, more in ((2, {"state_schema": "apart"}), (4, {})):
+        name = f"twin{rows}"
+        sync.reload(own + sync.sink(name, twin | more))
+        sync.expect("select count(*) from events", rows)
+        assert f"the sink {name} also writes it" in reset(sync, "copy")
+        sync.expect("select count(*) from events", rows + 1)
+
+
+@full_scenario
+def reset_sink_names_the_rows_of_a_sink_that_is_gone(sync):
+    start_items(sync)
+    sync.reload(sync.components().replace("[sink.copy]", "[sink.next]"))
+    sync.expect("select distinct sink from weir.notes", "copy", "next")
+    assert "includes the rows of the sink copy" in reset(sync, "next")
+    recovers(sync, "next")
 
 
 @scenario

@@ -128,13 +128,19 @@ class evolution_planner {
         const bool gets_key = former_key != nullptr || (is_exact_ && in_.before->key.empty());
         if (gets_key && !in_.now.key.empty()) {
             const auto* index = in_.table->index_for(in_.now.key);
-            if (index == nullptr || index == former_key)
-                add("ALTER TABLE " + in_.name.quoted() + " ADD " + key_constraint());
+            if (index == nullptr || index == former_key) add_key();
         }
         if (former_key == nullptr) return;
         for (const auto& name : former_key->columns) {
             if (needs_null_key() || std::ranges::count(in_.now.key, name) == 0) allow_null(name);
         }
+    }
+
+    void add_key() {
+        const auto sql = "ALTER TABLE " + in_.name.quoted() + " ADD " + key_constraint();
+        add(sql);
+        if (in_.keys != key_change::may_delete_rows) return;
+        out_.steps.back().statements.push_back("DELETE FROM " + in_.table->reference + "; " + sql);
     }
 
     bool needs_null_key() const {
@@ -188,7 +194,7 @@ class evolution_planner {
     // The constraint on the earlier key, unless it will also cover the new one.
     const unique_index* outdated_key() const {
         if (in_.now.is_view) return outdated_key_of_view();
-        if (!is_exact_) return nullptr;
+        if (!is_exact_ && (in_.keys == key_change::waits || in_.now.key.empty())) return nullptr;
         const auto* index = in_.table->index_for(in_.before->key);
         if (index == nullptr || index->constraint.empty()) return nullptr;
         auto key = in_.before->key;

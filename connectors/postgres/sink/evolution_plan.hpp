@@ -21,6 +21,13 @@ struct evolution_plan {
     std::string obstacle;  // with schema.evolution = "none": what is missing, and its SQL
 };
 
+// What happens if events without a definition have a key that the table has no constraint on.
+enum class key_change : std::uint8_t {
+    waits,            // for the user
+    keeps_rows,       // the constraint on the former key is replaced
+    may_delete_rows,  // likewise, and rows that violate the new one make the table empty
+};
+
 struct evolution_input {
     const target_name& name;
     const target_table* table;    // null: it does not exist
@@ -30,6 +37,7 @@ struct evolution_input {
     std::function<std::string(const outline_column&)> type_of;  // in the target
     std::string parent = {};  // quoted: the target's partitioned table that a new one belongs to
     bool is_empty = false;    // the table is known to have no rows
+    key_change keys = key_change::waits;
 };
 
 evolution_plan plan_evolution(const evolution_input& input);

@@ -19,7 +19,11 @@ bool has_header(const weir_record& record, std::string_view name) {
         [&](const weir_header& each) { return data::view(each.key) == name; });
 }
 
-// A transform that copies the header to another topic has dealt with the truncate itself.
+// The rows of `weir snapshot --where` have this header.
+constexpr std::string_view partial_load_header = "__weir.partial";
+
+// The host puts the header on an empty record if the sink's transforms drop the truncate. A
+// transform that copies it to another topic has dealt with the truncate itself.
 bool follows_truncate(const weir_record& record) {
     return std::ranges::any_of(
         std::span(record.headers, record.header_count), [&](const auto& each) {
@@ -27,6 +31,13 @@ bool follows_truncate(const weir_record& record) {
                    (each.value.kind == WEIR_STRING || each.value.kind == WEIR_BYTES) &&
                    data::text(each.value) == data::view(record.topic);
         });
+}
+
+// Whether records other than events replace the rows with their keys.
+bool replaces_rows(const sink_options& options) {
+    if (options.keys == key_mode::automatic) return options.inserts > insert_mode::insert;
+    return options.keys != key_mode::none && options.keys != key_mode::kafka &&
+           options.inserts != insert_mode::insert;
 }
 
 bool lacks_value(sink_row row, const std::vector<std::size_t>& columns) {
@@ -66,6 +77,8 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     auto& topic = known != topics_.end() ? known->second : topics_[std::string(name)];
     const row_form value(record.value);
     const auto key = data::text(row_form(record.key).bytes());
+    if (!value.is_event() && follows_truncate(record) && replaces_rows(options_))
+        tables_.notes().note_dropped_truncate(name, record.timestamp_ms);
     if (value.is_absent() && (key.empty() || key == topic.deleted_key)) return {};
     topic.deleted_key.assign(value.op() == 'd' ? key : "");
     if (value.is_event()) return add_event(record, index, topic);
@@ -76,10 +89,6 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     const routed input{record, index, **feed};
     // A flat record can describe a delete.
     const auto keys = keys_for(input);
-    auto& noted = *input.feed.noted;
-    if (keys == key_mode::record_key && options_.inserts != insert_mode::insert &&
-        noted.note.is_written && follows_truncate(record))
-        tables_.notes().set(noted, &table_note::has_skipped_reload);
     const bool deletes =
         value.op() == 'd' && options_.deletes && keys != key_mode::none && keys != key_mode::kafka;
     return deletes ? add_delete(input) : add_row(input, nullptr);
@@ -106,7 +115,8 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     if (!feed) return std::unexpected(feed.error());
     const routed input{record, index, **feed};
     const auto& note = input.feed.noted->note;
-    if (op == 'r' && note.flawed_ms != 0 && record.timestamp_ms >= note.flawed_ms)
+    if (op == 'r' && note.flawed_ms != 0 && record.timestamp_ms >= note.flawed_ms &&
+        !has_header(record, partial_load_header))
         tables_.notes().mend(*input.feed.noted);
     if (op == 's') return tables_.define(input.feed, record);
     if (op == 't') return tables_.truncate(input.feed, record);
@@ -131,6 +141,10 @@ database_result<void> record_router::add_tombstone(const weir_record& record, st
                                true);
     if (!feed) return std::unexpected(feed.error());
     const routed input{record, index, **feed};
+    // The table has no row to delete, and may not have this key yet.
+    if (sources == 1 && tables_.is_replayed(input.feed, record) &&
+        !input.feed.noted->note.is_written && input.feed.table->feeds.size() == 1)
+        return {};
     const auto keys = keys_for(input);
     if (keys == key_mode::record_key || (keys == key_mode::record_value && sources == 0))
         return add_delete(input);
@@ -270,7 +284,7 @@ database_result<void> record_router::queue(const routed& input, row_write write,
         run.appends = appends;
         run.key = key;
     }
-    tables_.notes().set(*input.feed.noted, &table_note::is_written);
+    tables_.notes().note_written(*input.feed.noted, input.record.timestamp_ms);
     write.record = input.index;
     run.writes.push_back(write);
     return {};

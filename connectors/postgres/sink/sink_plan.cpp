@@ -19,7 +19,7 @@ struct written_table {
     };
     target_name name;
     fate is = fate::abandoned;
-    std::string other_sink;
+    std::string other_sink;            // that has written it too
     std::vector<std::string> topics;   // that the sink still writes there
     bool is_owned = false;             // it had no rows when the sink began to write it
     bool may_get_other_topic = false;  // a topic in `from` may replace a removed topic
@@ -34,22 +34,47 @@ struct sink_state {
     std::vector<stored_table> notes;
 };
 
-// Another sink with the same topics has the same rows if it is this one under a former name. One
-// that is connected may read another cluster, or other records of the topics.
-database_result<void> find_other_sink(sql_session& on, const sink_options& options,
-                                      std::string_view from, written_table& table) {
-    const auto others = on.query(
-        "SELECT sink, topic, EXISTS (SELECT FROM pg_stat_activity WHERE datname = "
-        "current_database() AND application_name = 'weir sink ' || sink) AS is_connected FROM " +
-            state_table(options, from) + " WHERE target_schema = $1 AND target_table = $2",
-        {table.name.schema, table.name.table});
-    if (!others) return std::unexpected(others.error());
-    for (const auto& each : *others) {
-        if (each.text("sink") == options.name) continue;
-        const bool has_same_topic = std::ranges::count(table.topics, each.text("topic")) > 0;
-        if (has_same_topic && !each.is_true("is_connected")) continue;
-        table.is = written_table::fate::shared;
-        table.other_sink = each.text("sink");
+// The tables `tables` and `notes` of all state schemas that the role may read.
+constexpr auto feed_tables_query =
+    "SELECT nspname, format('%I.%I', nspname, relname) AS name FROM pg_class c JOIN pg_namespace n "
+    "ON n.oid = relnamespace WHERE relname IN ('tables', 'notes') AND relkind = 'r' AND "
+    "has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AND 4 = (SELECT "
+    "count(*) FROM pg_attribute WHERE attrelid = c.oid AND atttypid = 'text'::regtype AND attname "
+    "IN ('sink', 'topic', 'target_schema', 'target_table'))";
+
+// A sink that is not connected may be this one under a former name or state schema, if it has the
+// same topics. One that is connected may read another cluster, or other records of the topics.
+database_result<void> add_other_feed(sql_session& on, const sink_name& other, bool may_be_former,
+                                     written_table& table) {
+    const auto is_connected = may_be_former ? is_sink_connected(on, other) : true;
+    if (!is_connected) return std::unexpected(is_connected.error());
+    if (table.is == written_table::fate::shared) return {};
+    if (*is_connected) table.is = written_table::fate::shared;
+    table.other_sink = other.name;
+    return {};
+}
+
+database_result<void> find_other_sinks(sql_session& on, const sink_options& options,
+                                       sink_state& state) {
+    const auto lists = on.query(feed_tables_query);
+    if (!lists) return std::unexpected(lists.error());
+    for (const auto& list : *lists) {
+        const auto feeds =
+            on.query("SELECT sink, topic, target_schema, target_table FROM " + list.string("name"));
+        if (!feeds) return std::unexpected(feeds.error());
+        const bool is_own_schema = list.text("nspname") == options.state_schema;
+        for (const auto& each : *feeds) {
+            const sink_name other{list.string("nspname"), each.string("sink")};
+            const target_name target{each.string("target_schema"), each.string("target_table")};
+            const auto found = state.tables.find(target.quoted());
+            if (found == state.tables.end() || (is_own_schema && other.name == options.name))
+                continue;
+            auto& table = found->second;
+            if (table.is == written_table::fate::abandoned) continue;
+            const bool may_be_former =
+                other.name == options.name || std::ranges::count(table.topics, each.text("topic"));
+            if (auto added = add_other_feed(on, other, may_be_former, table); !added) return added;
+        }
     }
     return {};
 }
@@ -106,12 +131,8 @@ database_result<sink_state> read_sink_state(sql_session& on, const sink_options&
         add_feed(each, is_owned, options, out);
         out.tables[each.target.quoted()].is_owned |= is_owned;
     }
-    for (auto& [name, table] : out.tables) {
-        if (table.is == written_table::fate::abandoned) continue;
-        auto found = find_other_sink(on, options, "tables", table);
-        if (found && out.has_notes) found = find_other_sink(on, options, "notes", table);
-        if (!found) return std::unexpected(found.error());
-    }
+    if (auto found = find_other_sinks(on, options, out); !found)
+        return std::unexpected(found.error());
     return out;
 }
 
@@ -162,7 +183,15 @@ void report_reset(const sdk::change& change, sql_session& on, const sink_state& 
             report_unfed(change, table, "delete those rows first");
         } else if (table.is == emptied) {
             change.report(WEIR_EFFECT_LOSS,
-                          subject + " are deleted; those that its topics still have return");
+                          subject +
+                              " are deleted, whoever wrote them; only those that its "
+                              "topics still have return",
+                          "if another program writes the table, copy its rows first");
+            if (!table.other_sink.empty())
+                change.report(WEIR_EFFECT_LOSS,
+                              "that includes the rows of the sink " + table.other_sink +
+                                  ", which is not connected to the target",
+                              "if that sink still exists, resume it first");
             if (table.is_owned) continue;
             change.report(WEIR_EFFECT_LOSS,
                           "table " + table.name.text() +

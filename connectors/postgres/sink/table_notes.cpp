@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::int64_t check_interval_ms = 2000;
 constexpr std::size_t checked_tables_max = 20;
+// The pause after a scan of a table, as a multiple of its duration.
+constexpr std::int64_t scan_pause_factor = 50;
 
 auto key_of(const stored_table& table) {
     return std::tuple(table.topic, table.source.schema, table.source.table);
@@ -44,28 +46,50 @@ table_note table_note::from_json(const std::string& text) {
                       .has_rows = from["has_rows"].is_true(),
                       .flaw = std::string(from["flaw"].string()),
                       .flawed_ms = from["flawed_ms"].integer().value_or(0),
+                      .was_emptied = from["emptied"].is_true(),
                       .is_written = from["written"].is_true() ||
                                     (from["written"].is_null() && from["has_rows"].is_true()),
+                      .oldest_row_ms = from["oldest_row_ms"].integer().value_or(0),
+                      .writer = std::string(from["writer"].string()),
+                      .follows_truncate = from["follows_truncate"].is_true(),
+                      .has_several_writers = from["several_writers"].is_true(),
                       .has_skipped_delete = from["skipped_delete"].is_true(),
                       .has_skipped_reload = from["skipped_reload"].is_true(),
                       .has_former_rows = from["former_rows"].is_true()};
     for (const auto& each : from["skipped_columns"].items())
         out.skipped_columns.emplace(each.string());
+    out.has_missed_changes = from["missed_changes"].is_true();
+    for (const auto& each : from["left_tables"].items())
+        out.left_tables.emplace(each["name"].string(), each["is_outdated"].is_true());
+    out.former_before_xid =
+        static_cast<std::uint32_t>(from["former_before_xid"].integer().value_or(0));
     return out;
 }
 
 std::string table_note::json() const {
     auto out = base::json::value::object({{"owned", is_owned}, {"has_rows", has_rows}});
     out.set("written", is_written);
+    if (is_written) out.set("oldest_row_ms", oldest_row_ms);
+    if (!writer.empty()) out.set("writer", writer);
+    if (follows_truncate) out.set("follows_truncate", true);
+    if (has_several_writers) out.set("several_writers", true);
+    if (former_before_xid != 0) out.set("former_before_xid", std::int64_t{former_before_xid});
     if (has_skipped_delete) out.set("skipped_delete", true);
     if (has_skipped_reload) out.set("skipped_reload", true);
     if (has_former_rows) out.set("former_rows", true);
+    if (has_missed_changes) out.set("missed_changes", true);
+    std::vector<base::json::value> left;
+    left.reserve(left_tables.size());
+    for (const auto& [name, is_outdated] : left_tables)
+        left.push_back(base::json::value::object({{"name", name}, {"is_outdated", is_outdated}}));
+    if (!left.empty()) out.set("left_tables", base::json::value::array_of(left));
     if (!skipped_columns.empty())
         out.set("skipped_columns", base::json::value::array_of(std::vector(skipped_columns.begin(),
                                                                            skipped_columns.end())));
     if (flaw.empty()) return out.dump();
     out.set("flaw", flaw);
     out.set("flawed_ms", flawed_ms);
+    if (was_emptied) out.set("emptied", true);
     return out.dump();
 }
 
@@ -80,9 +104,20 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                          const sink_options& options) {
     const auto table = "table " + feed.target.text();
     const auto reset = "run `weir reset " + options.name + "`";
+    if (note.has_missed_changes)
+        return table + " lacks the changes that the sink wrote to another table meanwhile; " +
+               reset;
     if (note.has_former_rows && options.deletes) {
         return table + " has rows from a topic that the sink no longer reads, and topic " +
-               feed.topic + " may lack their deletes; " + reset;
+               feed.topic + " has not written them again, so their source may have deleted them; " +
+               reset;
+    }
+    if (note.has_skipped_reload && note.has_several_writers && options.deletes) {
+        return table + " may keep rows that its source lacks: several sources write topic " +
+               feed.topic +
+               ", so the sink has not applied a truncate of one of them; delete the topic, run "
+               "`weir snapshot` for " +
+               feed.source.text() + " of each source, and then " + reset;
     }
     if (note.has_skipped_reload && options.deletes) {
         return table +
@@ -127,7 +162,9 @@ database_result<void> table_notes::load() {
 void table_notes::begin_topic(const std::string& topic, std::int64_t first_offset) {
     if (first_offset > 0) late_topics_.insert(topic);
     for (auto& [name, each] : tables_) {
-        if (each.stored.topic != topic || first_offset > 0) continue;
+        if (each.stored.topic != topic) continue;
+        each.note.writer.clear();
+        if (first_offset > 0) continue;
         each.note.has_rows = false;
         changed_.insert(name);
         mend(each);
@@ -158,15 +195,16 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     if (!is_added && table.stored.target == feed.target && !is_late) return &table;
     const auto filled = has_rows(feed.target);
     if (!filled) return std::unexpected(filled.error());
+    if (!is_added && table.is_copy && table.stored.target != feed.target) {
+        if (auto done = move_to(table, feed.target); !done) return std::unexpected(done.error());
+    }
     const bool had_rows = std::exchange(table.note.has_rows, *filled);
     if (table.stored.target != feed.target) table.note.is_owned = !*filled;
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
+    table.began_empty = !*filled;
     if (*filled && table.is_copy && is_added) {
-        table.note.has_former_rows = std::ranges::any_of(tables_, [&](const auto& each) {
-            const auto& other = each.second;
-            return other.has_left && other.note.has_rows && other.stored.target == feed.target;
-        });
+        if (auto done = watch_former_rows(table); !done) return std::unexpected(done.error());
     }
     if (*filled || !table.is_copy) return &table;
     if (is_late) {
@@ -177,6 +215,112 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
         note_emptied(table);
     }
     return &table;
+}
+
+// After an edit of the option `table`. If the former table is gone, the user has renamed it.
+database_result<void> table_notes::move_to(noted_table& table, const target_name& target) {
+    auto& note = table.note;
+    const auto stays = read_table_version(database_.session(), table.stored.target);
+    if (!stays) return std::unexpected(stays.error());
+    if (stays->empty() && !note.left_tables.contains(target.text())) return {};
+    if (!stays->empty())
+        note.left_tables[table.stored.target.text()] =
+            note.has_missed_changes || !note.flaw.empty();
+    const auto known = note.left_tables.extract(target.text());
+    note.has_missed_changes = known && known.mapped();
+    if (known) mend(table);
+    return {};
+}
+
+void table_notes::outdate_left_tables(noted_table& table) {
+    for (auto& [name, is_outdated] : table.note.left_tables) {
+        if (!std::exchange(is_outdated, true)) note_change(table);
+    }
+}
+
+// A load of the new topic writes each row again that its source still has.
+database_result<void> table_notes::watch_former_rows(noted_table& table) {
+    const bool has_predecessor = std::ranges::any_of(tables_, [&](const auto& each) {
+        const auto& other = each.second;
+        return other.has_left && other.note.has_rows && other.stored.target == table.stored.target;
+    });
+    if (!has_predecessor) return {};
+    if (first_xid_ == 0) {
+        const auto found =
+            database_.session().query_row("SELECT txid_current() % 4294967296 AS xid");
+        if (!found) return std::unexpected(found.error());
+        first_xid_ = found->number<std::uint32_t>("xid");
+    }
+    table.note.former_before_xid = first_xid_;
+    return {};
+}
+
+void table_notes::find_former_rows(noted_table& table) {
+    auto& note = table.note;
+    const auto began_ms = base::steady_ms();
+    if (note.former_before_xid == 0 || table.has_left || began_ms < table.scan_at_ms) return;
+    if (std::ranges::count(loading_, table.stored.topic) > 0) return;
+    const auto rows = database_.session().query(
+        "SET LOCAL lock_timeout = '10ms'; SELECT FROM " + table.stored.target.quoted() +
+        " WHERE age(xmin) NOT BETWEEN 0 AND age('" + std::to_string(note.former_before_xid) +
+        "'::xid) LIMIT 1");
+    if (!rows && rows.error().sqlstate == "55P03") return;  // lock_not_available
+    table.scan_at_ms = began_ms + scan_pause_factor * (base::steady_ms() - began_ms);
+    // A table that cannot be scanned, such as a view, may have such rows.
+    if (!rows || !rows->empty()) return set(table, &table_note::has_former_rows);
+    forget_former_rows(table);
+}
+
+void table_notes::forget_former_rows(noted_table& table) {
+    table.note.has_former_rows = false;
+    table.note.former_before_xid = 0;
+    note_change(table);
+    for (auto& [name, other] : tables_) {
+        if (!other.has_left || other.stored.target != table.stored.target) continue;
+        other.note.has_rows = other.note.is_written = false;
+        note_change(other);
+    }
+}
+
+bool table_notes::is_replaced(const stored_table& feed) const {
+    const auto found = tables_.find(key_of(feed));
+    if (found == tables_.end()) return false;
+    const auto& table = found->second;
+    return table.has_left && !table.note.has_rows && !table.note.is_written;
+}
+
+void table_notes::note_written(noted_table& table, std::int64_t record_ms) {
+    auto& note = table.note;
+    outdate_left_tables(table);
+    if (std::exchange(note.follows_truncate, false)) note_change(table);
+    if (note.is_written && record_ms >= note.oldest_row_ms) return;
+    note.is_written = true;
+    note.oldest_row_ms = record_ms;
+    note_change(table);
+}
+
+void table_notes::note_writer(noted_table& table, std::string writer) {
+    auto& note = table.note;
+    const bool may_replace = std::exchange(note.follows_truncate, false) || note.writer.empty();
+    note.has_several_writers |= !may_replace && note.writer != writer;
+    note.writer = std::move(writer);
+    note_change(table);
+}
+
+// Later rows may come first, from other topics that a router merges with this one.
+void table_notes::note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms) {
+    const auto found = tables_.find({std::string(topic), "", ""});
+    if (found == tables_.end()) return;
+    const auto& note = found->second.note;
+    if (note.is_written && note.oldest_row_ms < truncate_ms)
+        set(found->second, &table_note::has_skipped_reload);
+}
+
+void table_notes::note_key_loss(noted_table& table) {
+    const auto& feed = table.stored;
+    set_flaw(table, "table " + feed.target.text() + " lacks the rows that topic " + feed.topic +
+                        " has only with a former key; run `weir snapshot` for " +
+                        feed.source.text() + " of its source");
 }
 
 void table_notes::note_change(const noted_table& table) {
@@ -190,7 +334,9 @@ void table_notes::skip_column(noted_table& table, const std::string& name) {
 void table_notes::start_anew(noted_table& table) {
     auto& note = table.note;
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
-    note.has_former_rows = false;
+    note.has_former_rows = note.has_missed_changes = false;
+    note.former_before_xid = 0;
+    outdate_left_tables(table);
     std::erase_if(note.skipped_columns,
                   [&](const auto& each) { return options_.writes(table.stored.topic, each); });
     note_change(table);
@@ -201,11 +347,14 @@ void table_notes::note_emptied(noted_table& table) {
     set_flaw(table, "table " + table.stored.target.text() +
                         " was emptied or replaced, so it lacks the earlier rows of topic " +
                         table.stored.topic + "; run `weir reset " + options_.name + "`");
+    table.note.was_emptied = true;
 }
 
 void table_notes::set_flaw(noted_table& table, std::string flaw) {
     const bool is_loading = std::ranges::count(loading_, table.stored.topic) > 0;
     table.note.flaw = std::move(flaw);
+    table.note.was_emptied = false;
+    table.has_new_flaw = true;
     table.note.flawed_ms = is_loading ? 0 : base::wall_ms();
     changed_.insert(key_of(table.stored));
     flawed_.insert(key_of(table.stored));
@@ -234,10 +383,12 @@ database_result<void> table_notes::check_some() {
         if (next == tables_.end()) next = tables_.begin();
         checked_ = next->first;
         auto& table = next->second;
+        find_former_rows(table);
         if (!table.is_copy || !table.note.has_rows) continue;
         // A locked table must not hold up the others. It is checked the next time.
         const auto filled = has_rows(table.stored.target, "SET LOCAL lock_timeout = '10ms'; ");
         if (!filled.value_or(true)) note_emptied(table);
+        table.has_new_flaw = false;  // set_flaw() knew the loads of the last cut
     }
     if (changed_.empty()) return {};
     // A restore, or the last commit of an earlier task, is no flaw.
@@ -259,13 +410,16 @@ database_result<void> table_notes::store(const std::vector<std::string>& loading
         auto& table = tables_[name];
         const auto& topic = table.stored.topic;
         const bool is_loading = std::ranges::count(loading, topic) > 0;
-        const bool begins_load = is_loading && std::ranges::count(loading_, topic) == 0;
-        if (changed_.contains(name) && is_loading) {
+        const bool ends_load = !is_loading && std::ranges::count(loading_, topic) > 0;
+        // The rows of a whole load clear the flaw, but an empty source table has none.
+        const bool may_be_empty = !table.note.has_rows && !table.note.was_emptied;
+        if (std::exchange(table.has_new_flaw, false) && is_loading) {
             table.note.flawed_ms = 0;
+            changed_.insert(name);
         } else if (table.note.flawed_ms == 0 && !is_loading) {
             table.note.flawed_ms = base::wall_ms();
             changed_.insert(name);
-        } else if (table.note.flawed_ms != 0 && begins_load && !table.stored.source.table.empty()) {
+        } else if (ends_load && may_be_empty && !table.stored.source.table.empty()) {
             mend(table);
         }
     }

@@ -16,12 +16,24 @@ struct table_note {
     std::string flaw;       // why the table lacks rows, with the remedy; empty: it does not
     // A load that begins after this time clears the problem. 0 while an earlier load is running.
     std::int64_t flawed_ms = 0;
-    bool is_written = false;  // the feed has written a row since the table was last emptied
+    bool was_emptied = false;        // that is the flaw, so a load without rows does not clear it
+    bool is_written = false;         // the feed has written a row since the table was last emptied
+    std::int64_t oldest_row_ms = 0;  // the earliest time of those records; 0: not known
+    // The source table of the last definition. Another one replaces it if it directly follows the
+    // truncate before a snapshot, and otherwise shares the topic.
+    std::string writer = {};
+    bool follows_truncate = false;
+    bool has_several_writers = false;
     // What the sink has not applied. Only emptying the table makes up for it.
     bool has_skipped_delete = false;
     bool has_skipped_reload = false;  // a truncate before a new snapshot
     bool has_former_rows = false;     // from a topic that has left `from`
+    bool has_missed_changes = false;  // while the option `table` named another one
     std::set<std::string> skipped_columns = {};
+    // The tables that the feed wrote earlier; true: the table has missed a change.
+    std::map<std::string, bool> left_tables = {};
+    // The rows of that topic are older than this transaction. 0: the table has none.
+    std::uint32_t former_before_xid = 0;
 
     static table_note from_json(const std::string& text);
     std::string json() const;
@@ -48,7 +60,10 @@ struct noted_table {
     stored_table stored;  // its definition is the note as it was last stored
     table_note note;
     bool is_copy = false;
-    bool has_left = false;  // the sink no longer reads its topic
+    bool has_left = false;        // the sink no longer reads its topic
+    bool began_empty = false;     // in this task, so the table has only rows of the topic
+    bool has_new_flaw = false;    // since the last cut
+    std::int64_t scan_at_ms = 0;  // for former rows
 };
 
 class table_notes {
@@ -74,6 +89,14 @@ class table_notes {
     void set(noted_table& table, bool table_note::* flag) {
         if (!std::exchange(table.note.*flag, true)) note_change(table);
     }
+    void note_written(noted_table& table, std::int64_t record_ms);
+    void note_writer(noted_table& table, std::string writer);
+    // The sink's transforms have dropped a truncate of this time that begins a snapshot.
+    void note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms);
+    // The sink has deleted the rows, because they did not fit the new key.
+    void note_key_loss(noted_table& table);
+    // Whether the sink no longer reads the feed's topic, and the table has none of its rows.
+    bool is_replaced(const stored_table& feed) const;
     void skip_column(noted_table& table, const std::string& name);
     // A truncate has emptied the table.
     void start_anew(noted_table& table);
@@ -84,6 +107,11 @@ class table_notes {
     using key = std::tuple<std::string, std::string, std::string>;
 
     database_result<bool> has_rows(const target_name& table, const std::string& prelude = {});
+    database_result<void> move_to(noted_table& table, const target_name& target);
+    void outdate_left_tables(noted_table& table);
+    database_result<void> watch_former_rows(noted_table& table);
+    void find_former_rows(noted_table& table);
+    void forget_former_rows(noted_table& table);
     void set_flaw(noted_table& table, std::string flaw);
     void note_change(const noted_table& table);
     void note_emptied(noted_table& table);
@@ -100,6 +128,7 @@ class table_notes {
     std::vector<std::string> loading_;
     key checked_;  // last, by check_some()
     std::int64_t check_at_ms_ = 0;
+    std::uint32_t first_xid_ = 0;  // no later than this task's writes of a new topic
 };
 
 }  // namespace weir::connectors::postgres

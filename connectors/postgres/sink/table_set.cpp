@@ -19,14 +19,14 @@ bool begins_snapshot(const weir_record& truncate) {
     return transaction != nullptr && data::is_null(*transaction);
 }
 
+}  // namespace
+
 // Whether other source tables also write to the feed's table.
-bool is_shared(const table_feed& feed) {
+bool table_set::is_shared(const table_feed& feed) const {
     return std::ranges::any_of(feed.table->feeds, [&](const table_feed* each) {
-        return each != &feed && each->has_events;
+        return each != &feed && each->has_events && !notes_.is_replaced(each->stored);
     });
 }
-
-}  // namespace
 
 database_result<void> table_set::load() {
     if (auto loaded = notes_.load(); !loaded) return loaded;
@@ -196,7 +196,25 @@ void table_set::check_field_lists() {
         warn_once(option + ": " + base::join(unused, ", ") + " matches no column so far");
 }
 
-database_result<void> table_set::fit(table_feed& feed, const table_outline& outline) {
+database_result<bool> table_set::has_no_rows(const sink_table& table) {
+    const auto rows =
+        database_.session().query("SELECT FROM " + table.writer->table().reference + " LIMIT 1");
+    if (!rows) return std::unexpected(rows.error());
+    return rows->empty();
+}
+
+// A sink that loads an empty table from old records passes through each key that they had.
+key_change table_set::key_change_for(const table_feed& feed, const weir_record& record,
+                                     bool is_empty) const {
+    if (!feed.has_events) return key_change::waits;
+    if (is_empty) return key_change::keeps_rows;
+    if (!is_replayed(feed, record)) return key_change::waits;
+    return options_.truncates && options_.deletes ? key_change::may_delete_rows
+                                                  : key_change::keeps_rows;
+}
+
+database_result<void> table_set::fit(table_feed& feed, const table_outline& outline,
+                                     const weir_record& record) {
     auto& table = *feed.table;
     const auto now = as_configured(outline, options_, feed.stored.topic);
     for (const auto& each : now.columns) {
@@ -216,15 +234,15 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (!table.writer && !feed.stored.definition.empty())
         host_.warn("table " + table.name.text() +
                    " is gone with its rows; to get them again, run weir snapshot");
-    bool is_empty = false;
-    if (now.is_view && table.writer && knows_before && before.key != now.key) {
-        const auto rows = database_.session().query("SELECT FROM " +
-                                                    table.writer->table().reference + " LIMIT 1");
-        if (!rows) return std::unexpected(rows.error());
-        is_empty = rows->empty();
-        // The sink has asked the user to delete the rows with the old key.
-        if (is_empty) notes_.mend(*feed.noted);
-    }
+    const bool has_other_key =
+        table.writer && knows_before && before.key != now.key &&
+        (now.is_view || (feed.has_events && feed.noted->is_copy &&
+                         table.writer->table().index_for(now.key) == nullptr));
+    const auto is_empty = has_other_key ? has_no_rows(table) : false;
+    if (!is_empty) return std::unexpected(is_empty.error());
+    // The sink has asked the user to delete the rows with the old key.
+    if (*is_empty && now.is_view) notes_.mend(*feed.noted);
+    const auto keys = has_other_key ? key_change_for(feed, record, *is_empty) : key_change::waits;
     const auto changed = evolve(database_,
                                 {table.name,
                                  table.writer ? &table.writer->table() : nullptr,
@@ -233,13 +251,21 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                                  options_.evolution,
                                  {},
                                  *parent,
-                                 is_empty},
+                                 *is_empty,
+                                 keys},
                                 host_);
     if (!changed) return std::unexpected(changed.error());
+    if (keys == key_change::may_delete_rows) {
+        const auto is_emptied = has_no_rows(table);
+        if (!is_emptied) return std::unexpected(is_emptied.error());
+        if (*is_emptied) notes_.note_key_loss(*feed.noted);
+        table.has_deleted |= *is_emptied;
+    }
     return *changed ? reload(table) : database_result<void>();
 }
 
-database_result<void> table_set::fit_untyped(table_feed& feed, table_outline keys) {
+database_result<void> table_set::fit_untyped(table_feed& feed, table_outline keys,
+                                             const weir_record& record) {
     if (feed.table->writer) return {};
     if (feed.has_events)
         return obstacle("table " + feed.table->name.text() +
@@ -250,7 +276,7 @@ database_result<void> table_set::fit_untyped(table_feed& feed, table_outline key
                    feed.table->name.text() +
                    " stores each as JSON in _value, with any TOAST placeholders; to get columns, "
                    "write schemas or set types_header in the source");
-    return fit(feed, with_record_columns(std::move(keys)));
+    return fit(feed, with_record_columns(std::move(keys)), record);
 }
 
 database_result<void> table_set::remember(table_feed& feed, table_outline outline,
@@ -283,9 +309,10 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
                 feed.table->writer && feed.table->writer->table().index_of(each.name);
             if (defined.find(each.name) == nullptr && !is_stored) defined.columns.push_back(each);
         }
-        done = fit(feed, defined);
+        done = fit(feed, defined, record);
     } else if (!value.is_absent()) {
-        done = shape.schema == nullptr ? fit_untyped(feed, outline) : fit(feed, outline);
+        done = shape.schema == nullptr ? fit_untyped(feed, outline, record)
+                                       : fit(feed, outline, record);
         auto definition = outline_json(outline);
         const bool is_readable = read_outline(*base::json::value::parse(definition)).has_value();
         if (done && is_readable && (shape.schema != nullptr || !feed.outline))
@@ -325,15 +352,23 @@ database_result<void> table_set::define(table_feed& feed, const weir_record& rec
     auto outline = read_outline((*event)["definition"]);
     if (!outline) return bad_record(outline.error());
     if (auto checked = refuse_loop(feed, record); !checked) return checked;
-    if (auto fitted = fit(feed, *outline); !fitted) return fitted;
+    if (auto fitted = fit(feed, *outline, record); !fitted) return fitted;
+    notes_.note_writer(*feed.noted, std::string(source_member(record, "name")) + "/" +
+                                        std::string(source_member(record, "db")) + "/" +
+                                        std::to_string(outline->id));
     return remember(feed, std::move(*outline), (*event)["definition"].dump());
 }
 
 database_result<void> table_set::truncate(table_feed& feed, const weir_record& record) {
     auto& table = *feed.table;
     auto& noted = *feed.noted;
-    if (options_.truncates) notes_.mend(noted);
+    if (begins_snapshot(record)) notes_.set(noted, &table_note::follows_truncate);
+    if (options_.truncates && !noted.note.has_several_writers) notes_.mend(noted);
     if (!table.writer) return {};
+    if (options_.truncates && noted.note.has_several_writers && noted.note.is_written) {
+        notes_.set(noted, &table_note::has_skipped_reload);
+        return {};
+    }
     // A new snapshot brings the rows again, so the sink can continue where it must not delete.
     if (!options_.truncates || (is_shared(feed) && noted.is_copy && begins_snapshot(record))) {
         if (noted.is_copy && noted.note.is_written && begins_snapshot(record))

@@ -4,6 +4,8 @@
 
 #include <list>
 
+#include "base/time/clock.hpp"
+#include "connectors/postgres/sink/evolution_plan.hpp"
 #include "connectors/postgres/sink/row_mapping.hpp"
 #include "connectors/postgres/sink/table_notes.hpp"
 #include "connectors/postgres/sink/table_writer.hpp"
@@ -58,6 +60,10 @@ class table_set {
     // Also reads the feed's table if it may have changed.
     database_result<table_feed*> feed_for(const record_origin& origin, bool has_events);
     database_result<void> refresh(sink_table& table);
+    // Whether this task is loading a table that was empty from records that it found in the topic.
+    bool is_replayed(const table_feed& feed, const weir_record& record) const {
+        return feed.noted->began_empty && record.timestamp_ms < started_ms_;
+    }
 
     // Creates or alters the table for a new shape of records.
     database_result<row_mapping*> add_mapping(table_feed& feed, record_shape shape,
@@ -81,8 +87,14 @@ class table_set {
     database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
     database_result<std::string> parent_for(const table_outline& outline);
     database_result<void> reload(sink_table& table);
-    database_result<void> fit(table_feed& feed, const table_outline& outline);
-    database_result<void> fit_untyped(table_feed& feed, table_outline keys);
+    bool is_shared(const table_feed& feed) const;
+    database_result<bool> has_no_rows(const sink_table& table);
+    key_change key_change_for(const table_feed& feed, const weir_record& record,
+                              bool is_empty) const;
+    database_result<void> fit(table_feed& feed, const table_outline& outline,
+                              const weir_record& record);
+    database_result<void> fit_untyped(table_feed& feed, table_outline keys,
+                                      const weir_record& record);
     database_result<void> remember(table_feed& feed, table_outline outline, std::string definition);
 
     target_database& database_;
@@ -97,6 +109,7 @@ class table_set {
     savepoint_budget savepoints_;
     std::vector<std::string> warnings_;  // that were logged
     bool has_new_outline_ = true;
+    std::int64_t started_ms_ = base::wall_ms();
 };
 
 }  // namespace weir::connectors::postgres

@@ -136,6 +136,9 @@ void target_database::interrupt() {
 database_result<void> target_database::open() {
     if (auto opened = open_into(main_); !opened) return opened;
     if (main_->server_version() < 140000) process_to_cancel_ = main_->process();
+    // For is_sink_connected(). A role that may not lock is still known by its application_name.
+    (void)main_->query("SELECT pg_advisory_lock_shared(x'77656972'::int4, hashtext($1))",
+                       {options_.state_schema + "." + options_.name});
     const auto exist = check_state_rights(*main_, options_.state_schema);
     if (!exist) return std::unexpected(exist.error());
     if (!*exist) {
@@ -247,7 +250,7 @@ database_result<void> target_database::set_offsets(std::span<const weir_partitio
     // A topic that `offsets` lacks has got its name from a router.
     const auto notes =
         "notes AS (UPDATE " + state_ +
-        "notes SET definition = (definition::jsonb - 'flaw' - 'has_rows')::json "
+        "notes SET definition = (definition::jsonb - 'flaw' - 'has_rows' - 'writer')::json "
         "WHERE sink = $1 AND (topic = ANY ($2::text[]) OR topic NOT IN (SELECT topic FROM " +
         table + " WHERE sink = $1))), ";
     auto done = main_->execute(
@@ -340,6 +343,19 @@ database_result<void> target_database::commit(const stored_offsets& offsets,
 
 std::string state_table(const sink_options& options, std::string_view name) {
     return connection::identifier(options.state_schema).append(".").append(name);
+}
+
+// An earlier release takes no lock, and `dsn` may set another application_name.
+database_result<bool> is_sink_connected(sql_session& on, const sink_name& sink) {
+    const auto found = on.query(
+        "SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database WHERE datname = "
+        "current_database() AND locktype = 'advisory' AND objsubid = 2 AND classid = "
+        "x'77656972'::int4::oid AND objid = hashtext($1)::oid UNION ALL SELECT FROM "
+        "pg_stat_activity WHERE datname = current_database() AND application_name = $2::name AND "
+        "pid <> pg_backend_pid()",
+        {sink.state_schema + "." + sink.name, "weir sink " + sink.name});
+    if (!found) return std::unexpected(found.error());
+    return !found->empty();
 }
 
 database_result<bool> can_use_notes(sql_session& on, const std::string& schema) {

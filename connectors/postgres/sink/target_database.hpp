@@ -35,6 +35,12 @@ database_result<std::vector<stored_table>> read_stored_tables(sql_session& on,
 // Earlier releases had no table `notes`, so the role may lack the rights to create or use it.
 database_result<bool> can_use_notes(sql_session& on, const std::string& schema);
 
+struct sink_name {
+    std::string state_schema;
+    std::string name;
+};
+database_result<bool> is_sink_connected(sql_session& on, const sink_name& sink);
+
 // Opens a session with the settings that the sink's statements rely on.
 database_result<std::unique_ptr<sql_session>> open_target(const sink_options& options);
 // Fails with the GRANT that the role needs for the sink's own tables. True if they exist.

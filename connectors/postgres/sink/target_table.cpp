@@ -113,6 +113,13 @@ target_column target_column_of(const named_row& row) {
             .can_move_sequence = row.text("can_move") != "f"};
 }
 
+std::string changed_key_advice(const sink_options& options) {
+    if (options.evolution == evolution_mode::none || options.evolution == evolution_mode::tables)
+        return " If only earlier records have that key, delete the topic, and reset its source and "
+               "then this sink.";
+    return " If the key has changed in the source, run `weir reset " + options.name + "` instead.";
+}
+
 }  // namespace
 
 std::string quoted_list(const std::vector<std::string>& names) {
@@ -186,15 +193,13 @@ std::vector<std::string> target_table::obstacles(const table_use& use,
         });
     if (updates && is_table && !use.key.empty() && index_for(use.key) == nullptr &&
         !has_wider_index)
-        out.push_back("table " + name.text() +
-                      " has no unique constraint on the key of its records" +
-                      (use.has_events && !unique_indexes.empty()
-                           ? " (if only earlier records have that key, delete the topic, and reset "
-                             "its source and then this sink)"
-                           : "") +
-                      "; set primary.key.fields, or run: ALTER TABLE " + name.quoted() +
-                      (unique_indexes.empty() ? " ADD PRIMARY KEY (" : " ADD UNIQUE (") +
-                      quoted_list(use.key) + ");");
+        out.push_back(
+            "table " + name.text() +
+            " has no unique constraint on the key of its records; set primary.key.fields, or run: "
+            "ALTER TABLE " +
+            name.quoted() + (unique_indexes.empty() ? " ADD PRIMARY KEY (" : " ADD UNIQUE (") +
+            quoted_list(use.key) + ");" +
+            (use.has_events && !unique_indexes.empty() ? changed_key_advice(options) : ""));
     // A key change deletes the row, and so would silently change the other table.
     if (use.has_events && !options.skips_triggers && !cascading_foreign_keys.empty())
         out.push_back(foreign_key_obstacle(cascading_foreign_keys));

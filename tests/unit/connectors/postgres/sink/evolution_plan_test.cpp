@@ -11,7 +11,8 @@ table_outline view_keyed_by(const std::string& column) {
     return {.is_view = true, .key = {column}, .columns = {{"a", "text"}, {"b", "text"}}};
 }
 
-std::string alterations_for(const table_outline& now, bool is_empty) {
+std::string alterations_for(const table_outline& now, bool is_empty,
+                            key_change keys = key_change::waits) {
     target_table table;
     const auto before = view_keyed_by("a");
     for (const auto& each : before.columns)
@@ -25,7 +26,8 @@ std::string alterations_for(const table_outline& now, bool is_empty) {
                                       evolution_mode::basic,
                                       &outline_column::type,
                                       "",
-                                      is_empty});
+                                      is_empty,
+                                      keys});
     auto out = plan.obstacle;
     for (const auto& each : plan.steps)
         out += each.statements[0].substr(std::size(R"(ALTER TABLE "s"."t")")) + ";";
@@ -45,6 +47,16 @@ TEST(evolution_plan, the_key_of_a_view_is_replaced_only_in_an_empty_table) {
     EXPECT_EQ(alterations_for(view_keyed_by("b"), false), "");
     EXPECT_EQ(alterations_for(view_keyed_by("b"), true),
               "DROP CONSTRAINT k;ADD PRIMARY KEY (b);ALTER COLUMN a DROP NOT NULL;");
+}
+
+TEST(evolution_plan, the_key_of_events_is_replaced_only_on_request) {
+    auto now = view_keyed_by("b");
+    now.is_view = false;
+    EXPECT_EQ(alterations_for(now, true), "");
+    EXPECT_EQ(alterations_for(now, false, key_change::keeps_rows),
+              "DROP CONSTRAINT k;ADD PRIMARY KEY (b);ALTER COLUMN a DROP NOT NULL;");
+    now.key.clear();
+    EXPECT_EQ(alterations_for(now, true, key_change::keeps_rows), "");
 }
 
 TEST(evolution_plan, closed_windows_stay_only_if_the_key_grows) {
