@@ -211,22 +211,20 @@ def reset_sink_keeps_the_rows_of_a_running_sink_with_the_same_topic(sync):
     sync.expect("select n from events", 1, 1)
     assert "the sink twin also writes it" in reset(sync, "copy")
     sync.expect("select n from events", 1, 1, 1)
+    with stopped(sync, "twin"):
+        assert "the sink twin also writes it" in reset(sync, "copy")
 
 
 @full_scenario
 def reset_keeps_the_rows_of_a_sink_with_an_application_name(sync):
-    sync.target("create table events(n int)")
-    sync.start_sink()
-    sync.produce({"n": 1})
-    sync.expect("select n from events", 1)
-    own = sync.sink("copy", {"from": ["events"]})
-    twin = {"from": ["events"], "dsn": sync.target.dsn + "?application_name=mine"}
-    for rows, more in ((2, {"state_schema": "apart"}), (4, {})):
-        name = f"twin{rows}"
-        sync.reload(own + sync.sink(name, twin | more))
-        sync.expect("select count(*) from events", rows)
+    start_items(sync)
+    sync.target("insert into items values (99)")
+    for name, schema in (("far", "apart"), ("near", "weir")):
+        sync.reload(sync.components() + sync.sink(name, {
+            "dsn": sync.target.dsn + "?application_name=mine", "state_schema": schema}))
+        sync.expect(f"select distinct sink from {schema}.notes where sink = '{name}'", name)
         assert f"the sink {name} also writes it" in reset(sync, "copy")
-        sync.expect("select count(*) from events", rows + 1)
+        sync.expect("select id from items", 1, 2, 3, 99)
 
 
 @full_scenario

@@ -19,8 +19,9 @@ struct written_table {
     };
     target_name name;
     fate is = fate::abandoned;
-    std::string other_sink;            // that has written it too
-    std::vector<std::string> topics;   // that the sink still writes there
+    std::string other_sink;           // that has written it too
+    std::vector<std::string> topics;  // that the sink still writes there
+    bool is_copy = false;
     bool is_owned = false;             // it had no rows when the sink began to write it
     bool may_get_other_topic = false;  // a topic in `from` may replace a removed topic
 };
@@ -42,8 +43,8 @@ constexpr auto feed_tables_query =
     "count(*) FROM pg_attribute WHERE attrelid = c.oid AND atttypid = 'text'::regtype AND attname "
     "IN ('sink', 'topic', 'target_schema', 'target_table'))";
 
-// A sink that is not connected may be this one under a former name or state schema, if it has the
-// same topics. One that is connected may read another cluster, or other records of the topics.
+// A sink that is not connected may be this one under a former name or state schema. If both copy
+// the same topic, the reset restores its rows too. One that is connected may read another cluster.
 database_result<void> add_other_feed(sql_session& on, const sink_name& other, bool may_be_former,
                                      written_table& table) {
     const auto is_connected = may_be_former ? is_sink_connected(on, other) : true;
@@ -72,7 +73,8 @@ database_result<void> find_other_sinks(sql_session& on, const sink_options& opti
             auto& table = found->second;
             if (table.is == written_table::fate::abandoned) continue;
             const bool may_be_former =
-                other.name == options.name || std::ranges::count(table.topics, each.text("topic"));
+                table.is_copy && (other.name == options.name ||
+                                  std::ranges::count(table.topics, each.text("topic")) > 0);
             if (auto added = add_other_feed(on, other, may_be_former, table); !added) return added;
         }
     }
@@ -121,8 +123,10 @@ database_result<sink_state> read_sink_state(sql_session& on, const sink_options&
         out.has_notes ? read_stored_tables(on, options, "notes") : std::vector<stored_table>();
     if (!notes) return std::unexpected(notes.error());
     out.notes = *notes;
-    for (const auto& each : *feeds)
+    for (const auto& each : *feeds) {
         add_feed(each, is_copy(each, options), options, out);
+        out.tables[each.target.quoted()].is_copy |= is_copy(each, options);
+    }
     for (const auto& each : *feeds)
         out.tables[each.target.quoted()].may_get_other_topic |=
             out.topics.dropped.contains(each.topic) && may_have_successor(each, options, inputs);
