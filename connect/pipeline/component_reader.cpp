@@ -12,6 +12,7 @@
 #include "base/text/utf8.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 #include "connect/pipeline/converter_keys.hpp"
+#include "connect/pipeline/key_steps.hpp"
 #include "connect/pipeline/reader.hpp"
 #include "connect/pipeline/shared_options.hpp"
 #include "connect/pipeline/topic_creation.hpp"
@@ -191,12 +192,17 @@ class component_reader {
         if (!is_source()) return;
         announce_avro(made_.key_converter, sdk::avro_keys_setting);
         announce_avro(made_.value_converter, sdk::avro_values_setting);
-        if (const auto& name = made_.key_converter.name; name != "auto" && name != "json") {
-            settings_.push_back({.name = sdk::key_converter_setting,
-                                 .type = WEIR_OPTION_STRING,
-                                 .text = name,
-                                 .written = name});
-        }
+        const auto& name = made_.key_converter.name;
+        if (name != "auto" && name != "json") announce(sdk::key_converter_setting, name);
+        const auto steps = key_steps_checksum(made_.smt);
+        if (!steps.empty()) announce(sdk::key_steps_setting, steps);
+        if (made_.key_converter.decimal_format == "NUMERIC")
+            announce(sdk::key_decimals_setting, "NUMERIC");
+    }
+
+    void announce(const char* setting, const std::string& text) {
+        settings_.push_back(
+            {.name = setting, .type = WEIR_OPTION_STRING, .text = text, .written = text});
     }
 
     void announce_avro(const converter_config& converter, const char* setting) {

@@ -10,5 +10,9 @@ inline constexpr const char* avro_keys_setting = "node.avro_keys";
 inline constexpr const char* avro_values_setting = "node.avro_values";
 // For any source: a text, the name of its key converter, unless that is `auto` or `json`.
 inline constexpr const char* key_converter_setting = "node.key_converter";
+// For any source: a checksum of the `smt` steps that change its keys, if it has such steps.
+inline constexpr const char* key_steps_setting = "node.key_steps";
+// For any source: present if its key converter writes decimals as JSON numbers.
+inline constexpr const char* key_decimals_setting = "node.key_decimals";
 
 }  // namespace weir::sdk

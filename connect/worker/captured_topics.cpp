@@ -173,8 +173,7 @@ write_result captured_topics::find_inherited(const suspects& found) {
 
 void captured_topics::describe_problem() {
     const auto& source = *setup_.component;
-    const auto* repairs = source.settings.find("snapshot.repair");
-    if (repairs != nullptr && repairs->integer == 0) ledger_.set_inherited_topic({});
+    if (source.settings.text("on_difference") == "accept") ledger_.set_inherited_topic({});
     problem_.clear();
     const auto [lost, erased_by] = ledger_.first_loss();
     if (!erased_by.empty()) {
@@ -195,7 +194,7 @@ void captured_topics::describe_problem() {
             "the topic {} had records before this source read its table, and lacks the deletes "
             "that were not captured, so views and copies may have rows that the table lacks; "
             "{}run `weir reset {}`. If other sources share the topic, or to accept those rows, "
-            "run it once with snapshot.repair = false",
+            "run it once with on_difference = \"accept\"",
             ledger_.inherited_topic(),
             drops_truncates(source) ? "stop the source, delete its topics and " : "", source.name);
     } else if (!stale_reader_.empty()) {

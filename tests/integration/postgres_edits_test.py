@@ -193,5 +193,17 @@ def undone_edit_of_the_keys_is_a_problem_after_a_change(sync):
     reset_mends(sync)
 
 
+@full_scenario
+def only_steps_that_change_keys_are_a_problem(sync):
+    start(sync, PLAIN)
+    step = {"transforms": "t", "transforms.t.type": "InsertHeader", "transforms.t.header": "h",
+            "transforms.t.value.literal": "v"}
+    edit(sync, PLAIN | step)
+    is_right(sync)
+    edit(sync, PLAIN | {"transforms": "t", "transforms.t.type": "Cast$Key",
+                        "transforms.t.spec": "id:string"})
+    problem(sync, "shop", "record keys of public.items.*weir reset shop")
+
+
 if __name__ == "__main__":
     main()

@@ -63,9 +63,13 @@ void add_values(const column& field, const source_settings& settings, const type
     const auto made = settings.events.format == event_format::exact
                           ? make_exact_codec(type, types, book)
                           : make_codec(type, types, settings.events.values, book);
-    for (const auto* each = made ? &*made : nullptr; each != nullptr; each = each->element.get())
+    for (const auto* each = made ? &*made : nullptr; each != nullptr; each = each->element.get()) {
         to.add_number(settings.key_converter.empty() ? plain_form(each->is) : each->is,
                       each->scale);
+        if (settings.has_numeric_keys && !settings.events.avro_keys &&
+            (each->is == form::decimal_fixed || each->is == form::money))
+            to.add("NUMERIC");
+    }
 }
 
 std::uint32_t options_checksum(const source_settings& settings, const event_options& events,
@@ -77,6 +81,8 @@ std::uint32_t options_checksum(const source_settings& settings, const event_opti
                    events.field_names, events.schema_names, has_distinct_keys,
                    rules_checksum(events.columns));
     out.add(settings.key_converter);
+    out.add(settings.key_steps);
+    out.add_number(settings.has_numeric_keys);
     out.add(events.prefix);
     for (const auto& rule : events.keys) {
         for (const auto& each : rule.patterns)
@@ -135,9 +141,10 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
                 into.hidden.push_back(static_cast<std::uint32_t>(each.number));
         }
         const auto places = record_key(of, events);
-        if (places.empty()) continue;
+        if (places.empty() && settings.key_steps.empty()) continue;
         checksum key;
         key.add(settings.key_converter);
+        key.add(settings.key_steps);
         if (keys_have_schema) key.add(struct_name_of(full_name(of, events), events));
         for (const auto place : places) {
             const auto& field = of.columns[place];

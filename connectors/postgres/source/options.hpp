@@ -78,6 +78,8 @@ struct source_settings {
     event_options events;               // database is left empty
     std::optional<record_form> form;    // records.version; none: as the position has it
     std::string key_converter;          // empty for plain JSON
+    std::string key_steps;              // checksum of the `smt` steps that change keys
+    bool has_numeric_keys = false;      // decimals are JSON numbers there
     std::optional<bool> distinct_keys;  // columns.distinct_keys; none: as the position has it
     slot_settings slot;
     publication_settings publication;
