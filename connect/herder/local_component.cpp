@@ -7,6 +7,7 @@
 #include "connect/herder/fingerprint.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/shared_options.hpp"
+#include "connect/sdk/avro_output.hpp"
 #include "connect/stores/component_store.hpp"
 
 namespace weir::connect::herder {
@@ -51,7 +52,9 @@ text_pairs shown_config(const pipeline::component& component) {
     add("smt", base::join(component.smt, ",", [](const auto& step) { return step.type; }));
     add("errors.deadletterqueue.topic.name", component.errors.dead_letter_topic);
     for (auto& each : component.settings.shown()) {
-        if (each.first != configs::class_key) out.push_back(std::move(each));
+        if (each.first == configs::class_key || each.first.starts_with(sdk::key_settings_prefix))
+            continue;
+        out.push_back(std::move(each));
     }
     return out;
 }

@@ -14,6 +14,7 @@
 #include "config/http_config.hpp"
 #include "config/setting_changes.hpp"
 #include "config/substitution.hpp"
+#include "connect/sdk/avro_output.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
@@ -73,6 +74,7 @@ class describer {
         const auto shown = of.settings.shown();
         for (std::size_t index = 0; index < of.settings.all().size(); ++index) {
             const auto& each = of.settings.all()[index];
+            if (each.name.starts_with(sdk::key_settings_prefix)) continue;
             auto identity = fmt::format("{} {} {} {}", static_cast<int>(each.type), each.integer,
                                         each.real, each.text);
             for (const auto& item : each.items)

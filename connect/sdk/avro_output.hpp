@@ -8,6 +8,8 @@ namespace weir::sdk {
 
 inline constexpr const char* avro_keys_setting = "node.avro_keys";
 inline constexpr const char* avro_values_setting = "node.avro_values";
+// The following settings repeat other options, so they are neither shown nor compared.
+inline constexpr const char* key_settings_prefix = "node.key_";
 // For any source: a text, the name of its key converter, unless that is `auto` or `json`.
 inline constexpr const char* key_converter_setting = "node.key_converter";
 // For any source: a checksum of the `smt` steps that change its keys, if it has such steps.
