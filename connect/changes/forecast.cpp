@@ -163,14 +163,19 @@ void forecast_view(const component_edit& edit, component_plan& into) {
     const offsets::access to(*edit.now);
     const auto found = worker::forecast_view(to.setup());
     if (!found) return into.add({effect_kind::unknown, found.error()});
-    if (!found->refusal.empty() && edit.is_reset)
-        return into.add({effect_kind::loss,
-                         "it deletes the state of its former SQL, and the rows in its output"});
     if (!found->refusal.empty())
         return into.add({effect_kind::refusal, found->refusal, "", found->misfits_columns});
     const auto& change = found->change;
-    for (const auto& each : change.losses)
+    for (const auto& each : edit.is_reset ? decltype(change.losses)() : change.losses)
         into.add({effect_kind::loss, each.what, each.remedy});
+    if (edit.is_reset && !change.losses.empty()) {
+        into.add({effect_kind::loss,
+                  "it discards the state of its former SQL, and deletes the rows in its output"});
+    } else if (edit.is_reset) {
+        into.add({effect_kind::leftover,
+                  "earlier results of a stream stay in the output; of a table, it deletes the rows "
+                  "that its SQL does not compute from the records that the input still has"});
+    }
     if (!to.component().is_stateful) return;
     if (!found->missing_inputs.empty()) {
         into.add({effect_kind::unknown,
@@ -220,9 +225,9 @@ std::optional<effect> previous_results(const component& before, const component&
     if (before.stream.sql == now.stream.sql || (before.is_stateful && now.is_stateful)) return {};
     const auto is_kept = [&](const auto& route) { return writes_topic(now, route.to); };
     if (std::ranges::none_of(before.routes, is_kept)) return {};
-    return effect{
-        effect_kind::leftover, "results of the previous SQL stay in the output",
-        "to have only the new results, write them to another topic and " + reset_command(now)};
+    return effect{effect_kind::leftover, "results of the previous SQL stay in the output",
+                  "to have only the new results, " + reset_command(now) +
+                      "; if the input is a stream, set another `to` first"};
 }
 
 component_plan outline(const component_edit& edit) {
@@ -319,8 +324,6 @@ component_plan forecast(const component_edit& edit) {
                  "event stay in topics, views and copies",
                  "delete the source's topics first"});
     }
-    if (edit.is_reset && now.kind == component_kind::transform && !now.is_stateful)
-        out.add({effect_kind::leftover, "earlier results stay in the output, before the new ones"});
     return out;
 }
 

@@ -266,7 +266,7 @@ pipeline::pipeline component_graph::related(const pipeline::component& component
 }
 
 pipeline::component component_graph::linked(pipeline::component component) const {
-    if (component.kind == pipeline::component_kind::sink || component.is_stateful)
+    if (component.kind != pipeline::component_kind::source)
         pipeline::find_capturing_sources(related(component), component);
     const std::lock_guard lock(mutex_);
     component_map found;
