@@ -203,7 +203,8 @@ std::optional<run_end> supervisor::launch(const task_ptr& task) {
             self->step(task, event_of(std::move(ended)));
             if (task->is_leaving) self->reconcile(*self->find(component_of(*task)));
         });
-    if (!thread) return run_end{core::end_kind::lacks_room, thread.error(), admission_retry_ms};
+    if (!thread)
+        return run_end{core::end_kind::lacks_prerequisite, thread.error(), admission_retry_ms};
     task->thread = std::move(*thread);
     task->setup.metrics->started_ms = base::wall_ms();
     ++active_count_;

@@ -27,7 +27,7 @@ limits::demand demand_of(const pipeline::component& component) {
 std::optional<run_end> admit_run(limits::admission& room, supervised_task& task, bool is_first) {
     using core::end_kind;
     if (task.hung_run_count >= hung_runs_max) {
-        return run_end{end_kind::lacks_room,
+        return run_end{end_kind::lacks_prerequisite,
                        fmt::format("{} earlier runs of this task still hang in the connector; "
                                    "repair what they wait for, or restart the node",
                                    hung_runs_max),
@@ -39,7 +39,7 @@ std::optional<run_end> admit_run(limits::admission& room, supervised_task& task,
     if (!admitted && admitted.error().is_brief)
         return run_end{end_kind::postponed, {}, postponed_ms};
     if (!admitted)
-        return run_end{end_kind::lacks_room, admitted.error().reason, admission_retry_ms};
+        return run_end{end_kind::lacks_prerequisite, admitted.error().reason, admission_retry_ms};
     task.ticket = std::move(*admitted);
     task.ticket_until_ms = now + ticket_ms_max;
     return std::nullopt;

@@ -50,7 +50,7 @@ run_end run_guarded(task_setup& setup, component_hooks& hooks) {
         ended = cannot_heal(limits::exception_text(thrown));
     }
     if (ended.how == core::end_kind::asked || !limits::is_shortage(ended.reason)) return ended;
-    return {core::end_kind::lacks_room, limits::explain_shortage(std::move(ended.reason))};
+    return {core::end_kind::lacks_prerequisite, limits::explain_shortage(std::move(ended.reason))};
 }
 
 }  // namespace

@@ -66,7 +66,7 @@ class view_run {
         // Each attempt restores the state, so a large one is tried less often.
         const auto spent_ms = is_retry_ ? base::steady_ms() - began_ms_ : 0;
         setup_.history->trouble = failure.reason;
-        return {core::end_kind::lacks_room, std::move(failure.reason),
+        return {core::end_kind::lacks_prerequisite, std::move(failure.reason),
                 std::clamp(10 * spent_ms, retry_ms_min, retry_ms_max)};
     }
 

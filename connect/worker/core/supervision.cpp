@@ -110,7 +110,7 @@ supervision::effects supervision::on(const event::restart_asked& what) {
 supervision::effects supervision::on(const event::began& what) {
     if (!present_) return {};
     began_at_ = what.now;
-    lacks_room_ = false;
+    lacks_prerequisite_ = false;
     if (end_by_) return {};
     if (goal_ == goal::pause) return {effect::pause};
     state_ = task_state::running;
@@ -124,7 +124,7 @@ void supervision::rest(time_ms now, const event::ended& what) {
     if (lasted) backoff_ms_ = 0;
     backoff_ms_ = base::next_backoff(backoff_ms_, options_.backoff_min_ms, options_.backoff_max_ms);
     launch_at_ = now + what.backoff_ms.value_or(backoff_ms_);
-    state_ = lacks_room_ ? task_state::failed : task_state::restarting;
+    state_ = lacks_prerequisite_ ? task_state::failed : task_state::restarting;
     reason_ = what.reason;
 }
 
@@ -134,7 +134,8 @@ supervision::effects supervision::on(const event::ended& what) {
     const bool again = again_;
     end_by_.reset();
     again_ = false;
-    if (what.how != end_kind::postponed) lacks_room_ = what.how == end_kind::lacks_room;
+    if (what.how != end_kind::postponed)
+        lacks_prerequisite_ = what.how == end_kind::lacks_prerequisite;
     if (goal_ == goal::stop) {
         state_ = task_state::stopped;
         reason_.clear();
@@ -163,7 +164,7 @@ supervision::effects supervision::on(const event::tick& what) {
         present_ = false;
         end_by_.reset();
         again_ = false;
-        lacks_room_ = false;
+        lacks_prerequisite_ = false;
         state_ = task_state::failed;
         reason_ = "the connector did not return after a stop request; its thread was abandoned";
         return {effect::give_up};

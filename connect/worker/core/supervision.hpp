@@ -24,11 +24,11 @@ std::string_view state_name(task_state state);
 
 // How a run of a task ended.
 enum class end_kind : std::uint8_t {
-    asked,        // because it was asked to
-    may_heal,     // trouble that may go away
-    cannot_heal,  // until somebody changes something
-    lacks_room,   // threads, descriptors or memory; also a column of a view's input
-    postponed,    // it was not started yet; that is no problem
+    asked,               // because it was asked to
+    may_heal,            // trouble that may go away
+    cannot_heal,         // until somebody changes something
+    lacks_prerequisite,  // a thread, descriptors, memory or a column; FAILED, but retried
+    postponed,           // it was not started yet; that is no problem
 };
 
 namespace event {
@@ -103,7 +103,7 @@ class supervision {
     effects on(const event::ended& what);
     effects on(const event::tick& what);
 
-    bool awaits_user() const { return state_ == task_state::failed && !lacks_room_; }
+    bool awaits_user() const { return state_ == task_state::failed && !lacks_prerequisite_; }
     effects launch();
     effects ask_end(time_ms now);
     void rest(time_ms now, const event::ended& what);
@@ -113,7 +113,7 @@ class supervision {
     task_state state_ = task_state::unassigned;
     std::string reason_;
     bool present_ = false;
-    bool lacks_room_ = false;           // why the last run ended
+    bool lacks_prerequisite_ = false;   // why the last run ended
     bool again_ = false;                // when the run has ended
     std::optional<time_ms> end_by_;     // asked to end
     std::optional<time_ms> launch_at_;  // after a backoff

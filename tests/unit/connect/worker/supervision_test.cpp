@@ -45,7 +45,7 @@ TEST(supervision, fails_a_task_without_room_and_starts_it_when_there_is_room) {
     EXPECT_EQ(task.state(), task_state::unassigned);
     EXPECT_EQ(task.reason(), "");
     EXPECT_EQ(task.step(event::tick{1000}), effects{effect::launch});
-    task.step(refused(1000, end_kind::lacks_room));
+    task.step(refused(1000, end_kind::lacks_prerequisite));
     EXPECT_EQ(task.state(), task_state::failed);
     EXPECT_EQ(task.step(event::tick{2000}), effects{effect::launch});
     task.step(refused(2000, end_kind::postponed));
