@@ -6,6 +6,7 @@
 #include "connect/converters/java_text.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/generated_key.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/worker/registry_wait.hpp"
 
@@ -22,6 +23,15 @@ std::optional<std::string_view> text_or_none(const weir_value& bytes) {
 
 bool is_definition_event(const kafka::message& message) {
     return message.key && base::as_text(*message.key).starts_with(data::definition_key_prefix);
+}
+
+// The event of a TRUNCATE statement has a transaction.
+bool begins_snapshot(const weir_value& event) {
+    const auto* op = data::find_field(event, "op");
+    if (op == nullptr || op->kind != WEIR_STRING || data::text(*op) != "t") return false;
+    const auto* source = data::find_field(event, "source");
+    const auto* transaction = source == nullptr ? nullptr : data::find_field(*source, "txId");
+    return transaction != nullptr && data::is_null(*transaction);
 }
 
 // Rows are made from bytes, so that numbers keep their digits.
@@ -201,12 +211,31 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     inspect_value(*original);
     record.key = *key;
     record.value = *original;
+    const auto unchanged = record;
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
                                           : tools_.transform->apply(record, memory_);
+    // A sink of rows must know that a new snapshot replaces them. It gets an empty record.
+    const bool drops_reload = kept && !*kept && key_.form == WEIR_FORM_ROWS &&
+                              value_.form == WEIR_FORM_ROWS && begins_snapshot(*original);
+    if (drops_reload) {
+        record = unchanged;
+        record.value.count = 0;  // so that only routers act on it
+        kept = tools_.transform->route(record, memory_);
+    }
     if (!kept)
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
     if (!*kept) return std::nullopt;
+    if (drops_reload) {
+        const auto headers = memory_.take_array<weir_header>(1);
+        headers[0] = {data::text_of(data::first_row_header),
+                      data::make_text(WEIR_STRING, data::view(record.topic))};
+        record.headers = headers.data();
+        record.header_count = 1;
+        record.key = key_.rows.convert({}, memory_);
+        record.value = value_.rows.convert({}, memory_);
+        return record;
+    }
     // A step may have made the key from the value.
     key_.may_be_avro = key_.has_registry && (key_.may_be_avro || value_.may_be_avro);
     key = formed(record.key, key_);

@@ -177,6 +177,51 @@ def emptied_copy_is_a_problem_until_a_reset(sync):
 
 
 @full_scenario
+def only_a_whole_snapshot_mends_an_emptied_copy(sync):
+    start_items(sync)
+    sync.streaming()
+    sync.target("delete from items")
+    problem(sync, "copy", "was emptied")
+    for condition in ("id = 9", "id = 2"):
+        snapshot(sync, "shop", "--where", condition)
+    sync.source("insert into items values (4)")
+    sync.expect("select id from items", 2, 4)
+    assert "was emptied" in sync.weir.trace("copy")
+    snapshot(sync, "shop")
+    recovers(sync, "copy")
+
+
+def unwrapping_sink_notices_a_reset(sync, source, change):
+    unwraps = {"table": "flat", "insert.mode": "upsert", "transforms": "u,r",
+               "transforms.u.type": "ExtractNewRecordState", "transforms.r.type": "RegexRouter",
+               "transforms.r.regex": "shop.*", "transforms.r.replacement": "flat"}
+    sync.source(ITEMS)
+    sync.start(unwraps, source).expect("select id from flat", 1, 2, 3)
+    sync.crash_weir()
+    with stopped(sync, "shop"):
+        sync.source(change)
+        reset(sync, "shop")
+    problem(sync, "copy", "may keep rows.*delete the topics and reset their source")
+    with stopped(sync, "shop"), sync.client() as client:
+        assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+        reset(sync, "shop")
+    reset(sync, "copy")
+    sync.source("insert into items values (4)")
+    sync.expect("select id from flat", *sync.source("select id from items"))
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def unwrapping_sink_notices_the_reset_of_an_empty_table(sync):
+    unwrapping_sink_notices_a_reset(sync, PLAIN, "delete from items")
+
+
+@full_scenario
+def unwrapping_sink_notices_the_reset_of_an_exact_source(sync):
+    unwrapping_sink_notices_a_reset(sync, {}, "delete from items where id = 1")
+
+
+@full_scenario
 def reset_sink_reports_what_retention_has_removed(sync):
     start_items(sync)
     with sync.client() as client:

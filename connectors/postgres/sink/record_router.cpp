@@ -19,9 +19,6 @@ bool has_header(const weir_record& record, std::string_view name) {
         [&](const weir_header& each) { return data::view(each.key) == name; });
 }
 
-// The rows of `weir snapshot --where` have this header.
-constexpr std::string_view partial_load_header = "__weir.partial";
-
 // The host puts the header on an empty record if the sink's transforms drop the truncate. A
 // transform that copies it to another topic has dealt with the truncate itself.
 bool follows_truncate(const weir_record& record) {
@@ -116,7 +113,7 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     const routed input{record, index, **feed};
     const auto& note = input.feed.noted->note;
     if (op == 'r' && note.flawed_ms != 0 && record.timestamp_ms >= note.flawed_ms &&
-        !has_header(record, partial_load_header))
+        !has_header(record, data::partial_load_header))
         tables_.notes().mend(*input.feed.noted);
     if (op == 's') return tables_.define(input.feed, record);
     if (op == 't') return tables_.truncate(input.feed, record);

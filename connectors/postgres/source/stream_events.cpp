@@ -8,6 +8,7 @@
 #include "connectors/postgres/database/copy_message.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
+#include "connectors/postgres/source/snapshot/chunk_reader.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -311,14 +312,17 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
 void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
     change_place place = {.at = at, .snapshot = snapshot_marker::incremental, .now_us = now_us_};
     const auto rows = backfill_->rows();
+    const auto* chunk = backfill_->chunk();
+    if (chunk != nullptr) with_.writer->set_partial(chunk->is_partial);
     with_.counted->counts().events += rows.size();
-    if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place);
+    if (with_.exact != nullptr) with_.exact->watermark(*backfill_, place);
     const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
-    for (std::size_t index = 0; index < rows.size(); ++index) {
+    for (std::size_t index = 0; with_.exact == nullptr && index < rows.size(); ++index) {
         place.snapshot = backfill_->marker(index);
         const bool is_blocking = place.snapshot != snapshot_marker::incremental;
         (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);
     }
+    with_.writer->set_partial(false);
 }
 
 void stream_events::message(const pgoutput::message& of, const stream_item& item) {

@@ -209,6 +209,7 @@ void backfill::inner::place(table_chunk chunk) {
     rows_given += rows.size();
     ++chunks;
     auto& table = state.tables.front();
+    placed->is_partial = !table.condition.empty();
     // A truncate event precedes these rows, so the read must be completed.
     if (placed->is_of_one_snapshot) table.kind = backfill_kind::required;
     if (placed->postpones_table) {
