@@ -128,6 +128,15 @@ offsets::result<input_size> measure_input(const offsets::access& to, bool ignore
     return out;
 }
 
+void add_shortened(const input_size& size, component_plan& into) {
+    if (size.shortened.empty()) return;
+    into.add(
+        {effect_kind::loss,
+         fmt::format("retention has removed the first records of {}, so the new result lacks them",
+                     base::join(size.shortened, ", ")),
+         "for a captured table, `weir snapshot` writes the rows again"});
+}
+
 // For a sink or a stateless transform.
 void forecast_reader(const component_edit& edit, component_plan& into) {
     const auto& now = *edit.now->component;
@@ -144,6 +153,7 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
              fmt::format("it continues at the offsets that the group {} already has", now.group),
              "to read from the start instead, " + reset_command(now)});
     }
+    if (edit.is_reset && now.kind == component_kind::transform) add_shortened(*size, into);
     if (!now.from_beginning && size->unread > 0) {
         into.add({effect_kind::loss,
                   fmt::format("it skips up to {} existing records, because start is \"end\"",
@@ -166,15 +176,16 @@ void forecast_view(const component_edit& edit, component_plan& into) {
     if (!found->refusal.empty())
         return into.add({effect_kind::refusal, found->refusal, "", found->misfits_columns});
     const auto& change = found->change;
-    for (const auto& each : edit.is_reset ? decltype(change.losses)() : change.losses)
-        into.add({effect_kind::loss, each.what, each.remedy});
-    if (edit.is_reset && !change.losses.empty()) {
+    if (!edit.is_reset) {
+        for (const auto& each : change.losses)
+            into.add({effect_kind::loss, each.what, each.remedy});
+    } else if (!change.losses.empty()) {
         into.add({effect_kind::loss,
                   "it discards the state of its former SQL, and deletes the rows in its output"});
-    } else if (edit.is_reset) {
+    } else {
         into.add({effect_kind::leftover,
-                  "earlier results of a stream stay in the output; of a table, it deletes the rows "
-                  "that its SQL does not compute from the records that the input still has"});
+                  "if its input is a stream, earlier results stay in the output; if it is a table, "
+                  "all rows that its SQL does not compute from the input are deleted"});
     }
     if (!to.component().is_stateful) return;
     if (!found->missing_inputs.empty()) {
@@ -199,12 +210,7 @@ void forecast_view_reset(const offsets::target& view, component_plan& into) {
     into.records = size->unread;
     if (!view.component->from_beginning)
         into.add({effect_kind::loss, "it skips the existing events, because start is \"end\""});
-    if (size->shortened.empty()) return;
-    into.add(
-        {effect_kind::loss,
-         fmt::format("retention has removed the first records of {}, so the new result lacks them",
-                     base::join(size->shortened, ", ")),
-         "for a captured table, `weir snapshot` writes the rows again"});
+    add_shortened(*size, into);
 }
 
 // For a connector that says nothing itself.
@@ -222,9 +228,10 @@ void forecast_source(const component_edit& edit, component_plan& into) {
 
 // Only a view takes back what it has written.
 std::optional<effect> previous_results(const component& before, const component& now) {
-    if (before.stream.sql == now.stream.sql || (before.is_stateful && now.is_stateful)) return {};
+    if (before.is_stateful && now.is_stateful) return {};
     const auto is_kept = [&](const auto& route) { return writes_topic(now, route.to); };
     if (std::ranges::none_of(before.routes, is_kept)) return {};
+    if (before.stream.sql == now.stream.sql && before.stream.format == now.stream.format) return {};
     return effect{effect_kind::leftover, "results of the previous SQL stay in the output",
                   "to have only the new results, " + reset_command(now) +
                       "; if the input is a stream, set another `to` first"};

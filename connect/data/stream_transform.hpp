@@ -80,7 +80,7 @@ struct stream_route {
     int at = -1;
     // Why the statement cannot run on records without column types; empty reason: it can.
     stream_problem needs_types = {};
-    bool is_log = false;  // stateful SQL reads the changes of `from` as a stream
+    bool is_log = false;  // the SQL reads the changes of `from` as a stream
 };
 
 class stateful_transform;

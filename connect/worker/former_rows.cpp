@@ -36,13 +36,23 @@ bool is_lasting(const run_end& failure) {
     return failure.is_denied || failure.how == core::end_kind::cannot_heal;
 }
 
+// The topics and the encoding of the results count as part of the SQL.
+std::string stamp_of(const pipeline::component& transform) {
+    const auto& stream = transform.stream;
+    auto text = fmt::format("{} {} {}", std::to_underlying(stream.format), stream.writes_avro_keys,
+                            stream.writes_avro_values);
+    for (const auto& each : transform.routes)
+        text += fmt::format(" \"{}\"", each.to);
+    return core::stamp_of_sql(text + ";" + stream.sql);
+}
+
 core::sql_history history_of(const task_setup& setup, const offset_list& offsets) {
     std::vector<core::stamped_offset> stamps;
     stamps.reserve(offsets.size());
     for (const auto& each : offsets)
         stamps.push_back({each.offset, core::stamp_in(each.metadata),
                           is_subscribed(each.topic, *setup.component)});
-    return core::history_of(stamps, core::stamp_of_sql(setup.component->stream.sql));
+    return core::history_of(stamps, stamp_of(*setup.component));
 }
 
 // True also if the cluster does not tell.
@@ -72,6 +82,13 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
     if (const auto shared = replay.shared_output(); !shared.empty())
         out =
             fmt::format("another component writes \"{}\" too, so set another `to`; then ", shared);
+    if (const auto count = replay.count_unknown_keys();
+        count > 0 && out.empty() && replay.shortened_table().empty()) {
+        out = fmt::format(
+            "{} of these rows have keys that the input lacks, so if another program or pipeline "
+            "writes them, set another `to`; then ",
+            count);
+    }
     if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
     if (const auto& table = replay.shortened_table(); !table.empty())
         out += fmt::format("write all rows of \"{}\" again with `weir snapshot`; then ", table);
@@ -91,15 +108,16 @@ std::string finding(const task_setup& setup, const row_replay& replay, bool is_e
     if (!setup.component->from_beginning) found.missing = 0;
     if (found == core::row_comparison::differences()) return {};
     return fmt::format(
-        "the output has rows of former SQL: {} that this SQL leaves out and {} with other values, "
-        "and it lacks {}",
-        found.surplus, found.changed, found.missing);
+        "the output has rows of former SQL{}: {} that this SQL leaves out and {} with other "
+        "values, and it lacks {}",
+        replay.shared_output().empty() ? "" : " or of another component", found.surplus,
+        found.changed, found.missing);
 }
 
 }  // namespace
 
 former_rows::former_rows(const task_setup& setup)
-    : setup_(setup), own_stamp_(core::stamp_of_sql(setup.component->stream.sql)) {}
+    : setup_(setup), own_stamp_(stamp_of(*setup.component)) {}
 
 read_result former_rows::check() {
     const auto offsets = read_group(setup_);
@@ -151,8 +169,9 @@ read_result former_rows::compare_rows() {
     if (is_edited && replay.has_tables())
         problem_ = fmt::format(
             "the SQL was edited, and the output cannot be checked for rows of the former SQL: {}; "
-            "repair that, and restart the task",
-            done.error().reason);
+            "{}, and restart the task",
+            done.error().reason,
+            done.error().is_denied ? "grant Read on the output" : "repair that");
     return {};
 }
 
@@ -180,11 +199,11 @@ void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
     }
 }
 
-read_result delete_former_rows(const task_setup& setup) {
+read_result delete_former_rows(const task_setup& setup, row_replay::deadline until) {
     const auto offsets = read_group(setup);
     if (!offsets) return std::unexpected(may_heal(offsets_problem(setup, offsets.error())));
     const bool is_edited = history_of(setup, *offsets) == core::sql_history::edited;
-    row_replay replay(setup, is_edited);
+    row_replay replay(setup, is_edited, until);
     auto done = replay.open();
     if (done && replay.has_tables()) done = replay.compare(std::nullopt);
     if (!done) return is_edited || !is_lasting(done.error()) ? done : read_result();

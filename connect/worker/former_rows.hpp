@@ -39,6 +39,7 @@ class former_rows {
 
 // For a reset, while the offsets still exist: deletes the rows that the SQL does not compute. It
 // may be repeated.
-read_result delete_former_rows(const task_setup& setup);
+read_result delete_former_rows(const task_setup& setup,
+                               std::chrono::steady_clock::time_point until);
 
 }  // namespace weir::connect::worker

@@ -8,6 +8,7 @@
 #include "connect/data/generated_key.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
+#include "connect/worker/plugin_task.hpp"
 #include "connect/worker/registry_wait.hpp"
 
 namespace weir::connect::worker {
@@ -72,6 +73,10 @@ data::stream_input input_of(const pipeline::converter_config& converter) {
 void record_decoder::set_forms(const weir_sink_wish& wish) {
     key_.form = wish.key_form;
     value_.form = wish.value_form;
+    // A plugin of an earlier release, which has no reset hook, does not expect the empty record.
+    announces_reloads_ = key_.form == WEIR_FORM_ROWS && value_.form == WEIR_FORM_ROWS &&
+                         setup_.connector != nullptr &&
+                         sink_table(*setup_.connector).reset != nullptr;
 }
 
 void record_decoder::start_batch() {
@@ -215,8 +220,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
                                           : tools_.transform->apply(record, memory_);
     // A sink of rows must know that a new snapshot replaces them. It gets an empty record.
-    const bool drops_reload = kept && !*kept && key_.form == WEIR_FORM_ROWS &&
-                              value_.form == WEIR_FORM_ROWS && begins_snapshot(*original);
+    const bool drops_reload = kept && !*kept && announces_reloads_ && begins_snapshot(*original);
     if (drops_reload) {
         record = unchanged;
         record.value.count = 0;  // so that only routers act on it

@@ -74,6 +74,7 @@ class record_decoder {
     record_tools tools_;
     part key_;
     part value_;
+    bool announces_reloads_ = false;
     // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own
     // JSON.
     std::unique_ptr<converters::converter> plain_;

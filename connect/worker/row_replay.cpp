@@ -1,5 +1,7 @@
 #include "connect/worker/row_replay.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/text/glob.hpp"
@@ -42,9 +44,10 @@ write_result send_tombstone(const task_setup& setup, const kafka::message& row,
 
 }  // namespace
 
-row_replay::row_replay(const task_setup& setup, bool is_edited)
+row_replay::row_replay(const task_setup& setup, bool is_edited, deadline until)
     : setup_(setup),
       is_edited_(is_edited),
+      until_(until),
       avro_(setup),
       cluster_(setup, {}),
       shared_(shared_outputs_of(setup)) {}
@@ -58,6 +61,18 @@ std::vector<core::partition_name> row_replay::partitions_of(
             out.emplace_back(topic.name, each);
     }
     return out;
+}
+
+read_result row_replay::scan(const record_range& range, const visitor& visit) {
+    const auto is_late = [this] { return deadline::clock::now() >= until_; };
+    auto done = scan_records(setup_, cluster_, range, [&](const kafka::message& message) {
+        return !is_late() && visit(message);
+    });
+    if (!done || !is_late()) return done;
+    return std::unexpected(cannot_heal(fmt::format(
+        "its input and output are too large to compare within a request; instead set another `to`, "
+        "and send DELETE /connectors/{}/offsets",
+        setup_.component->name)));
 }
 
 bool row_replay::is_change(const kafka::message& message) {
@@ -75,7 +90,7 @@ std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::s
         return !*out && ++count < sampled_records;
     };
     for (const auto& each : partitions_of({topic})) {
-        const auto done = scan_records(setup_, cluster_, {.from = each, .open_wait_ms = 0}, visit);
+        const auto done = scan({.from = each, .open_wait_ms = 0}, visit);
         if (!done) return std::unexpected(done.error());
         if (out == true || count >= sampled_records) break;
     }
@@ -162,7 +177,7 @@ read_result row_replay::compute(const record_range& range, std::optional<std::ui
         if (truncates && follows_truncates && origin) rows_.remove_computed(*origin);
         return true;
     };
-    const auto scanned = scan_records(setup_, cluster_, range, visit);
+    const auto scanned = scan(range, visit);
     return done ? scanned : done;
 }
 
@@ -172,7 +187,7 @@ read_result row_replay::read_output(const core::partition_name& partition) {
     const bool is_own =
         names_output(*setup_.component, topic) && std::ranges::count(shared_, topic) == 0;
     const auto claim = is_edited_ && is_own ? always : if_input_has_key;
-    return scan_records(setup_, cluster_, {partition}, [&](const kafka::message& message) {
+    return scan({partition}, [&](const kafka::message& message) {
         const auto key = kafka::optional_text(message.key);
         if (!is_row_key(key)) return true;
         rows_.add_published({topic, *key, kafka::optional_text(message.value)},
@@ -181,7 +196,7 @@ read_result row_replay::read_output(const core::partition_name& partition) {
     });
 }
 
-// The later records are read last, so they include all whose results the outputs have by then.
+// The unconsumed records are read last, because another task may publish their results meanwhile.
 read_result row_replay::compare(const std::optional<core::partition_offsets>& consumed) {
     const auto inputs = partitions_of(tables_);
     const auto end_of = [&](const auto& each) {
@@ -219,7 +234,7 @@ write_result row_replay::delete_surplus(topic_writer& writer) {
     };
     for (const auto& each : partitions_of(outputs_)) {
         if (std::ranges::count(shared_, each.first) > 0) continue;
-        auto scanned = scan_records(setup_, cluster_, {each}, visit);
+        auto scanned = scan({each}, visit);
         if (!done || !scanned) return done ? scanned : done;
     }
     return writer.commit();

@@ -14,9 +14,12 @@ namespace weir::connect::worker {
 
 class row_replay {
   public:
+    using deadline = std::chrono::steady_clock::time_point;
+
     // After an edit, the transform claims all rows that a view has written to its own outputs.
     // Otherwise it claims only those with the key of an input row.
-    row_replay(const task_setup& setup, bool is_edited);
+    // After `until`, all functions fail.
+    row_replay(const task_setup& setup, bool is_edited, deadline until = deadline::max());
 
     // Finds the tables, and the outputs that have only their rows.
     read_result open();
@@ -25,6 +28,7 @@ class row_replay {
     read_result compare(const std::optional<core::partition_offsets>& consumed);
 
     core::row_comparison::differences differences() const { return rows_.count(); }
+    std::int64_t count_unknown_keys() const { return rows_.count_unknown_keys(); }
     // A table that has lost records to retention; empty if none has.
     const std::string& shortened_table() const { return shortened_table_; }
     // Why the SQL does not fit the columns of an earlier record; empty if it fits all.
@@ -37,6 +41,7 @@ class row_replay {
   private:
     using visitor = std::function<bool(const kafka::message&)>;
     std::vector<core::partition_name> partitions_of(const std::set<std::string>& topics) const;
+    read_result scan(const record_range& range, const visitor& visit);
     // Nothing if the topic has no records.
     std::expected<std::optional<bool>, run_end> has_changes(const std::string& topic);
     std::expected<bool, run_end> is_table(const std::string& topic);
@@ -47,6 +52,7 @@ class row_replay {
 
     const task_setup& setup_;
     bool is_edited_;
+    deadline until_;
     transform_avro avro_;
     std::unique_ptr<data::stream_transform> transform_;
     converters::value_decoder decoder_;

@@ -183,10 +183,11 @@ std::expected<view_forecast, std::string> forecast_view(const task_setup& setup)
     return std::unexpected(reason_of(out.error()));
 }
 
-std::expected<void, std::string> reset_view(const task_setup& setup) {
+std::expected<void, std::string> reset_view(const task_setup& setup,
+                                            std::chrono::steady_clock::time_point until) {
     if (!setup.component->is_stateful) {
         auto done = delete_remains(setup);
-        if (done) done = delete_former_rows(setup);
+        if (done) done = delete_former_rows(setup, until);
         if (!done) return std::unexpected(reason_of(done.error()));
         return {};
     }

@@ -25,6 +25,8 @@ std::expected<view_forecast, std::string> forecast_view(const task_setup& setup)
 // The next run starts anew from the records that its inputs still have, and deletes the rows of its
 // outputs that it does not compute again. Fences a run that is still active. It may be repeated.
 // For SQL without state, it only deletes the rows that former SQL has left in the outputs.
-std::expected<void, std::string> reset_view(const task_setup& setup);
+// That comparison fails at `until`.
+std::expected<void, std::string> reset_view(const task_setup& setup,
+                                            std::chrono::steady_clock::time_point until);
 
 }  // namespace weir::connect::worker

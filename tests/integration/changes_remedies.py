@@ -84,7 +84,7 @@ def delete_state(site, view, _):
 # A pattern in a message and what its reader does.
 REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
-    (r"weir snapshot.*and then run `weir reset ([\w-]+)", snapshot_and_reset),
+    (r"weir snapshot.*then run `weir reset ([\w-]+)", snapshot_and_reset),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),

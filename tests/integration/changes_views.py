@@ -1,4 +1,4 @@
-"""The stateful transforms of changes_test.py. Postgres runs the same SQL, with its tables in place
+"""The transforms of changes_test.py. Postgres runs the same SQL, with its tables in place
 of the topics. Where history decides the result, a class says which results are right."""
 import datetime
 import json
@@ -65,6 +65,16 @@ class View(Component):
     def note_gap_accepted(self, site, is_rebuilt):
         self.is_edited |= is_rebuilt
         self.missed |= site.expired if self.is_edited else site.expired - self.seen
+
+
+class Selection(View):
+    """Stateless SQL over a table. An edit applies to later changes, so a problem must follow."""
+
+    def options(self, site):
+        return super().options(site) | {"compact": True}
+
+    def activity(self, site):
+        return {}
 
 
 class Lookup(View):
@@ -195,6 +205,9 @@ def all_views():
              "GROUP BY o.state",
              "SELECT c.name, count(o.id) AS n FROM {customers} c "
              "LEFT JOIN {orders} o ON o.customer_id = c.id GROUP BY c.name"),
+        Selection("selection", ("capture",),
+                  "SELECT id, state FROM {orders} WHERE id % 3 > 0",
+                  "SELECT id, customer_id FROM {orders} WHERE id % 2 = 0"),
         View("counts", (),
              "SELECT page, count(*) AS n FROM {events} GROUP BY page",
              "SELECT page, count(*) AS visits FROM {events} GROUP BY page HAVING count(*) > 1"),

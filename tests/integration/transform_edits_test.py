@@ -148,6 +148,42 @@ def shared_output_keeps_the_other_rows(views):
 
 
 @full_scenario
+def rows_of_an_unknown_writer_are_named(views):
+    view = start(views)
+    views.source("create table others(id int primary key); insert into others values (50)")
+    views.more = component("transform", "rest", {
+        "sql": "select id, 'some' as _topic from others"}, None)
+    views.run()
+    views.until(lambda: len(view.rows) == 6, "the rows of both")
+    edit(views, view, LOW + " and n > 1")
+    views.blocked(view, "2 that this SQL leaves out.*1 of these rows have keys that the input lacks")
+
+
+@full_scenario
+def undone_edit_of_the_output(views):
+    view = start(views, to="some")
+    view.options["to"] = "other"
+    views.run()
+    views.blocked(view, "it lacks 5")
+    views.source("delete from items where id = 1")
+    with views.weir.reader(topics={"other"}, keep=False) as reader:
+        views.until(reader.poll, "the delete goes to the other topic")
+    view.options["to"] = "some"
+    views.run()
+    views.blocked(view, "1 that this SQL leaves out")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
+def reset_plans_the_loss_to_retention(views):
+    start(views)
+    views.expire("items")
+    done = weir("reset", "some", "--file", views.weir.file)
+    assert "lost: retention has removed the first records of items" in done.stdout, done
+
+
+@full_scenario
 def streams_and_logs_keep_their_results(views):
     views.source(ITEMS)
     log = views.add("log", None, "select id, _op from items where n < 3")

@@ -1,5 +1,7 @@
 #include "connect/worker/core/row_comparison.hpp"
 
+#include <algorithm>
+
 namespace weir::connect::worker::core {
 namespace {
 
@@ -18,11 +20,7 @@ std::uint64_t content_of(const keyed_row& row) {
 }  // namespace
 
 void row_comparison::add_input(std::string_view key, bool exists) {
-    if (exists) {
-        input_keys_.insert(hash_of(key));
-    } else {
-        input_keys_.erase(hash_of(key));
-    }
+    input_keys_[hash_of(key)] = exists;
 }
 
 void row_comparison::add_computed(const keyed_row& row, std::uint32_t origin) {
@@ -51,8 +49,15 @@ void row_comparison::remove_computed(std::uint32_t origin) {
 
 bool row_comparison::is_surplus(const entry& row) const {
     if (row.is_pending || row.published == 0 || row.computed != 0) return false;
-    return row.claim == row_claim::always ||
-           (row.claim == row_claim::if_input_has_key && input_keys_.contains(row.key));
+    if (row.claim != row_claim::if_input_has_key) return row.claim == row_claim::always;
+    const auto found = input_keys_.find(row.key);
+    return found != input_keys_.end() && found->second;
+}
+
+std::int64_t row_comparison::count_unknown_keys() const {
+    return std::ranges::count_if(rows_, [this](const auto& each) {
+        return is_surplus(each.second) && !input_keys_.contains(each.second.key);
+    });
 }
 
 row_comparison::differences row_comparison::count() const {

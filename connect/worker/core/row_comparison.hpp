@@ -6,7 +6,6 @@
 #include <optional>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 
 namespace weir::connect::worker::core {
 
@@ -39,6 +38,8 @@ class row_comparison {
         bool operator==(const differences&) const = default;
     };
     differences count() const;
+    // The surplus rows whose key no input record has. They may be those of another writer.
+    std::int64_t count_unknown_keys() const;
     // Whether the row is surplus. It is true only once.
     bool take_surplus(const keyed_row& row);
 
@@ -56,7 +57,7 @@ class row_comparison {
     bool is_surplus(const entry& row) const;
 
     std::unordered_map<std::uint64_t, entry> rows_;
-    std::unordered_set<std::uint64_t> input_keys_;
+    std::unordered_map<std::uint64_t, bool> input_keys_;  // false: the row is deleted
 };
 
 }  // namespace weir::connect::worker::core
