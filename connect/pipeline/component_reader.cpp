@@ -194,7 +194,7 @@ class component_reader {
         announce_avro(made_.value_converter, sdk::avro_values_setting);
         const auto& name = made_.key_converter.name;
         if (name != "auto" && name != "json") announce(sdk::key_converter_setting, name);
-        const auto steps = key_steps_checksum(made_.smt);
+        const auto steps = describe_key_steps(made_.smt);
         if (!steps.empty()) announce(sdk::key_steps_setting, steps);
         if (made_.key_converter.decimal_format == "NUMERIC")
             announce(sdk::key_decimals_setting, "NUMERIC");

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/crc32c.hpp"
+#include "base/json/value.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/kafka/client.hpp"
@@ -44,29 +45,61 @@ std::string_view short_name(std::string_view type) {
     return type.substr(type.rfind('.') + 1);
 }
 
+bool changes_topics(const data::transform_step& step) {
+    return step.type.contains("Router") || step.type.contains("Topic");
+}
+
+bool tests_topic(const data::transform_step& step) {
+    return step.predicate.ends_with("TopicNameMatches");
+}
+
+// Without a topic predicate, which the source evaluates, and the options that choose a topic.
+std::string key_step_text(const data::transform_step& step) {
+    auto text = fmt::format("{}|", short_name(step.type));
+    const auto add = [&](auto options) {
+        std::ranges::sort(options);
+        for (const auto& [name, value] : options) {
+            if (!name.starts_with("route.")) text += fmt::format("{}={}\n", name, value);
+        }
+    };
+    add(step.options);
+    if (tests_topic(step)) return text;
+    if (!step.predicate.empty())
+        text += fmt::format("{}|{}|", short_name(step.predicate), step.negate);
+    add(step.predicate_options);
+    return text;
+}
+
+std::string checksum_of(const std::string& text) {
+    return std::to_string(base::crc32c(base::as_bytes(text)));
+}
+
 }  // namespace
 
-std::string key_steps_checksum(const std::vector<data::transform_step>& steps) {
-    std::string text;
+std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
+    std::vector<base::json::value> out;
     std::set<std::string_view> copied;  // the fields that a later ValueToKey reads
     for (const auto& step : steps | std::views::reverse) {
-        if (!changes_keys(step)) {
-            const auto items = step.type.ends_with("$Value") ? items_naming(step, copied) : "";
-            if (!items.empty()) text += fmt::format("{}|{}\n", short_name(step.type), items);
+        const auto items = step.type.ends_with("$Value") ? items_naming(step, copied) : "";
+        auto entry = base::json::value::object();
+        if (changes_keys(step)) {
+            entry.set("key", checksum_of(key_step_text(step)));
+        } else if (!items.empty()) {
+            entry.set("field", checksum_of(fmt::format("{}|{}", short_name(step.type), items)));
+        } else if (out.empty() || !changes_topics(step)) {
             continue;
         }
-        text += fmt::format("{}|{}|{}|", short_name(step.type), short_name(step.predicate),
-                            step.negate);
-        for (auto options : {step.options, step.predicate_options}) {
-            std::ranges::sort(options);
-            for (const auto& [name, value] : options)
-                text += fmt::format("{}={}\n", name, value);
+        if (changes_topics(step)) entry.set("routes", true);
+        if (tests_topic(step)) {
+            entry.set("topics", std::string(kafka::value_of(step.predicate_options, "pattern")));
+            entry.set("negate", step.negate);
         }
+        out.insert(out.begin(), std::move(entry));
         if (!step.type.ends_with("ValueToKey")) continue;
         for (const auto each : base::split(kafka::value_of(step.options, "fields"), ','))
             copied.insert(base::trim(each));
     }
-    return text.empty() ? "" : std::to_string(base::crc32c(base::as_bytes(text)));
+    return out.empty() ? "" : base::json::value::array_of(out).dump();
 }
 
 }  // namespace weir::connect::pipeline

@@ -8,7 +8,8 @@
 
 namespace weir::connect::pipeline {
 
-// Empty if no step changes the keys. Sources store it, so it must stay the same in all releases.
-std::string key_steps_checksum(const std::vector<data::transform_step>& steps);
+// The value of sdk::key_steps_setting; empty if no step changes the keys. Sources store the
+// checksums in it, so they must stay the same in all releases.
+std::string describe_key_steps(const std::vector<data::transform_step>& steps);
 
 }  // namespace weir::connect::pipeline

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <utility>
 
+#include "base/json/value.hpp"
+#include "base/text/java_regex.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
@@ -34,6 +36,52 @@ class checksum {
 
   private:
     std::string text_;
+};
+
+// The steps of sdk::key_steps_setting.
+class key_steps {
+  public:
+    explicit key_steps(const std::string& setting) {
+        if (setting.empty()) return;
+        const auto list = base::json::value::parse(setting).value_or(base::json::value());
+        for (const auto& each : list.items()) {
+            auto& added = steps_.emplace_back();
+            added.key = each["key"].string();
+            added.field = each["field"].string();
+            added.routes = each["routes"].is_true();
+            added.negates = each["negate"].is_true();
+            added.pattern = each["topics"].string();
+            if (added.pattern.empty()) continue;
+            if (auto made = base::java_regex::of_pattern(added.pattern))
+                added.topics = std::move(*made);
+        }
+    }
+
+    // Empty if no step changes the keys of the topic's records.
+    std::string of_topic(std::string_view topic) const {
+        std::string out;
+        std::string fields;      // count only if a later step makes the key
+        bool is_routed = false;  // so a predicate may see any topic
+        for (const auto& each : steps_) {
+            if (!is_routed && each.topics && each.topics->matches(topic) == each.negates) continue;
+            const auto test = is_routed ? (each.negates ? "!" : "=") + each.pattern : "=";
+            if (!each.field.empty()) fields += each.field + test + '\n';
+            if (!each.key.empty()) out += std::exchange(fields, {}) + each.key + test + '\n';
+            is_routed |= each.routes;
+        }
+        return out;
+    }
+
+  private:
+    struct step {
+        std::string key;
+        std::string field;
+        std::string pattern;
+        std::optional<base::java_regex> topics;
+        bool negates = false;
+        bool routes = false;
+    };
+    std::vector<step> steps_;
 };
 
 // One of the forms whose values are the same in plain JSON.
@@ -132,6 +180,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
     for (const char each : events.skipped)
         common.skipped |= operation_bit(each);
     const bool keys_have_schema = events.avro_keys || settings.key_converter == "json_schema";
+    const key_steps all_steps(settings.key_steps);
     record_forms out;
     for (const auto* table : captured_tables(opened.captured.tables, opened.captured.via_root)) {
         const auto& of = table->of;
@@ -141,10 +190,11 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
                 into.hidden.push_back(static_cast<std::uint32_t>(each.number));
         }
         const auto places = record_key(of, events);
-        if (places.empty() && settings.key_steps.empty()) continue;
+        const auto steps = all_steps.of_topic(topic_of(of, events));
+        if (places.empty() && steps.empty()) continue;
         checksum key;
         key.add(settings.key_converter);
-        key.add(settings.key_steps);
+        key.add(steps);
         if (keys_have_schema) key.add(struct_name_of(full_name(of, events), events));
         for (const auto place : places) {
             const auto& field = of.columns[place];

@@ -78,7 +78,7 @@ struct source_settings {
     event_options events;               // database is left empty
     std::optional<record_form> form;    // records.version; none: as the position has it
     std::string key_converter;          // empty for plain JSON
-    std::string key_steps;              // checksum of the `smt` steps that change keys
+    std::string key_steps;              // see sdk::key_steps_setting
     bool has_numeric_keys = false;      // decimals are JSON numbers there
     std::optional<bool> distinct_keys;  // columns.distinct_keys; none: as the position has it
     slot_settings slot;
