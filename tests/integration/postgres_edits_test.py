@@ -205,5 +205,31 @@ def only_steps_that_change_keys_are_a_problem(sync):
     problem(sync, "shop", "record keys of public.items.*weir reset shop")
 
 
+@full_scenario
+def step_counts_only_for_the_topics_of_its_predicate(sync):
+    start(sync, PLAIN)
+    step = {"transforms": "t", "transforms.t.type": "io.debezium.transforms.outbox.EventRouter",
+            "transforms.t.predicate": "p", "predicates": "p",
+            "predicates.p.type": "TopicNameMatches", "predicates.p.pattern": ".*outbox"}
+    edit(sync, PLAIN | step)
+    is_right(sync)
+    edit(sync, PLAIN | step | {"predicates.p.pattern": ".*items"})
+    problem(sync, "shop", "record keys of public.items")
+
+
+@full_scenario
+def later_repairs_do_not_hide_an_edit_of_exact_keys(sync):
+    sync.source(TABLES + "update items set n = 10 * id; alter table items replica identity full")
+    sync.start(EVOLVING, {"snapshot.repair": False}).equal("items", "other")
+    keys = {"message.key.columns": "public.items:n"}
+    edit(sync, keys | {"snapshot.repair": False}, EVOLVING)
+    sync.expect("select pg_get_constraintdef(oid) from pg_constraint "
+                "where conrelid = 'items'::regclass", "UNIQUE (n)")
+    edit(sync, keys, EVOLVING)
+    sync.apply("other", "insert into other values (3)")
+    problem(sync, "shop", "record keys of public.items.*weir reset shop")
+    reset_mends(sync)
+
+
 if __name__ == "__main__":
     main()

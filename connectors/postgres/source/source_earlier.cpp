@@ -29,6 +29,7 @@ void postgres_source::follow_topics() {
 void postgres_source::follow_options(const type_map& types) {
     follow_records();
     edit_.forms = forms_of(settings_, opened_, types, distinct_keys_);
+    if (!given_) stored_.earlier.reports_unrepaired = true;
     if (!given_ && stored_.earlier.next != earlier_events::snapshot::follows)
         stored_.earlier.forms = forms_without_losses(edit_.forms);
     adopt_forms(settings_, edit_.forms, stored_);
@@ -44,6 +45,7 @@ void postgres_source::follow_records() {
 
 // The rows of the table have changed without events, and snapshot.repair is false.
 void postgres_source::note_unrepaired(const std::string& table, bool needs_reset) {
+    if (!stored_.earlier.reports_unrepaired) return;
     if (needs_reset || !can_read_again(settings_, opened_, table))
         return note_flaw("the rows of " + table + " have changed without events");
     stored_.earlier.unrepaired[table] = false;

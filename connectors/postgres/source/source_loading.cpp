@@ -6,6 +6,7 @@
 #include "base/text/java_hash.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
+#include "connectors/postgres/source/option_edits.hpp"
 #include "connectors/postgres/source/source.hpp"
 #include "connectors/postgres/source/table_reading.hpp"
 
@@ -23,8 +24,12 @@ std::uint32_t table_identity(const opened_stream& opened, const table_facts& tab
 void postgres_source::create_events() {
     if (settings_.events.format == event_format::exact) {
         const auto on_unrepaired = [this](const relation& table) {
-            if (!settings_.snapshot.repairs && has_existing_rows(settings_, opened_, table))
-                note_unrepaired(table.schema + "." + table.table, false);
+            if (settings_.snapshot.repairs || !has_existing_rows(settings_, opened_, table)) return;
+            const auto name = table.schema + "." + table.table;
+            // After an edit of the key, a later back-fill would lack the truncate event.
+            if (const auto form = edit_.forms.find(name); form != edit_.forms.end())
+                note_flaw(flaw_of_edit(settings_, stored_, {*form}));
+            note_unrepaired(name, false);
         };
         exact_ = std::make_unique<exact_events>(
             exact_events::tools{host_, settings_, opened_, *writer_, types_, columns_,

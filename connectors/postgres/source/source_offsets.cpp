@@ -111,6 +111,11 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
     }
     if (auto bound = bind_to_slot(settings, wanted); !bound.is_ok()) return bound;
     request.put(log_partition, offset_of(wanted));
+    if (!stored.log) {
+        auto earlier = stored.earlier;
+        earlier.reports_unrepaired = true;
+        request.put(earlier_partition, offset_of(earlier));
+    }
     if (stored.claim) request.put(claim_partition, {});
     return sdk::ok();
 }

@@ -312,6 +312,7 @@ std::expected<earlier_events, std::string> earlier_from(const json::value& from)
     earlier_events out = {.next = static_cast<earlier_events::snapshot>(*next),
                           .flaw = std::string(from["flaw"].string()),
                           .forms = forms_from(from["records"])};
+    out.reports_unrepaired = from["reports_unrepaired"].is_true();
     if (!from["unrepaired"].is_object()) return out;
     for (const auto& [name, is_requested] : from["unrepaired"].members())
         out.unrepaired[name] = is_requested.is_true();
@@ -431,6 +432,7 @@ std::string offset_of(const earlier_events& events) {
                                     {"snapshot", std::int64_t{std::to_underlying(events.next)}},
                                     {"flaw", events.flaw}});
     if (!events.forms.empty()) out.set("records", json_of(events.forms));
+    if (events.reports_unrepaired) out.set("reports_unrepaired", true);
     auto unrepaired = json::value::object();
     for (const auto& [name, is_requested] : events.unrepaired)
         unrepaired.set(name, is_requested);

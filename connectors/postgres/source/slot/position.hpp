@@ -84,6 +84,8 @@ struct earlier_events {
     record_forms forms = {};
     // Tables that need the back-fill that snapshot.repair = false withholds; true: it is requested.
     std::map<std::string, bool> unrepaired = {};
+    // False if an earlier release began the position; such a table then gets only a warning.
+    bool reports_unrepaired = false;
 
     bool operator==(const earlier_events&) const = default;
 };

@@ -87,5 +87,14 @@ TEST_F(edited_options, are_accepted_only_by_on_difference) {
     EXPECT_EQ(edit(other_key_), "");
 }
 
+TEST(earlier_events, of_an_earlier_release_do_not_report_unrepaired_tables) {
+    for (const bool reports : {false, true}) {
+        const earlier_events events = {.flaw = "any", .reports_unrepaired = reports};
+        stored_position stored;
+        EXPECT_TRUE(take_position(earlier_partition, offset_of(events), stored).value());
+        EXPECT_EQ(stored.earlier.reports_unrepaired, reports);
+    }
+}
+
 }  // namespace
 }  // namespace weir::connectors::postgres
