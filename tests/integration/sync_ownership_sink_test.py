@@ -24,6 +24,58 @@ def copy_reports_the_rows_of_a_topic_that_it_no_longer_reads(sync):
 
 
 @full_scenario
+def rewritten_former_rows_stay_a_problem_until_a_load_finds_none(sync):
+    start_items(sync, source=PLAIN)
+    sync.reload(component("source", "shop", {"dsn": sync.source.dsn, "slot.name": sync.name}))
+    sync.source("delete from items where id = 1")
+    sync.records(TOPIC, 4)
+    sync.reload(sync.components({"from": ["next.*"]}, {**PLAIN, "topic.prefix": "next"}))
+    problem(sync, "copy", "no longer reads")
+    sync.target("update items set n = n")
+    sync.crash_weir()
+    sync.source("insert into items values (4)")
+    sync.expect("select id from items", 1, 2, 3, 4)
+    assert "no longer reads" in sync.weir.trace("copy")
+    sync.target("delete from items where id = 1")
+    snapshot(sync, "shop")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def reset_remembers_the_table_that_the_sink_has_left(sync):
+    start_items(sync, source=PLAIN)
+    sync.reload(sync.components({"table": "other"}, PLAIN))
+    problem(sync, "copy", "public.other was emptied or replaced")
+    reset(sync, "copy")
+    sync.source("delete from items where id = 1")
+    sync.expect("select id from other", 2, 3)
+    assert not sync.weir.trace("copy")
+    sync.reload(sync.components(source=PLAIN))
+    problem(sync, "copy", "wrote to another table.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def exact_source_with_a_new_prefix_is_no_second_writer(sync):
+    source = {"topic": "shop.${schema}.${table}"}
+    start_items(sync, source=source)
+    sync.reload(sync.components(source=source | {"topic.prefix": "next"}))
+    sync.apply("items", "alter table items add a int; insert into items values (4)")
+    sync.apply("items", "truncate items; insert into items values (5)")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def plan_of_a_reset_does_not_take_the_sink_for_another(sync):
+    start_items(sync)
+    sync.reload(sync.components({"state_schema": "apart"}))
+    sync.expect("select distinct sink from apart.notes", "copy")
+    assert "3 rows of table public.items are deleted" in reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
 def copy_that_is_right_after_a_new_prefix_has_no_problem(sync):
     start_items(sync, source=PLAIN)
     sync.reload(sync.components({"from": ["next.*"]}, {**PLAIN, "topic.prefix": "next"}))
@@ -228,6 +280,11 @@ def reset_sink_reports_what_retention_has_removed(sync):
         client.delete_records(TOPIC, 0, 3)
     reset(sync, "copy")
     problem(sync, "copy", "retention has removed.*weir snapshot")
+    snapshot(sync, "shop", "--where", "id = 9")
+    sync.streaming()
+    sync.source("insert into items values (4)")
+    sync.expect("select id from items where id = 4", 4)
+    assert "retention has removed" in sync.weir.trace("copy")
     snapshot(sync, "shop")
     recovers(sync, "copy")
 

@@ -111,10 +111,10 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     if (auto released = release(topic); !released) return released;
     if (!feed) return std::unexpected(feed.error());
     const routed input{record, index, **feed};
-    const auto& note = input.feed.noted->note;
-    if (op == 'r' && note.flawed_ms != 0 && record.timestamp_ms >= note.flawed_ms &&
-        !has_header(record, data::partial_load_header))
-        tables_.notes().mend(*input.feed.noted);
+    if (op == 'r' && !has_header(record, data::partial_load_header)) {
+        auto noted = tables_.notes().note_loaded_row(*input.feed.noted, record.timestamp_ms);
+        if (!noted) return noted;
+    }
     if (op == 's') return tables_.define(input.feed, record);
     if (op == 't') return tables_.truncate(input.feed, record);
     if (op != 'd') return add_row(input, nullptr);

@@ -45,9 +45,11 @@ constexpr auto feed_tables_query =
 
 // A sink that is not connected may be this one under a former name or state schema. If both copy
 // the same topic, the reset restores its rows too. One that is connected may read another cluster.
-database_result<void> add_other_feed(sql_session& on, const sink_name& other, bool may_be_former,
+database_result<void> add_other_feed(sql_session& on, const sink_options& options,
+                                     const sink_name& other, std::string_view topic,
                                      written_table& table) {
-    const auto is_connected = may_be_former ? is_sink_connected(on, other) : true;
+    const bool may_be_former = table.is_copy && std::ranges::count(table.topics, topic) > 0;
+    const auto is_connected = may_be_former ? is_sink_connected(on, other, options) : true;
     if (!is_connected) return std::unexpected(is_connected.error());
     if (table.is == written_table::fate::shared) return {};
     if (*is_connected) table.is = written_table::fate::shared;
@@ -72,10 +74,8 @@ database_result<void> find_other_sinks(sql_session& on, const sink_options& opti
                 continue;
             auto& table = found->second;
             if (table.is == written_table::fate::abandoned) continue;
-            const bool may_be_former =
-                table.is_copy && (other.name == options.name ||
-                                  std::ranges::count(table.topics, each.text("topic")) > 0);
-            if (auto added = add_other_feed(on, other, may_be_former, table); !added) return added;
+            auto added = add_other_feed(on, options, other, each.string("topic"), table);
+            if (!added) return added;
         }
     }
     return {};
@@ -275,6 +275,23 @@ database_result<void> empty_tables(sql_session& on, const sink_options& options,
     return on.execute("WITH " + base::join(deletes, ", ") + " SELECT");
 }
 
+// A reset does not update the tables that the option `table` named earlier, so their list stays.
+std::string restore_left_tables(const sink_options& options, const stored_table& feed) {
+    const auto target = options.target_of({feed.topic, feed.source.schema, feed.source.table});
+    table_note kept;
+    kept.is_reset = true;
+    kept.left_tables = table_note::from_json(feed.definition).left_tables;
+    kept.left_tables.erase(target.text());
+    if (kept.left_tables.empty() && target == feed.target) return {};
+    std::vector<std::string> values = {options.name,      feed.topic,         feed.source.schema,
+                                       feed.source.table, feed.target.schema, feed.target.table,
+                                       kept.json()};
+    for (auto& each : values)
+        each = connection::literal(each);
+    return "; INSERT INTO " + state_table(options, "notes") + " VALUES (" +
+           base::join(values, ", ") + ")";
+}
+
 // The definitions stay, because the topics may have lost theirs.
 database_result<void> forget_progress(sql_session& on, const sink_options& options,
                                       const sink_state& state) {
@@ -284,6 +301,9 @@ database_result<void> forget_progress(sql_session& on, const sink_options& optio
     auto sql = "DELETE FROM " + own_rows("offsets") + "; UPDATE " + state_table(options, "sinks") +
                " SET state = 'loading' WHERE sink = " + connection::literal(options.name);
     if (state.has_notes) sql += "; DELETE FROM " + own_rows("notes");
+    for (const auto& each : state.notes) {
+        if (!state.topics.dropped.contains(each.topic)) sql += restore_left_tables(options, each);
+    }
     for (const auto& topic : state.topics.dropped)
         sql += "; DELETE FROM " + own_rows("tables") + " AND topic = " + connection::literal(topic);
     return on.execute(sql);

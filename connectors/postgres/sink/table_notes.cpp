@@ -22,6 +22,12 @@ base::json::value parsed_json(const std::string& text) {
     return base::json::value::parse(text).value_or(base::json::value());
 }
 
+// The load of an empty table looks like a load whose condition matches no row.
+std::string snapshot_advice(const stored_table& feed) {
+    return "; run `weir snapshot` for " + feed.source.text() +
+           " of its source, or if that table is empty, reset the source";
+}
+
 }  // namespace
 
 database_result<sink_topics> read_sink_topics(sql_session& on, const sink_options& options,
@@ -46,7 +52,6 @@ table_note table_note::from_json(const std::string& text) {
                       .has_rows = from["has_rows"].is_true(),
                       .flaw = std::string(from["flaw"].string()),
                       .flawed_ms = from["flawed_ms"].integer().value_or(0),
-                      .was_emptied = from["emptied"].is_true(),
                       .is_written = from["written"].is_true() ||
                                     (from["written"].is_null() && from["has_rows"].is_true()),
                       .oldest_row_ms = from["oldest_row_ms"].integer().value_or(0),
@@ -63,6 +68,8 @@ table_note table_note::from_json(const std::string& text) {
         out.left_tables.emplace(each["name"].string(), each["is_outdated"].is_true());
     out.former_before_xid =
         static_cast<std::uint32_t>(from["former_before_xid"].integer().value_or(0));
+    out.is_reset = from["reset"].is_true();
+    out.origin = from["origin"].string();
     return out;
 }
 
@@ -71,6 +78,8 @@ std::string table_note::json() const {
     out.set("written", is_written);
     if (is_written) out.set("oldest_row_ms", oldest_row_ms);
     if (!writer.empty()) out.set("writer", writer);
+    if (!origin.empty()) out.set("origin", origin);
+    if (is_reset) out.set("reset", true);
     if (follows_truncate) out.set("follows_truncate", true);
     if (has_several_writers) out.set("several_writers", true);
     if (former_before_xid != 0) out.set("former_before_xid", std::int64_t{former_before_xid});
@@ -89,7 +98,6 @@ std::string table_note::json() const {
     if (flaw.empty()) return out.dump();
     out.set("flaw", flaw);
     out.set("flawed_ms", flawed_ms);
-    if (was_emptied) out.set("emptied", true);
     return out.dump();
 }
 
@@ -192,25 +200,27 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     auto& table = place->second;
     table.is_copy = is_copy(feed, options_);
     const bool is_late = late_topics_.contains(feed.topic) && !feed.source.table.empty();
-    if (!is_added && table.stored.target == feed.target && !is_late) return &table;
+    const bool lacks_note = is_added || table.note.is_reset;
+    if (!lacks_note && table.stored.target == feed.target && !is_late) return &table;
     const auto filled = has_rows(feed.target);
     if (!filled) return std::unexpected(filled.error());
     if (!is_added && table.is_copy && table.stored.target != feed.target) {
         if (auto done = move_to(table, feed.target); !done) return std::unexpected(done.error());
     }
     const bool had_rows = std::exchange(table.note.has_rows, *filled);
-    if (table.stored.target != feed.target) table.note.is_owned = !*filled;
+    if (lacks_note || table.stored.target != feed.target) table.note.is_owned = !*filled;
+    table.note.is_reset = false;
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
     table.began_empty = !*filled;
-    if (*filled && table.is_copy && is_added) {
+    if (*filled && table.is_copy && lacks_note) {
         if (auto done = watch_former_rows(table); !done) return std::unexpected(done.error());
     }
     if (*filled || !table.is_copy) return &table;
     if (is_late) {
         set_flaw(table, "table " + feed.target.text() +
                             " lacks the rows that retention has removed from topic " + feed.topic +
-                            "; run `weir snapshot` for " + feed.source.text() + " of its source");
+                            snapshot_advice(feed));
     } else if (had_rows) {
         note_emptied(table);
     }
@@ -246,12 +256,29 @@ database_result<void> table_notes::watch_former_rows(noted_table& table) {
     });
     if (!has_predecessor) return {};
     if (first_xid_ == 0) {
-        const auto found =
-            database_.session().query_row("SELECT txid_current() % 4294967296 AS xid");
-        if (!found) return std::unexpected(found.error());
-        first_xid_ = found->number<std::uint32_t>("xid");
+        const auto xid = current_xid();
+        if (!xid) return std::unexpected(xid.error());
+        first_xid_ = *xid;
     }
     table.note.former_before_xid = first_xid_;
+    return {};
+}
+
+database_result<std::uint32_t> table_notes::current_xid() {
+    const auto found = database_.session().query_row("SELECT txid_current() % 4294967296 AS xid");
+    if (!found) return std::unexpected(found.error());
+    return found->number<std::uint32_t>("xid");
+}
+
+database_result<void> table_notes::note_loaded_row(noted_table& table, std::int64_t record_ms) {
+    auto& note = table.note;
+    if (note.flawed_ms != 0 && record_ms >= note.flawed_ms) mend(table);
+    if (!note.has_former_rows || note.former_before_xid != 0) return {};
+    // The scan after this load finds the rows that it has not written.
+    const auto xid = current_xid();
+    if (!xid) return std::unexpected(xid.error());
+    note.former_before_xid = *xid;
+    note_change(table);
     return {};
 }
 
@@ -267,8 +294,12 @@ void table_notes::find_former_rows(noted_table& table) {
     if (!rows && rows.error().sqlstate == "55P03") return;  // lock_not_available
     table.scan_at_ms = began_ms + scan_pause_factor * (base::steady_ms() - began_ms);
     // A table that cannot be scanned, such as a view, may have such rows.
-    if (!rows || !rows->empty()) return set(table, &table_note::has_former_rows);
-    forget_former_rows(table);
+    if (!rows) return set(table, &table_note::has_former_rows);
+    if (rows->empty()) return forget_former_rows(table);
+    // An UPDATE or a rewrite of the table would hide such a row from a later scan.
+    note.has_former_rows = true;
+    note.former_before_xid = 0;
+    note_change(table);
 }
 
 void table_notes::forget_former_rows(noted_table& table) {
@@ -299,10 +330,13 @@ void table_notes::note_written(noted_table& table, std::int64_t record_ms) {
     note_change(table);
 }
 
-void table_notes::note_writer(noted_table& table, std::string writer) {
+void table_notes::note_writer(noted_table& table, std::string writer, std::string origin) {
     auto& note = table.note;
     const bool may_replace = std::exchange(note.follows_truncate, false) || note.writer.empty();
-    note.has_several_writers |= !may_replace && note.writer != writer;
+    // The names change with topic.prefix and the database's name, the origin with the slot.
+    const bool is_same = note.writer == writer || (!origin.empty() && note.origin == origin);
+    note.has_several_writers |= !may_replace && !is_same;
+    note.origin = std::move(origin);
     note.writer = std::move(writer);
     note_change(table);
 }
@@ -319,8 +353,7 @@ void table_notes::note_dropped_truncate(std::string_view topic, std::int64_t tru
 void table_notes::note_key_loss(noted_table& table) {
     const auto& feed = table.stored;
     set_flaw(table, "table " + feed.target.text() + " lacks the rows that topic " + feed.topic +
-                        " has only with a former key; run `weir snapshot` for " +
-                        feed.source.text() + " of its source");
+                        " has only with a former key" + snapshot_advice(feed));
 }
 
 void table_notes::note_change(const noted_table& table) {
@@ -347,13 +380,11 @@ void table_notes::note_emptied(noted_table& table) {
     set_flaw(table, "table " + table.stored.target.text() +
                         " was emptied or replaced, so it lacks the earlier rows of topic " +
                         table.stored.topic + "; run `weir reset " + options_.name + "`");
-    table.note.was_emptied = true;
 }
 
 void table_notes::set_flaw(noted_table& table, std::string flaw) {
     const bool is_loading = std::ranges::count(loading_, table.stored.topic) > 0;
     table.note.flaw = std::move(flaw);
-    table.note.was_emptied = false;
     table.has_new_flaw = true;
     table.note.flawed_ms = is_loading ? 0 : base::wall_ms();
     changed_.insert(key_of(table.stored));
@@ -410,17 +441,12 @@ database_result<void> table_notes::store(const std::vector<std::string>& loading
         auto& table = tables_[name];
         const auto& topic = table.stored.topic;
         const bool is_loading = std::ranges::count(loading, topic) > 0;
-        const bool ends_load = !is_loading && std::ranges::count(loading_, topic) > 0;
-        // The rows of a whole load clear the flaw, but an empty source table has none.
-        const bool may_be_empty = !table.note.has_rows && !table.note.was_emptied;
         if (std::exchange(table.has_new_flaw, false) && is_loading) {
             table.note.flawed_ms = 0;
             changed_.insert(name);
         } else if (table.note.flawed_ms == 0 && !is_loading) {
             table.note.flawed_ms = base::wall_ms();
             changed_.insert(name);
-        } else if (ends_load && may_be_empty && !table.stored.source.table.empty()) {
-            mend(table);
         }
     }
     loading_ = loading;

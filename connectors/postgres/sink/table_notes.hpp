@@ -16,7 +16,6 @@ struct table_note {
     std::string flaw;       // why the table lacks rows, with the remedy; empty: it does not
     // A load that begins after this time clears the problem. 0 while an earlier load is running.
     std::int64_t flawed_ms = 0;
-    bool was_emptied = false;        // that is the flaw, so a load without rows does not clear it
     bool is_written = false;         // the feed has written a row since the table was last emptied
     std::int64_t oldest_row_ms = 0;  // the earliest time of those records; 0: not known
     // The source table of the last definition. Another one replaces it if it directly follows the
@@ -32,8 +31,10 @@ struct table_note {
     std::set<std::string> skipped_columns = {};
     // The tables that the feed wrote earlier; true: the table has missed a change.
     std::map<std::string, bool> left_tables = {};
-    // The rows of that topic are older than this transaction. 0: the table has none.
+    // The rows of that topic are older than this transaction. 0: no scan is due.
     std::uint32_t former_before_xid = 0;
+    bool is_reset = false;    // a reset has kept only `left_tables`
+    std::string origin = {};  // identifies the writer without its names; empty: not known
 
     static table_note from_json(const std::string& text);
     std::string json() const;
@@ -90,7 +91,9 @@ class table_notes {
         if (!std::exchange(table.note.*flag, true)) note_change(table);
     }
     void note_written(noted_table& table, std::int64_t record_ms);
-    void note_writer(noted_table& table, std::string writer);
+    void note_writer(noted_table& table, std::string writer, std::string origin);
+    // Before the sink writes a row of a load that has no condition.
+    database_result<void> note_loaded_row(noted_table& table, std::int64_t record_ms);
     // The sink's transforms have dropped a truncate of this time that begins a snapshot.
     void note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms);
     // The sink has deleted the rows, because they did not fit the new key.
@@ -110,6 +113,7 @@ class table_notes {
     database_result<void> move_to(noted_table& table, const target_name& target);
     void outdate_left_tables(noted_table& table);
     database_result<void> watch_former_rows(noted_table& table);
+    database_result<std::uint32_t> current_xid();
     void find_former_rows(noted_table& table);
     void forget_former_rows(noted_table& table);
     void set_flaw(noted_table& table, std::string flaw);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/model/origin_header.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
 
@@ -17,6 +18,16 @@ bool begins_snapshot(const weir_record& truncate) {
     const auto* source = data::find_field(data::row_form(truncate.value).event(), "source");
     const auto* transaction = source == nullptr ? nullptr : data::find_field(*source, "txId");
     return transaction != nullptr && data::is_null(*transaction);
+}
+
+// Empty for the definitions of earlier releases.
+std::string origin_in(const weir_record& record, const table_outline& outline) {
+    for (const auto& each : std::span(record.headers, record.header_count)) {
+        const bool is_text = each.value.kind == WEIR_STRING || each.value.kind == WEIR_BYTES;
+        if (is_text && connect::data::view(each.key) == origin_header)
+            return std::string(connect::data::text(each.value)) + "/" + std::to_string(outline.id);
+    }
+    return {};
 }
 
 }  // namespace
@@ -353,9 +364,11 @@ database_result<void> table_set::define(table_feed& feed, const weir_record& rec
     if (!outline) return bad_record(outline.error());
     if (auto checked = refuse_loop(feed, record); !checked) return checked;
     if (auto fitted = fit(feed, *outline, record); !fitted) return fitted;
-    notes_.note_writer(*feed.noted, std::string(source_member(record, "name")) + "/" +
-                                        std::string(source_member(record, "db")) + "/" +
-                                        std::to_string(outline->id));
+    notes_.note_writer(*feed.noted,
+                       std::string(source_member(record, "name")) + "/" +
+                           std::string(source_member(record, "db")) + "/" +
+                           std::to_string(outline->id),
+                       origin_in(record, *outline));
     return remember(feed, std::move(*outline), (*event)["definition"].dump());
 }
 

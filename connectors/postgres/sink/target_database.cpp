@@ -345,15 +345,18 @@ std::string state_table(const sink_options& options, std::string_view name) {
     return connection::identifier(options.state_schema).append(".").append(name);
 }
 
-// An earlier release takes no lock, and `dsn` may set another application_name.
-database_result<bool> is_sink_connected(sql_session& on, const sink_name& sink) {
+// An earlier release takes no lock, and `dsn` may set another application_name. A sink with the
+// name of the asking one is known only by its lock, because both have the same application_name.
+database_result<bool> is_sink_connected(sql_session& on, const sink_name& sink,
+                                        const sink_options& asking) {
     const auto found = on.query(
         "SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database WHERE datname = "
         "current_database() AND locktype = 'advisory' AND objsubid = 2 AND classid = "
         "x'77656972'::int4::oid AND objid = hashtext($1)::oid UNION ALL SELECT FROM "
         "pg_stat_activity WHERE datname = current_database() AND application_name = $2::name AND "
-        "pid <> pg_backend_pid()",
-        {sink.state_schema + "." + sink.name, "weir sink " + sink.name});
+        "pid <> pg_backend_pid() AND $3::bool",
+        {sink.state_schema + "." + sink.name, "weir sink " + sink.name,
+         sink.name == asking.name ? "false" : "true"});
     if (!found) return std::unexpected(found.error());
     return !found->empty();
 }

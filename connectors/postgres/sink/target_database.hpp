@@ -39,7 +39,8 @@ struct sink_name {
     std::string state_schema;
     std::string name;
 };
-database_result<bool> is_sink_connected(sql_session& on, const sink_name& sink);
+database_result<bool> is_sink_connected(sql_session& on, const sink_name& sink,
+                                        const sink_options& asking);
 
 // Opens a session with the settings that the sink's statements rely on.
 database_result<std::unique_ptr<sql_session>> open_target(const sink_options& options);

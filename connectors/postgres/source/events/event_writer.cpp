@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "connect/data/reload_headers.hpp"
+#include "connectors/postgres/model/origin_header.hpp"
 #include "connectors/postgres/source/events/encoding_repair.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
@@ -187,6 +188,7 @@ class event_writer::state {
         fields[5] = sdk::text_value(WEIR_JSON, memory_.copy(text.json));
         add(schema.topic(), sdk::struct_value(key, fixed_.definition_key),
             sdk::struct_value(fields, fixed_.definition_value));
+        if (!text.origin.empty()) mark(origin_header, memory_.copy(text.origin));
     }
 
     std::vector<std::string> take_notices() { return notices_.take(); }
@@ -467,9 +469,11 @@ class event_writer::state {
     }
 
     // The last record, which has no headers yet.
-    void mark(std::string_view name) {
+    void mark(std::string_view name) { mark(name, table_->topic()); }
+
+    void mark(std::string_view name, std::string_view value) {
         const auto headers = memory_.take_array<weir_header>(1);
-        headers[0] = {sdk::text(name), fixed_.text_value(table_->topic())};
+        headers[0] = {sdk::text(name), fixed_.text_value(value)};
         records_.back().headers = headers.data();
         records_.back().header_count = 1;
     }

@@ -61,6 +61,7 @@ class event_writer {
     struct definition_text {
         std::string_view id;  // for its key
         std::string_view json;
+        std::string_view origin = {};  // for origin_header
     };
     void definition(const relation& table, const definition_text& text, const change_place& place);
     // The columns and the key that the table's events have.

@@ -19,6 +19,13 @@ std::string layout_name(const relation& table) {
     return table.schema + "." + table.table;
 }
 
+// A server that was made from a base backup has the same ids, but not the same slot.
+std::string origin_of(const opened_stream& opened) {
+    return short_digest(std::to_string(opened.server.system_id) + " " +
+                        std::to_string(opened.server.database_id) + " " + opened.at.slot + " " +
+                        to_text(opened.at.slot_begin));
+}
+
 }  // namespace
 
 exact_events::exact_events(tools with, const table_layouts& stored) : with_(std::move(with)) {
@@ -193,7 +200,8 @@ void exact_events::write_definition(const relation& table, const change_place& p
     if (std::exchange(state.layout.checksum, checksum) == checksum && !repeats) return;
     const auto name = layout_name(table);
     const auto id = name + "@" + to_text(place.at) + "#" + std::to_string(++state.layout.count);
-    with_.writer.definition(table, {.id = id, .json = json}, place);
+    const auto origin = origin_of(with_.opened);
+    with_.writer.definition(table, {.id = id, .json = json, .origin = origin}, place);
     state.written_us = place.now_us;
     changed_.insert(name);
 }
