@@ -13,6 +13,7 @@
 #include "connect/pipeline/view_check.hpp"
 #include "connect/state/durable_store.hpp"
 #include "connect/worker/group_offsets.hpp"
+#include "connect/worker/sink_group.hpp"
 #include "connect/worker/state_owner.hpp"
 #include "connect/worker/view_plan.hpp"
 
@@ -73,6 +74,12 @@ void add_unchanged_data(const component& before, const component& now, component
         into.add({effect_kind::leftover,
                   "what it has written so far keeps the values that `smt` now hides",
                   "delete that output, and then " + reset_command(now)});
+    }
+    const auto filters = before.type == "postgres" ? worker::filters_of(before) : 0;
+    if (now.kind == component_kind::sink && filters != 0 && filters != worker::filters_of(now)) {
+        into.add({effect_kind::leftover,
+                  "the changes that its former `smt` or insert.mode has left out stay unwritten",
+                  reset_command(now)});
     }
     if (before.partitions != now.partitions) {
         into.add({effect_kind::leftover, "existing topics keep their number of partitions",

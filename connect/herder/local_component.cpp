@@ -4,6 +4,7 @@
 #include "base/text/lists.hpp"
 #include "connect/configs/component_graph.hpp"
 #include "connect/configs/connector_classes.hpp"
+#include "connect/herder/core/precedence.hpp"
 #include "connect/herder/fingerprint.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/shared_options.hpp"
@@ -95,6 +96,15 @@ core::definition definition_of(const pipeline::component& component) {
     out.tasks = worker::task_count(component);
     out.was = component.was;
     return out;
+}
+
+bool hides_more(const pipeline::component& now, const pipeline::component& before) {
+    const auto shown = [](const pipeline::component& component) {
+        auto out = definition_of(component);
+        out.config = shown_config(component);
+        return out;
+    };
+    return core::hides_more(shown(now), shown(before));
 }
 
 local_ptr load_from_file(pipeline::component component, const file_content& file,

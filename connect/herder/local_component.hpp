@@ -40,6 +40,9 @@ const plugin::known_connector* find_connector(const configs::connector_loader& l
 // Without the configuration, the file and the revision.
 core::definition definition_of(const pipeline::component& component);
 
+// Whether `now` has a column rule or a step that hides data, and that `before` lacks.
+bool hides_more(const pipeline::component& now, const pipeline::component& before);
+
 local_ptr load_from_file(pipeline::component component, const file_content& file,
                          std::int64_t revision);
 // Reads the files that the configuration refers to, and calls the connector's check.

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/text/lists.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
@@ -83,16 +84,44 @@ definition_ptr stored_copy(shared_core& core, const std::string& name) {
     return stored != nullptr ? std::make_shared<const core::definition>(*stored) : nullptr;
 }
 
-// Adds the readers that lose their input to the plans of the components that have written it.
-// `now` replaces the components that have a plan.
-void name_stale_readers(const std::vector<local_ptr>& before, pipeline::component_list now,
+// The results of SQL keep the values of a newly hidden column, and may need the column.
+void name_derived_topics(const pipeline::component_list& all, const pipeline::component& source,
+                         std::map<std::string, component_plan*>& plans) {
+    std::vector<std::string> topics;
+    std::vector<std::string> names;
+    for (const auto* each : pipeline::transforms_after(all, source)) {
+        names.push_back(each->name);
+        for (const auto& route : each->routes) {
+            if (!route.to.empty()) topics.push_back(route.to);
+        }
+        if (auto* plan = plans[each->name]) {
+            plan->add({effect_kind::unknown,
+                       fmt::format("source.{} hides more of its input, so it fails if a column "
+                                   "that it reads is then missing",
+                                   source.name)});
+        }
+    }
+    if (names.empty()) return;
+    plans[source.name]->add(
+        {effect_kind::leftover,
+         fmt::format("if SQL reads a newly hidden column, its clear values stay in {}, and a view "
+                     "can write them into new results",
+                     base::join(topics, ", ")),
+         fmt::format("after the source's topics, delete these too; then reset {}, and last the "
+                     "sinks",
+                     base::join(names, ", "))});
+}
+
+// Adds what the changes mean for the readers of the changed components. `now` replaces the
+// components that have a plan.
+void add_reader_effects(const std::vector<local_ptr>& before, pipeline::component_list now,
                         std::vector<component_plan>& plans) {
     std::map<std::string, component_plan*> by_name;
     for (auto& each : plans)
         by_name[each.name] = &each;
-    std::map<std::string, component_plan*> by_state;
+    std::map<std::string, const pipeline::component*> by_state;
     for (const auto* each : now)
-        by_state[each->state_name()] = by_name[each->name];
+        by_state[each->state_name()] = each;
     for (const auto& each : before) {
         const auto& former = *each->component;
         if (!by_name.contains(former.name) && !by_state.contains(former.state_name()))
@@ -100,13 +129,17 @@ void name_stale_readers(const std::vector<local_ptr>& before, pipeline::componen
     }
     for (const auto& each : before) {
         const auto& former = *each->component;
-        auto* plan = by_name[former.name] ? by_name[former.name] : by_state[former.state_name()];
+        const auto* successor = by_state[former.state_name()];
+        auto* plan = by_name[successor != nullptr ? successor->name : former.name];
         if (plan == nullptr || plan->outcome == action::kept) continue;
         for (const auto& reader : pipeline::stale_readers(now, former)) {
             plan->add({effect_kind::leftover,
                        reader + ", which no component will write, so those rows are not updated",
                        "change or remove the reader too"});
         }
+        if (successor != nullptr && successor->kind == pipeline::component_kind::source &&
+            hides_more(*successor, former))
+            name_derived_topics(now, *successor, by_name);
     }
 }
 
@@ -240,7 +273,7 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
         if (before && !is_same && skips_an_edit(*before, now, file)) out.back().add(skipped_edit());
     }
     changes::doubt_readers(file.components, out);
-    name_stale_readers(self_.components.loaded(), std::move(remaining), out);
+    add_reader_effects(self_.components.loaded(), std::move(remaining), out);
     if (!has_other_limits) return out;
     const auto all_names = self_.core.lock()->names();
     for (const auto& name : all_names) {
@@ -266,7 +299,7 @@ std::vector<component_plan> requests::plan_request(const local_ptr& before,
         now.push_back(&given);
     }
     auto out = plan_edit(before, std::move(target), until);
-    if (before) name_stale_readers(self_.components.loaded(), std::move(now), out);
+    if (before) add_reader_effects(self_.components.loaded(), std::move(now), out);
     return out;
 }
 

@@ -143,6 +143,20 @@ bool may_write(const component& writer, const std::string& topic) {
     return may_write(writer, topic, true);
 }
 
+component_list transforms_after(const component_list& all, const component& writer) {
+    component_list out = {&writer};
+    for (std::size_t index = 0; index < out.size(); ++index) {
+        const auto is_written = [&](const auto& input) { return may_write(*out[index], input); };
+        for (const auto* each : all) {
+            if (!each->routes.empty() && std::ranges::any_of(each->from, is_written) &&
+                std::ranges::count(out, each) == 0)
+                out.push_back(each);
+        }
+    }
+    out.erase(out.begin());
+    return out;
+}
+
 std::vector<std::string> stale_readers(const component_list& all, const abandoned_topics& topics) {
     std::vector<std::string> out;
     for (const auto* reader : all) {

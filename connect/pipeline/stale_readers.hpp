@@ -14,6 +14,9 @@ std::vector<std::string> output_patterns(const component& writer);
 // `topic` may be a pattern. The lists of tables of a Postgres source count.
 bool may_write(const component& writer, const std::string& topic);
 
+// The transforms that the records of `writer` may reach, each after one that it reads.
+component_list transforms_after(const component_list& all, const component& writer);
+
 struct abandoned_topics {
     std::span<const std::string> names;  // or patterns
     // If it is set, `written` counts in place of its definition.

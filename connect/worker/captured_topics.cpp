@@ -100,7 +100,19 @@ void captured_topics::find_stale_reader(const std::vector<std::string>& written)
     const auto& ask = setup_.options->stale_reader_of;
     const auto& abandoned = ledger_.abandoned_topics();
     const bool may_have_one = ask && has_table_list_ && !abandoned.empty();
-    stale_reader_ = may_have_one ? ask(setup_.component->name, abandoned, written) : "";
+    const auto& name = setup_.component->name;
+    stale_reader_ = may_have_one ? ask(name, abandoned, written) : "";
+    if (!stale_reader_.empty()) {
+        stale_reader_ +=
+            ", which this source no longer writes, so those rows are no longer updated; capture "
+            "the table in that topic again, or change or remove the reader";
+    } else if (const auto former = ledger_.superseded_topics(); may_have_one && !former.empty()) {
+        stale_reader_ = ask(name, former, {});
+        if (!stale_reader_.empty())
+            stale_reader_ +=
+                ", whose table now has another topic, so a load can bring back outdated rows; "
+                "first leave that topic out of the reader's pattern, and then reset the reader";
+    }
     describe_problem();
 }
 
@@ -197,10 +209,8 @@ void captured_topics::describe_problem() {
             "run it once with on_difference = \"accept\"",
             ledger_.inherited_topic(),
             drops_truncates(source) ? "stop the source, delete its topics and " : "", source.name);
-    } else if (!stale_reader_.empty()) {
-        problem_ = stale_reader_ +
-                   ", which this source no longer writes, so those rows are no longer updated; "
-                   "capture the table in that topic again, or change or remove the reader";
+    } else {
+        problem_ = stale_reader_;
     }
 }
 

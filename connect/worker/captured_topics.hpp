@@ -66,7 +66,7 @@ class captured_topics {
     bool is_first_run_ = false;
     bool adopts_topics_ = false;  // the positions are imported, or of an earlier release
     std::int64_t check_at_ms_ = 0;
-    std::string stale_reader_;
+    std::string stale_reader_;  // the text of that problem
     std::string problem_;
 };
 

@@ -1,4 +1,5 @@
 #include "connect/worker/cut_sink_run.hpp"
+#include "connect/data/row_form.hpp"
 
 #include <algorithm>
 
@@ -46,6 +47,8 @@ class sink_session {
           letters_(setup),
           input_(setup, [this](auto partitions) { return resume(partitions); }),
           reports_{.group = sink_group(setup, input_), .missing = missing_inputs(setup)} {
+        only_updates_ = wish.value_form == WEIR_FORM_ROWS &&
+                        setup.component->settings.text("insert.mode") == "update";
         batch_.count_max = wish.records_max;
         if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
@@ -190,7 +193,11 @@ class sink_session {
                 if (record.error().is_of_registry)
                     return std::unexpected(registry_restart(setup_, record.error().reason));
                 if (auto done = settle(message, std::move(record.error())); !done) return done;
-            } else if (*record) {
+            } else if (!*record) {
+                if (decoder_.has_dropped_change()) reports_.group.note_filtered(message);
+            } else {
+                if (only_updates_ && data::row_form((*record)->value).op() == 'c')
+                    reports_.group.note_filtered(message);
                 call.records.push_back(**record);
                 call.is_loading.push_back(each.is_loading ? 1 : 0);
                 call.origins.push_back(&message);
@@ -308,6 +315,7 @@ class sink_session {
     dead_letter_writer letters_;
     cut_input input_;
     input_reports reports_;
+    bool only_updates_ = false;  // so it leaves out inserts
     core::record_batch batch_;
     std::size_t wished_bytes_max_ = SIZE_MAX;
     std::vector<core::input_step> steps_;              // begun since the last commit

@@ -26,10 +26,20 @@ bool is_definition_event(const kafka::message& message) {
     return message.key && base::as_text(*message.key).starts_with(data::definition_key_prefix);
 }
 
+std::string_view operation_of(const weir_value& event) {
+    const auto* op = data::find_field(event, "op");
+    return op != nullptr && op->kind == WEIR_STRING ? data::text(*op) : "";
+}
+
+bool changes_a_row(const weir_value& event) {
+    const auto op = operation_of(event);
+    return op.size() == 1 && std::string_view("crud").contains(op) &&
+           data::find_field(event, "source") != nullptr;
+}
+
 // The event of a TRUNCATE statement has a transaction.
 bool begins_snapshot(const weir_value& event) {
-    const auto* op = data::find_field(event, "op");
-    if (op == nullptr || op->kind != WEIR_STRING || data::text(*op) != "t") return false;
+    if (operation_of(event) != "t") return false;
     const auto* source = data::find_field(event, "source");
     const auto* transaction = source == nullptr ? nullptr : data::find_field(*source, "txId");
     return transaction != nullptr && data::is_null(*transaction);
@@ -229,6 +239,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     if (!kept)
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
+    has_dropped_change_ = !*kept && changes_a_row(*original);
     if (!*kept) return std::nullopt;
     if (drops_reload) {
         const auto headers = memory_.take_array<weir_header>(1);
@@ -254,6 +265,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
 
 record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
     message_ = &from;
+    has_dropped_change_ = false;
     weir_record record = {};
     record.topic = data::text_of(from.topic);
     record.partition = from.partition;

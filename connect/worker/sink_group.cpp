@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/crc32c.hpp"
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
@@ -26,6 +27,23 @@ bool is_foreign(const kafka::group_offset& committed) {
 }
 
 }  // namespace
+
+std::uint32_t filters_of(const pipeline::component& sink) {
+    std::string text = sink.settings.text("insert.mode") == "update" ? "update" : "";
+    for (const auto& step : sink.smt) {
+        const auto type = step.type.substr(step.type.rfind('.') + 1);
+        const bool unwraps = type == "ExtractNewRecordState" || type == "UnwrapFromEnvelope";
+        if (!type.starts_with("Filter") && !unwraps) continue;
+        text += fmt::format("|{}|{}", type, step.negate);
+        for (auto options : {step.options, step.predicate_options}) {
+            std::ranges::sort(options);
+            for (const auto& [name, value] : options) {
+                if (!unwraps || name.contains("delete")) text += fmt::format("|{}={}", name, value);
+            }
+        }
+    }
+    return text.empty() ? 0 : base::crc32c(base::as_bytes(text)) | 1U;
+}
 
 // In the order of `partitions`.
 kafka::client_result<sink_group::offset_list> sink_group::read(
@@ -63,6 +81,12 @@ std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> st
         const auto note = core::offset_note::parse(group.metadata);
         clocks_[name] = core::reading_clock(note);
         if (note.may_lack_deletes) report_missed_deletes(name);
+        if (note.filters != 0 && note.filters != filters_) {
+            problem_ = fmt::format(
+                "its former `smt` or insert.mode has left out changes of {}, so the table may "
+                "differ from what the present options give; run `weir reset {}`",
+                name.first, setup_.component->name);
+        }
         if (!is_foreign(group) && !has_missed_deletes(stored[index])) continue;
         const bool differs = is_foreign(group) && group.offset != stored[index].offset;
         if (differs && !is_certain) {

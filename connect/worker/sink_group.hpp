@@ -1,7 +1,7 @@
 // sink_group: the consumer group of a sink that keeps its offsets in its destination. The sink
 // marks the offsets that it commits there, so an unmarked one shows that a user has reset the
-// group. The marks also show when compaction may have removed a delete unread. Belongs to the
-// thread of its run.
+// group. The marks also show when compaction may have removed a delete unread, and when former
+// options have left out a change. Belongs to the thread of its run.
 #pragma once
 
 #include <set>
@@ -12,11 +12,17 @@
 
 namespace weir::connect::worker {
 
+// A checksum of the sink's options that can leave out changes; 0 if it has none. It is stored.
+std::uint32_t filters_of(const pipeline::component& sink);
+
 class sink_group {
   public:
     // Both outlive it.
     sink_group(const task_setup& setup, cut_input& input)
-        : setup_(setup), input_(input), reader_(*setup.options) {}
+        : setup_(setup),
+          input_(input),
+          reader_(*setup.options),
+          filters_(filters_of(*setup.component)) {}
 
     // Given the destination's offsets of new partitions, before any of their records is read. True
     // if it has moved them after a reset of the group, so that they must be read again.
@@ -25,6 +31,10 @@ class sink_group {
     read_result publish(std::span<const weir_partition> stored);
     // The same at the end of a run, without looking for a reset.
     void publish_last(std::span<const weir_partition> stored);
+    // The sink's options leave out the change in this record.
+    void note_filtered(const kafka::message& message) {
+        clocks_[{std::string(message.topic), message.partition}].note_filtered(filters_);
+    }
     const std::string& problem() const { return problem_; }
 
   private:
@@ -39,6 +49,7 @@ class sink_group {
     const task_setup& setup_;
     cut_input& input_;
     group_offsets_reader reader_;
+    std::uint32_t filters_;
     std::map<core::partition_name, core::reading_clock> clocks_;
     std::map<std::string, std::int64_t> delete_retentions_ms_;  // below 0: not compacted
     std::set<core::partition_name> marked_;  // seen without an offset of another client

@@ -301,6 +301,57 @@ def readers_of_a_renamed_source_are_reported(site):
     site.until(lambda: not problems(site), "the problem ends")
 
 
+@full_scenario
+def a_pattern_with_the_former_topic_of_a_table_is_reported(site):
+    site.source("create table orders(id int primary key); insert into orders values (1), (2)")
+
+    def text(prefix, pattern):
+        return component("source", "shop", {"dsn": site.source.dsn, "topic.prefix": prefix}
+                         ) + site.sink("copy", {"from": [pattern]})
+
+    site.weir.write(text("shop2", "shop*"))
+    site.weir.start()
+    site.connect()
+    site.equal("orders")
+    site.reload(text("shop", "shop*"))
+    site.until(lambda: "shop2.public.orders, whose table" in problems(site), "the former topic")
+    site.source("delete from orders where id = 1")
+    site.reload(text("shop", "shop.*"))
+    reset(site, "copy", "--yes")
+    site.equal("orders")
+    site.until(lambda: not problems(site), "the remedy ends the problem")
+
+
+@full_scenario
+def a_sink_reports_the_changes_that_former_options_left_out(site):
+    start_shop(site)
+    plain = site.text()
+    for number, options in enumerate(({"transforms": "f", "transforms.f.type": "Filter"},
+                                      {"insert.mode": "update"}), 3):
+        site.more = site.sink("copy", {"from": ["orders"], **options})
+        site.reload(site.text())
+        before = site.target.value("select sum(next_offset) from weir.offsets")
+        site.source(f"insert into orders values ({number}, 'open')")
+        site.until(lambda before=before: site.target.value(
+            "select sum(next_offset) from weir.offsets") > before, "the sink passes the insert")
+        assert not problems(site)
+        assert "weir reset copy" in effects(plan(site, plain, 3), "copy", "leftover")
+        site.weir.reload()
+        site.until(lambda: "has left out changes of orders" in problems(site), "the problem")
+        reset(site, "copy", "--yes")
+        site.equal("orders")
+        site.until(lambda: not problems(site), "the reset ends the problem")
+
+
+@full_scenario
+def a_plan_follows_a_hidden_column_through_sql(site):
+    start_shop(site)
+    site.capture["columns.exclude"] = ["public.orders.state"]
+    found = plan(site, site.text(), 3)
+    assert "stay in totals" in effects(found, "shop", "leftover")
+    assert "source.shop hides more" in effects(found, "totals", "unknown")
+
+
 @scenario
 def a_reader_is_not_judged_by_the_columns_of_a_changing_input(site):
     site.capture = None

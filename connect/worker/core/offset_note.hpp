@@ -12,6 +12,8 @@ struct offset_note {
     // The sink has read all that the partition had at this time, or began at it; 0: unknown.
     std::int64_t read_at_ms = 0;
     bool may_lack_deletes = false;
+    // Identifies the options with which it has first left out a change; 0: it has left out none.
+    std::uint32_t filters = 0;
 
     static offset_note parse(std::string_view metadata);
     // With a space before each word.
@@ -37,6 +39,9 @@ class reading_clock {
         return !note_.may_lack_deletes && note_.read_at_ms != 0 && note_.read_at_ms < time_ms;
     }
     void note_missed_deletes() { note_.may_lack_deletes = true; }
+    void note_filtered(std::uint32_t filters) {
+        if (note_.filters == 0) note_.filters = filters;
+    }
     const offset_note& note() const { return note_; }
 
   private:

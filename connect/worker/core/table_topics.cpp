@@ -193,6 +193,21 @@ std::vector<std::string> table_topics::topics(bool includes_left) const {
     return {out.begin(), out.end()};
 }
 
+std::vector<std::string> table_topics::superseded_topics() const {
+    std::set<std::uint32_t> captured;
+    for (const auto& [name, each] : entries_) {
+        if (each.is_followed && each.table != 0) captured.insert(each.table);
+    }
+    const auto written = topics(false);
+    std::vector<std::string> out;
+    for (const auto& [name, each] : entries_) {
+        if (each.has_left && captured.contains(each.table) &&
+            !std::ranges::binary_search(written, each.topic))
+            out.push_back(each.topic);
+    }
+    return out;
+}
+
 // A broker that has just started may not know a topic yet, so one answer is no proof.
 void table_topics::compare(const id_map& ids) {
     std::vector<std::string> forgotten;

@@ -64,6 +64,9 @@ class table_topics {
     // The topics that earlier runs wrote and this one does not; the most recent ones if many.
     const std::vector<std::string>& abandoned_topics() const { return abandoned_topics_; }
 
+    // The existing topics that a captured table has left for another one.
+    std::vector<std::string> superseded_topics() const;
+
     // A topic that has records from before a time in which no source captured its table; empty if
     // there is none.
     const std::string& inherited_topic() const { return inherited_topic_; }
