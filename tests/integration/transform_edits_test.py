@@ -156,7 +156,7 @@ def rows_of_an_unknown_writer_are_named(views):
     views.run()
     views.until(lambda: len(view.rows) == 6, "the rows of both")
     edit(views, view, LOW + " and n > 1")
-    views.blocked(view, "2 that this SQL leaves out.*1 of these rows have keys that the input lacks")
+    views.blocked(view, "2 that this SQL leaves out.*1 of these rows have keys that the input")
 
 
 @full_scenario

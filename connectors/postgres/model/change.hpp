@@ -73,6 +73,7 @@ struct change_place {
     lsn at;  // of this change
     snapshot_marker snapshot = snapshot_marker::no;
     std::int64_t now_us = 0;  // when it was processed: the envelope's ts_*
+    bool is_partial = false;  // the row is of a back-fill with a condition
 
     bool operator==(const change_place&) const = default;
 };

@@ -313,16 +313,15 @@ void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
     change_place place = {.at = at, .snapshot = snapshot_marker::incremental, .now_us = now_us_};
     const auto rows = backfill_->rows();
     const auto* chunk = backfill_->chunk();
-    if (chunk != nullptr) with_.writer->set_partial(chunk->is_partial);
+    place.is_partial = chunk != nullptr && chunk->is_partial;
     with_.counted->counts().events += rows.size();
-    if (with_.exact != nullptr) with_.exact->watermark(*backfill_, place);
+    if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place);
     const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
-    for (std::size_t index = 0; with_.exact == nullptr && index < rows.size(); ++index) {
+    for (std::size_t index = 0; index < rows.size(); ++index) {
         place.snapshot = backfill_->marker(index);
         const bool is_blocking = place.snapshot != snapshot_marker::incremental;
         (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);
     }
-    with_.writer->set_partial(false);
 }
 
 void stream_events::message(const pgoutput::message& of, const stream_item& item) {

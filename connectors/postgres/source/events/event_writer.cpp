@@ -65,7 +65,6 @@ class event_writer::state {
         memory_.clear(kept_bytes);
         source_.start_batch();
     }
-    void set_partial(bool is_partial) { is_partial_ = is_partial; }
     void types_changed() { ++generation_; }
     void on_unknown_label(std::function<bool()> refresh) { label_hook_ = std::move(refresh); }
 
@@ -96,7 +95,7 @@ class event_writer::state {
         const auto refusal = options_.checks_encoding
                                  ? write_row(repair_encoding(change, *table_, memory_, notices_))
                                  : write_row(change);
-        if (is_partial_ && records_.size() > first) mark(connect::data::partial_load_header);
+        if (place.is_partial && records_.size() > first) mark(connect::data::partial_load_header);
         if (!reloading_.empty() && change.op == operation::read && records_.size() > first &&
             reloading_.erase(std::string(table_->topic())) > 0)
             mark(connect::data::first_row_header);
@@ -549,7 +548,6 @@ class event_writer::state {
     event_options options_;
     const type_map& types_;
     std::set<std::string> reloading_;  // topics that await their first row after a truncate
-    bool is_partial_ = false;
     schema_book book_;
     std::string message_topic_;
     fixed_schemas fixed_;
@@ -592,9 +590,6 @@ event_writer::~event_writer() = default;
 
 void event_writer::start_batch() {
     state_->start_batch();
-}
-void event_writer::set_partial(bool is_partial) {
-    state_->set_partial(is_partial);
 }
 void event_writer::types_changed() {
     state_->types_changed();

@@ -48,8 +48,6 @@ class event_writer {
                          const change_place& place);
     // A truncate event that skipped.operations does not suppress. The format must not be flat.
     void truncate(const relation& table, const change_place& place);
-    // Whether the rows that are read from now on are only some of their table's.
-    void set_partial(bool is_partial);
     // Around the rows of a transaction; without transaction metadata they write nothing.
     void begin(const transaction_context& in);
     void end(const transaction_context& in);
