@@ -165,18 +165,20 @@ std::vector<std::string> origins_of(const pipeline& of, const component& writer,
     return out;
 }
 
+// As delete.tombstone.handling.mode names it; empty if the step keeps tombstones by default.
+std::string delete_mode(const data::transform_step& unwrap) {
+    auto mode = option_of(unwrap, "delete.tombstone.handling.mode");
+    const auto drops_tombstones = option_of(unwrap, "drop.tombstones");
+    if (!mode.empty() || drops_tombstones == "false") return mode;
+    mode = option_of(unwrap, "delete.handling.mode");
+    return mode.empty() && !drops_tombstones.empty() ? "drop" : mode;
+}
+
 // A rewritten delete is a row that the SQL can filter by __deleted, or a change with __op.
 bool drops_deletes(const data::transform_step& unwrap, const component& view) {
-    const auto option = [&](std::string_view name) { return option_of(unwrap, name); };
-    auto mode = option("delete.tombstone.handling.mode");
-    if (mode.empty()) {
-        const auto drops_tombstones = option("drop.tombstones");
-        if (drops_tombstones == "false") return false;
-        mode = option("delete.handling.mode");
-        if (mode.empty() && !drops_tombstones.empty()) mode = "drop";
-    }
+    const auto mode = delete_mode(unwrap);
     const bool is_marked =
-        view.stream.sql.contains("__deleted") || option("add.fields").contains("op");
+        view.stream.sql.contains("__deleted") || option_of(unwrap, "add.fields").contains("op");
     return mode == "drop" || (mode == "rewrite" && !is_marked);
 }
 
@@ -228,6 +230,10 @@ bool hides_operations(const component& source) {
     return unwraps_rows(source) &&
            !option_of(*std::ranges::find_if(source.smt, is_unwrapping), "add.fields")
                 .contains("op");
+}
+
+bool leaves_out_deletes(const data::transform_step& step) {
+    return may_unwrap(step) && delete_mode(step) == "drop";
 }
 
 bool drops_truncates(const component& source) {

@@ -19,6 +19,8 @@ bool unwraps_rows(const component& source);
 // The same, and those rows do not say whether they are updates.
 bool hides_operations(const component& source);
 
+// Whether the step unwraps events, and drops both a delete and its tombstone.
+bool leaves_out_deletes(const data::transform_step& step);
 // Whether it is a capture whose truncate events may not reach its topics.
 bool drops_truncates(const component& source);
 

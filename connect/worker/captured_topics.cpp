@@ -80,8 +80,8 @@ void captured_topics::check_ids() {
     if (!is_due) return;
     check_at_ms_ = base::steady_ms() + topic_check_interval_ms;
     find_stale_reader(ledger_.topics(false));
-    if (!keeps_tables(*setup_.component)) return;
-    auto topics = ledger_.topics(true);
+    auto topics =
+        keeps_tables(*setup_.component) ? ledger_.topics(true) : ledger_.superseded_topics();
     if (topics.empty() || !kafka::builtin::supports_admin(setup_.options->client_settings)) return;
     question_ = std::make_shared<id_question>();
     auto thread = limits::try_start_thread([question = question_, topics = std::move(topics),

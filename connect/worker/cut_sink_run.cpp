@@ -34,6 +34,11 @@ struct input_reports {
     std::int64_t at_ms = 0;
 };
 
+bool is_insert(const weir_record& record) {
+    const auto op = data::row_form(record.value).op();
+    return op == 'c' || op == 'r';
+}
+
 // The life of one task of the connector. What it has not committed when it ends is rolled back.
 class sink_session {
   public:
@@ -47,8 +52,8 @@ class sink_session {
           letters_(setup),
           input_(setup, [this](auto partitions) { return resume(partitions); }),
           reports_{.group = sink_group(setup, input_), .missing = missing_inputs(setup)} {
-        only_updates_ = wish.value_form == WEIR_FORM_ROWS &&
-                        setup.component->settings.text("insert.mode") == "update";
+        skips_inserts_ = wish.value_form == WEIR_FORM_ROWS &&
+                         setup.component->settings.text("insert.mode") == "update";
         batch_.count_max = wish.records_max;
         if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
@@ -196,8 +201,7 @@ class sink_session {
             } else if (!*record) {
                 if (decoder_.has_dropped_change()) reports_.group.note_filtered(message);
             } else {
-                if (only_updates_ && data::row_form((*record)->value).op() == 'c')
-                    reports_.group.note_filtered(message);
+                if (skips_inserts_ && is_insert(**record)) reports_.group.note_filtered(message);
                 call.records.push_back(**record);
                 call.is_loading.push_back(each.is_loading ? 1 : 0);
                 call.origins.push_back(&message);
@@ -315,7 +319,7 @@ class sink_session {
     dead_letter_writer letters_;
     cut_input input_;
     input_reports reports_;
-    bool only_updates_ = false;  // so it leaves out inserts
+    bool skips_inserts_ = false;
     core::record_batch batch_;
     std::size_t wished_bytes_max_ = SIZE_MAX;
     std::vector<core::input_step> steps_;              // begun since the last commit

@@ -102,7 +102,8 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
 // Empty if the outputs agree with the SQL.
 std::string finding(const task_setup& setup, const row_replay& replay, bool is_edited) {
     if (is_edited && !replay.shortened_table().empty())
-        return "the SQL was edited, and the output may have rows of the former SQL or lack rows of "
+        return "the transform was edited, and the output may have rows of the former SQL or lack "
+               "rows of "
                "this one; retention has removed the records that would show it";
     auto found = replay.differences();
     if (!setup.component->from_beginning) found.missing = 0;
@@ -168,7 +169,8 @@ read_result former_rows::compare_rows() {
     if (!is_lasting(done.error())) return done;
     if (is_edited && replay.has_tables())
         problem_ = fmt::format(
-            "the SQL was edited, and the output cannot be checked for rows of the former SQL: {}; "
+            "the transform was edited, and the output cannot be checked for rows of the former "
+            "SQL: {}; "
             "{}, and restart the task",
             done.error().reason,
             done.error().is_denied ? "grant Read on the output" : "repair that");

@@ -229,7 +229,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     const auto unchanged = record;
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
                                           : tools_.transform->apply(record, memory_);
-    // A sink of rows must know that a new snapshot replaces them. It gets an empty record.
+    // An empty record tells the sink that a new snapshot replaces its rows.
     const bool drops_reload = kept && !*kept && announces_reloads_ && begins_snapshot(*original);
     if (drops_reload) {
         record = unchanged;

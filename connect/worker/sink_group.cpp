@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/pipeline/view_check.hpp"
 #include "connect/worker/plugin_task.hpp"
 
 namespace weir::connect::worker {
@@ -31,15 +32,13 @@ bool is_foreign(const kafka::group_offset& committed) {
 std::uint32_t filters_of(const pipeline::component& sink) {
     std::string text = sink.settings.text("insert.mode") == "update" ? "update" : "";
     for (const auto& step : sink.smt) {
-        const auto type = step.type.substr(step.type.rfind('.') + 1);
-        const bool unwraps = type == "ExtractNewRecordState" || type == "UnwrapFromEnvelope";
-        if (!type.starts_with("Filter") && !unwraps) continue;
-        text += fmt::format("|{}|{}", type, step.negate);
+        if (pipeline::leaves_out_deletes(step)) text += "|deletes";
+        if (!step.type.substr(step.type.rfind('.') + 1).starts_with("Filter")) continue;
+        text += fmt::format("|filter|{}", step.negate);
         for (auto options : {step.options, step.predicate_options}) {
             std::ranges::sort(options);
-            for (const auto& [name, value] : options) {
-                if (!unwraps || name.contains("delete")) text += fmt::format("|{}={}", name, value);
-            }
+            for (const auto& [name, value] : options)
+                text += fmt::format("|{}={}", name, value);
         }
     }
     return text.empty() ? 0 : base::crc32c(base::as_bytes(text)) | 1U;

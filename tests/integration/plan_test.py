@@ -335,6 +335,8 @@ def a_sink_reports_the_changes_that_former_options_left_out(site):
         site.until(lambda before=before: site.target.value(
             "select sum(next_offset) from weir.offsets") > before, "the sink passes the insert")
         assert not problems(site)
+        if "insert.mode" in options:
+            assert "would be emptied" in reset(site, "copy", "--yes", status=2)
         assert "weir reset copy" in effects(plan(site, plain, 3), "copy", "leftover")
         site.weir.reload()
         site.until(lambda: "has left out changes of orders" in problems(site), "the problem")

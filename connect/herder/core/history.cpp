@@ -128,7 +128,8 @@ history with_entry(history known, const file_entry& entry) {
     // As with editions, a member that joins with a known address has an old file.
     const bool has_joined = !entry.previous;
     const bool is_old_file = !entry.is_reload && entry.modified_ms < modified_ms;
-    if (known.is_former(server) && (is_old_file || has_joined)) return known;
+    if (known.is_former(server) ? is_old_file || has_joined : is_old_file && has_joined)
+        return known;
     known.modified_ms = std::max(known.modified_ms, entry.modified_ms);
     return with_server_edit(std::move(known), {.former = previous, .next = server});
 }

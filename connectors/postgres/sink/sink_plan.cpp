@@ -168,11 +168,14 @@ void report_unfed(const sdk::change& change, const written_table& table,
 
 // Empty if the sink may be reset.
 std::string why_not_reset(const sdk::settings& given, const sink_state& state) {
-    if (!given.has(sdk::starts_at_end_setting)) return {};
+    const bool only_updates = given.text("insert.mode") == "update";
+    if (!only_updates && !given.has(sdk::starts_at_end_setting)) return {};
     for (const auto& [name, table] : state.tables) {
         if (table.is != written_table::fate::emptied) continue;
-        return "start is \"end\", so table " + table.name.text() +
-               " would be emptied and not loaded again; set start = \"beginning\" first";
+        const auto loss =
+            ", so table " + table.name.text() + " would be emptied and not loaded again; set ";
+        return only_updates ? "insert.mode is \"update\"" + loss + "\"upsert\" first"
+                            : "start is \"end\"" + loss + "start = \"beginning\" first";
     }
     return {};
 }

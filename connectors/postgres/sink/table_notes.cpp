@@ -286,7 +286,7 @@ void table_notes::find_former_rows(noted_table& table) {
     auto& note = table.note;
     const auto began_ms = base::steady_ms();
     if (note.former_before_xid == 0 || table.has_left || began_ms < table.scan_at_ms) return;
-    if (std::ranges::count(loading_, table.stored.topic) > 0) return;
+    if (!knows_loads_ || std::ranges::count(loading_, table.stored.topic) > 0) return;
     const auto rows = database_.session().query(
         "SET LOCAL lock_timeout = '10ms'; SELECT FROM " + table.stored.target.quoted() +
         " WHERE age(xmin) NOT BETWEEN 0 AND age('" + std::to_string(note.former_before_xid) +
@@ -450,6 +450,7 @@ database_result<void> table_notes::store(const std::vector<std::string>& loading
         }
     }
     loading_ = loading;
+    knows_loads_ = true;
     return store_changed();
 }
 

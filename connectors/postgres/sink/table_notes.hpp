@@ -130,7 +130,8 @@ class table_notes {
     std::set<key> flawed_;
     std::set<std::string> late_topics_;  // whose first records were gone when the sink began
     std::vector<std::string> loading_;
-    key checked_;  // last, by check_some()
+    bool knows_loads_ = false;  // from the first cut on
+    key checked_;               // last, by check_some()
     std::int64_t check_at_ms_ = 0;
     std::uint32_t first_xid_ = 0;  // no later than this task's writes of a new topic
 };

@@ -32,6 +32,15 @@ TEST(unwrapped_rows, are_no_table_after_a_step_that_may_change_the_key) {
     EXPECT_FALSE(is_table_after("ByLogicalTableRouter", {{"key.enforce.uniqueness", "false"}}));
 }
 
+TEST(leaves_out_deletes, holds_only_if_the_tombstone_is_dropped_too) {
+    const auto drops = [](const char* option, const char* value) {
+        return leaves_out_deletes({.type = "ExtractNewRecordState", .options = {{option, value}}});
+    };
+    EXPECT_TRUE(drops("drop.tombstones", "true") &&
+                drops("delete.tombstone.handling.mode", "drop"));
+    EXPECT_FALSE(drops("drop.tombstones", "false") || drops("delete.handling.mode", "none"));
+}
+
 TEST(unwrapped_rows, are_no_table_after_a_router_that_may_merge_topics) {
     EXPECT_TRUE(is_table_after_routing(R"(db\.public\.(.*))", "$1"));
     EXPECT_TRUE(is_table_after_routing(".*", "copy.$0"));
