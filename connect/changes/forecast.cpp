@@ -10,10 +10,10 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/view_check.hpp"
 #include "connect/state/durable_store.hpp"
 #include "connect/worker/group_offsets.hpp"
-#include "connect/worker/sink_group.hpp"
 #include "connect/worker/state_owner.hpp"
 #include "connect/worker/view_plan.hpp"
 
@@ -63,6 +63,21 @@ bool is_hiding(const data::transform_step& step) {
     return step.type.contains("MaskField") || step.type.contains("ReplaceField");
 }
 
+void add_sink_steps(const component& before, const component& now, component_plan& into) {
+    const auto filters = filters_of(before).checksum;
+    if (filters != 0 && filters != filters_of(now).checksum) {
+        into.add({effect_kind::leftover,
+                  "what its former `smt` or insert.mode has left out stays unwritten",
+                  reset_command(now)});
+    }
+    if (routers_of(before) != routers_of(now) && names_table_by_topic(now, false)) {
+        into.add(
+            {effect_kind::loss,
+             "if a router now sends a topic to another table, that table lacks the earlier rows",
+             reset_command(now)});
+    }
+}
+
 // Of options that apply only to what is written from now on.
 void add_unchanged_data(const component& before, const component& now, component_plan& into) {
     const auto is_added = [&](const data::transform_step& step) {
@@ -75,12 +90,8 @@ void add_unchanged_data(const component& before, const component& now, component
                   "what it has written so far keeps the values that `smt` now hides",
                   "delete that output, and then " + reset_command(now)});
     }
-    const auto filters = before.type == "postgres" ? worker::filters_of(before) : 0;
-    if (now.kind == component_kind::sink && filters != 0 && filters != worker::filters_of(now)) {
-        into.add({effect_kind::leftover,
-                  "the changes that its former `smt` or insert.mode has left out stay unwritten",
-                  reset_command(now)});
-    }
+    if (now.kind == component_kind::sink && now.type == "postgres")
+        add_sink_steps(before, now, into);
     if (before.partitions != now.partitions) {
         into.add({effect_kind::leftover, "existing topics keep their number of partitions",
                   "to change it, delete them and " + reset_command(now)});

@@ -104,7 +104,8 @@ void name_derived_topics(const pipeline::component_list& all, const pipeline::co
     if (names.empty()) return;
     plans[source.name]->add(
         {effect_kind::leftover,
-         fmt::format("if SQL reads a newly hidden column, its clear values stay in {}, and a view "
+         fmt::format("if SQL reads a newly hidden column, its clear values stay in {} and, until "
+                     "compaction, in state topics; a view "
                      "can write them into new results",
                      base::join(topics, ", ")),
          fmt::format("after the source's topics, delete these too; then reset {}, and last the "

@@ -34,11 +34,6 @@ struct input_reports {
     std::int64_t at_ms = 0;
 };
 
-bool is_insert(const weir_record& record) {
-    const auto op = data::row_form(record.value).op();
-    return op == 'c' || op == 'r';
-}
-
 // The life of one task of the connector. What it has not committed when it ends is rolled back.
 class sink_session {
   public:
@@ -52,8 +47,6 @@ class sink_session {
           letters_(setup),
           input_(setup, [this](auto partitions) { return resume(partitions); }),
           reports_{.group = sink_group(setup, input_), .missing = missing_inputs(setup)} {
-        skips_inserts_ = wish.value_form == WEIR_FORM_ROWS &&
-                         setup.component->settings.text("insert.mode") == "update";
         batch_.count_max = wish.records_max;
         if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
@@ -183,6 +176,14 @@ class sink_session {
         return loading_ && !std::ranges::equal(input_.positions(), stored_, {}, offset, offset);
     }
 
+    // Whether the record that was last decoded changes a row of a captured table or of a view.
+    bool is_change(const weir_record* decoded) const {
+        if (decoder_.has_transformed_change() || decoded == nullptr)
+            return decoder_.has_transformed_change();
+        const data::row_form value(decoded->value);
+        return value.is_of_view() || std::string_view("crud").contains(value.op());
+    }
+
     // A full batch is written on another thread, while this one reads and decodes the next.
     read_result put() {
         add(metrics_.records_in, batch_.records.size());
@@ -198,10 +199,11 @@ class sink_session {
                 if (record.error().is_of_registry)
                     return std::unexpected(registry_restart(setup_, record.error().reason));
                 if (auto done = settle(message, std::move(record.error())); !done) return done;
-            } else if (!*record) {
-                if (decoder_.has_dropped_change()) reports_.group.note_filtered(message);
             } else {
-                if (skips_inserts_ && is_insert(**record)) reports_.group.note_filtered(message);
+                const auto* decoded = *record ? &**record : nullptr;
+                if (reports_.group.follows_edits() && is_change(decoded))
+                    reports_.group.note_change(message, decoded);
+                if (decoded == nullptr) continue;
                 call.records.push_back(**record);
                 call.is_loading.push_back(each.is_loading ? 1 : 0);
                 call.origins.push_back(&message);
@@ -319,7 +321,6 @@ class sink_session {
     dead_letter_writer letters_;
     cut_input input_;
     input_reports reports_;
-    bool skips_inserts_ = false;
     core::record_batch batch_;
     std::size_t wished_bytes_max_ = SIZE_MAX;
     std::vector<core::input_step> steps_;              // begun since the last commit

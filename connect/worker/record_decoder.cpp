@@ -239,7 +239,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     if (!kept)
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
-    has_dropped_change_ = !*kept && changes_a_row(*original);
+    has_transformed_change_ = changes_a_row(*original);
     if (!*kept) return std::nullopt;
     if (drops_reload) {
         const auto headers = memory_.take_array<weir_header>(1);
@@ -265,7 +265,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
 
 record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
     message_ = &from;
-    has_dropped_change_ = false;
+    has_transformed_change_ = false;
     weir_record record = {};
     record.topic = data::text_of(from.topic);
     record.partition = from.partition;

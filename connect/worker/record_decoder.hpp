@@ -30,8 +30,8 @@ class record_decoder {
     // Nothing when the transforms drop the record, or it is a definition that the sink cannot use.
     // Waits some seconds for the schema registry; after a failure `is_of_registry`, end the run.
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
-    // Whether the transforms have dropped the last record, and it was the change of a row.
-    bool has_dropped_change() const { return has_dropped_change_; }
+    // Whether the sink has transforms, and the last record was the change of a row before them.
+    bool has_transformed_change() const { return has_transformed_change_; }
     void clear();
     void release_memory() { memory_.clear(0); }
     // Moves the decoded values to `holder`, and frees those that it held.
@@ -77,7 +77,7 @@ class record_decoder {
     part key_;
     part value_;
     bool announces_reloads_ = false;
-    bool has_dropped_change_ = false;
+    bool has_transformed_change_ = false;
     // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own
     // JSON.
     std::unique_ptr<converters::converter> plain_;

@@ -83,8 +83,7 @@ replaced_rows::replaced_rows(const task_setup& setup, data::stream_transform& tr
                              const former_rows& former)
     : setup_(setup),
       former_(former),
-      transform_(setup.component->compact ? dynamic_cast<data::row_retractor*>(&transform)
-                                          : nullptr),
+      transform_(dynamic_cast<data::row_retractor*>(&transform)),
       output_(output),
       writer_(writer) {}
 

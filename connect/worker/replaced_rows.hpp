@@ -1,4 +1,4 @@
-// replaced_rows: deletes the rows that a stateless transform with `compact` has made of a table,
+// replaced_rows: deletes the rows that a stateless transform has made of a table,
 // when a truncate event begins a new snapshot. Reports a problem where that is not possible.
 // Belongs to the thread of its run.
 //
@@ -42,7 +42,7 @@ class replaced_rows {
 
     const task_setup& setup_;
     const former_rows& former_;
-    data::row_retractor* transform_;  // null without `compact`
+    data::row_retractor* transform_;  // null if it cannot take rows back
     transform_output& output_;
     topic_writer& writer_;
     std::map<core::partition_name, note> notes_;

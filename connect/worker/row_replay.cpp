@@ -156,8 +156,7 @@ void row_replay::take_results(std::optional<std::uint32_t> origin) {
 // A record for which the SQL fails has no rows.
 read_result row_replay::compute(const record_range& range, std::optional<std::uint32_t> origin) {
     auto* retractor = dynamic_cast<data::row_retractor*>(transform_.get());
-    const bool follows_truncates =
-        setup_.component->compact && partitions_of({range.from.first}).size() == 1;
+    const bool follows_truncates = partitions_of({range.from.first}).size() == 1;
     const auto now_us = base::wall_us();
     read_result done;
     const auto visit = [&](const kafka::message& message) {

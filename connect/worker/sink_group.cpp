@@ -7,8 +7,8 @@
 #include "base/crc32c.hpp"
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/row_form.hpp"
 #include "connect/kafka/offsets.hpp"
-#include "connect/pipeline/view_check.hpp"
 #include "connect/worker/plugin_task.hpp"
 
 namespace weir::connect::worker {
@@ -29,21 +29,6 @@ bool is_foreign(const kafka::group_offset& committed) {
 
 }  // namespace
 
-std::uint32_t filters_of(const pipeline::component& sink) {
-    std::string text = sink.settings.text("insert.mode") == "update" ? "update" : "";
-    for (const auto& step : sink.smt) {
-        if (pipeline::leaves_out_deletes(step)) text += "|deletes";
-        if (!step.type.substr(step.type.rfind('.') + 1).starts_with("Filter")) continue;
-        text += fmt::format("|filter|{}", step.negate);
-        for (auto options : {step.options, step.predicate_options}) {
-            std::ranges::sort(options);
-            for (const auto& [name, value] : options)
-                text += fmt::format("|{}={}", name, value);
-        }
-    }
-    return text.empty() ? 0 : base::crc32c(base::as_bytes(text)) | 1U;
-}
-
 // In the order of `partitions`.
 kafka::client_result<sink_group::offset_list> sink_group::read(
     std::span<const weir_partition> partitions) {
@@ -63,6 +48,9 @@ bool sink_group::has_members() const {
 }
 
 std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> stored) {
+    topics_.clear();
+    for (const auto& each : stored)
+        clocks_.try_emplace(partition_name_of(each));
     const auto is_stored = [](const weir_partition& each) { return each.offset >= 0; };
     if (std::ranges::none_of(stored, is_stored)) return false;
     const auto committed = read(stored);
@@ -80,12 +68,7 @@ std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> st
         const auto note = core::offset_note::parse(group.metadata);
         clocks_[name] = core::reading_clock(note);
         if (note.may_lack_deletes) report_missed_deletes(name);
-        if (note.filters != 0 && note.filters != filters_) {
-            problem_ = fmt::format(
-                "its former `smt` or insert.mode has left out changes of {}, so the table may "
-                "differ from what the present options give; run `weir reset {}`",
-                name.first, setup_.component->name);
-        }
+        report_edits(name);
         if (!is_foreign(group) && !has_missed_deletes(stored[index])) continue;
         const bool differs = is_foreign(group) && group.offset != stored[index].offset;
         if (differs && !is_certain) {
@@ -152,6 +135,46 @@ bool sink_group::has_missed_deletes(const weir_partition& stored, std::int64_t r
     clock.note_missed_deletes();
     report_missed_deletes(name);
     return true;
+}
+
+void sink_group::note_change(const kafka::message& message, const weir_record* decoded) {
+    const auto& sink = *setup_.component;
+    auto found = topics_.find(message.topic);
+    if (found == topics_.end())
+        found = topics_.emplace(message.topic, noted_topic{filters_of(sink, message.topic)}).first;
+    auto& topic = found->second;
+    const auto op = decoded != nullptr ? data::row_form(decoded->value).op() : 0;
+    const bool is_filtered = decoded == nullptr || topic.filters.hides_values ||
+                             (only_updates_ && (op == 'c' || op == 'r'));
+    const bool adds_filters = is_filtered && !std::exchange(topic.has_filters, true);
+    const bool adds_route = decoded != nullptr && !std::exchange(topic.has_route, true);
+    if (!adds_filters && !adds_route) return;
+    for (auto at = clocks_.lower_bound({found->first, 0});
+         at != clocks_.end() && at->first.first == found->first; ++at) {
+        if (adds_filters) at->second.note_filtered(topic.filters.checksum);
+        if (!adds_route) continue;
+        const bool is_event = data::row_form(decoded->value).is_event();
+        at->second.note_route(base::crc32c(base::as_bytes(data::view(decoded->topic))) | 1U,
+                              names_table_by_topic(sink, is_event));
+        report_edits(at->first);
+    }
+}
+
+void sink_group::report_edits(const core::partition_name& name) {
+    const auto& sink = *setup_.component;
+    const auto& note = clocks_[name].note();
+    if (note.filters != 0 && note.filters != filters_of(sink, name.first).checksum) {
+        problem_ = fmt::format(
+            "its former `smt` or insert.mode has left out changes or values of {}, so the table "
+            "may "
+            "differ from what the present options give; run `weir reset {}`",
+            name.first, sink.name);
+    } else if (note.is_rerouted) {
+        problem_ = fmt::format(
+            "its former `smt` has sent changes of {} to another table, so the present one lacks "
+            "them; run `weir reset {}`",
+            name.first, sink.name);
+    }
 }
 
 void sink_group::report_missed_deletes(const core::partition_name& name) {

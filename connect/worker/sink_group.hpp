@@ -6,23 +6,18 @@
 
 #include <set>
 
+#include "connect/pipeline/sink_steps.hpp"
 #include "connect/worker/core/offset_note.hpp"
 #include "connect/worker/cut_input.hpp"
 #include "connect/worker/group_offsets.hpp"
 
 namespace weir::connect::worker {
 
-// A checksum of the sink's options that can leave out changes; 0 if it has none. It is stored.
-std::uint32_t filters_of(const pipeline::component& sink);
-
 class sink_group {
   public:
     // Both outlive it.
     sink_group(const task_setup& setup, cut_input& input)
-        : setup_(setup),
-          input_(input),
-          reader_(*setup.options),
-          filters_(filters_of(*setup.component)) {}
+        : setup_(setup), input_(input), reader_(*setup.options) {}
 
     // Given the destination's offsets of new partitions, before any of their records is read. True
     // if it has moved them after a reset of the group, so that they must be read again.
@@ -31,25 +26,33 @@ class sink_group {
     read_result publish(std::span<const weir_partition> stored);
     // The same at the end of a run, without looking for a reset.
     void publish_last(std::span<const weir_partition> stored);
-    // The sink's options leave out the change in this record.
-    void note_filtered(const kafka::message& message) {
-        clocks_[{std::string(message.topic), message.partition}].note_filtered(filters_);
-    }
+    bool follows_edits() const { return follows_edits_; }
+    // If it does, for each change of a table's row. `decoded` is null if the steps have dropped it.
+    void note_change(const kafka::message& message, const weir_record* decoded);
     const std::string& problem() const { return problem_; }
 
   private:
     using offset_list = std::vector<kafka::group_offset>;
+    // What this run has put into the notes of all its partitions.
+    struct noted_topic {
+        pipeline::sink_filters filters;
+        bool has_filters = false;
+        bool has_route = false;
+    };
 
     kafka::client_result<offset_list> read(std::span<const weir_partition> partitions);
     bool has_members() const;
     read_result move_destination(const offset_list& moved);
     bool has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min = 0);
+    void report_edits(const core::partition_name& name);
     void report_missed_deletes(const core::partition_name& name);
 
     const task_setup& setup_;
     cut_input& input_;
     group_offsets_reader reader_;
-    std::uint32_t filters_;
+    bool follows_edits_ = setup_.component->type == "postgres";
+    bool only_updates_ = setup_.component->settings.text("insert.mode") == "update";
+    std::map<std::string, noted_topic, std::less<>> topics_;
     std::map<core::partition_name, core::reading_clock> clocks_;
     std::map<std::string, std::int64_t> delete_retentions_ms_;  // below 0: not compacted
     std::set<core::partition_name> marked_;  // seen without an offset of another client

@@ -70,9 +70,6 @@ class View(Component):
 class Selection(View):
     """Stateless SQL over a table. An edit applies to later changes, so a problem must follow."""
 
-    def options(self, site):
-        return super().options(site) | {"compact": True}
-
     def activity(self, site):
         return {}
 

@@ -339,10 +339,47 @@ def a_sink_reports_the_changes_that_former_options_left_out(site):
             assert "would be emptied" in reset(site, "copy", "--yes", status=2)
         assert "weir reset copy" in effects(plan(site, plain, 3), "copy", "leftover")
         site.weir.reload()
-        site.until(lambda: "has left out changes of orders" in problems(site), "the problem")
+        site.until(lambda: "changes or values of orders" in problems(site), "the problem")
         reset(site, "copy", "--yes")
         site.equal("orders")
         site.until(lambda: not problems(site), "the reset ends the problem")
+
+
+@full_scenario
+def a_sink_reports_the_values_that_a_former_mask_hid(site):
+    start_shop(site)
+    site.more = site.sink("copy", {"from": ["totals"], "transforms": "m",
+                                   "transforms.m.type": "MaskField$Value",
+                                   "transforms.m.fields": "n"})
+    site.reload(site.text())
+    site.expect("select n from totals", 0, 0)
+    site.more = site.sink("copy", {"from": ["totals"]})
+    site.reload(site.text())
+    site.until(lambda: "changes or values of totals" in problems(site), "the problem")
+    reset(site, "copy", "--yes")
+    site.expect("select n from totals", 1, 1)
+    site.until(lambda: not problems(site), "the reset ends the problem")
+
+
+@full_scenario
+def a_sink_reports_the_changes_that_a_router_sent_elsewhere(site):
+    def edit(**steps):
+        site.more = site.sink("copy", {"from": ["orders"], "table": "{topic}", **steps})
+        site.reload(site.text())
+
+    start_shop(site)
+    edit()
+    site.source("insert into orders values (3, 'open')")
+    site.equal("orders")
+    edit(**{"transforms": "r", "transforms.r.type": "RegexRouter", "transforms.r.regex": "(.*)",
+            "transforms.r.replacement": "b_$1"})
+    site.source("delete from orders where id = 1")
+    site.until(lambda: "to another table" in problems(site), "the problem")
+    edit()
+    site.until(lambda: "to another table" in problems(site), "the undo does not end it")
+    reset(site, "copy", "--yes")
+    site.equal("orders")
+    site.until(lambda: not problems(site), "the reset ends the problem")
 
 
 @full_scenario

@@ -352,7 +352,7 @@ def reset_of_a_source_with_several_partitions(views):
 @full_scenario
 def reset_of_a_source_under_stateless_sql(views):
     views.source(ITEMS)
-    view = views.add("some", "id", "select id, n from items where id < 50", compact=True)
+    view = views.add("some", "id", "select id, n from items where id < 50")
     view.take = lambda record: view.rows.update({record.key(): record.value()})
     views.run()
     views.until(lambda: len(view.rows) == 3, "the rows")

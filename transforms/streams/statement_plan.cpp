@@ -170,7 +170,7 @@ result<void> statement_plan::apply(const plan_input& input) {
         if (record.change == "t")
             row().warn(-1,
                        "the table was truncated, but its rows stay in the output, unless a new "
-                       "snapshot follows and compact = true; format = \"debezium\" passes a "
+                       "snapshot follows; format = \"debezium\" passes a "
                        "truncate on");
         return {};
     }

@@ -6,24 +6,24 @@
 namespace weir::connect::worker::core {
 
 offset_note offset_note::parse(std::string_view metadata) {
-    constexpr std::string_view time_word = "read=";
-    constexpr std::string_view filters_word = "filters=";
     offset_note out;
     for (const auto word : base::split(metadata, ' ')) {
+        const auto number =
+            base::parse_number<std::int64_t>(word.substr(word.find('=') + 1)).value_or(0);
         if (word == "stale") out.may_lack_deletes = true;
-        if (word.starts_with(filters_word))
-            out.filters =
-                base::parse_number<std::uint32_t>(word.substr(filters_word.size())).value_or(0);
-        if (!word.starts_with(time_word)) continue;
-        out.read_at_ms =
-            base::parse_number<std::int64_t>(word.substr(time_word.size())).value_or(0);
+        if (word == "rerouted") out.is_rerouted = true;
+        if (word.starts_with("read=")) out.read_at_ms = number;
+        if (word.starts_with("filters=")) out.filters = static_cast<std::uint32_t>(number);
+        if (word.starts_with("route=")) out.route = static_cast<std::uint32_t>(number);
     }
     return out;
 }
 
 std::string offset_note::text() const {
-    return " read=" + std::to_string(read_at_ms) + (may_lack_deletes ? " stale" : "") +
-           (filters != 0 ? " filters=" + std::to_string(filters) : "");
+    auto out = " read=" + std::to_string(read_at_ms) + (may_lack_deletes ? " stale" : "");
+    if (filters != 0) out += " filters=" + std::to_string(filters);
+    if (route != 0) out += " route=" + std::to_string(route);
+    return is_rerouted ? out + " rerouted" : out;
 }
 
 void reading_clock::advance(const progress& now) {

@@ -12,8 +12,11 @@ struct offset_note {
     // The sink has read all that the partition had at this time, or began at it; 0: unknown.
     std::int64_t read_at_ms = 0;
     bool may_lack_deletes = false;
-    // Identifies the options with which it has first left out a change; 0: it has left out none.
+    // Identifies the options with which it has first left out data; 0: it has left out none.
     std::uint32_t filters = 0;
+    // Identifies the topic that its steps have given to the changes; 0: it has read none.
+    std::uint32_t route = 0;
+    bool is_rerouted = false;  // they have gone to several tables
 
     static offset_note parse(std::string_view metadata);
     // With a space before each word.
@@ -41,6 +44,10 @@ class reading_clock {
     void note_missed_deletes() { note_.may_lack_deletes = true; }
     void note_filtered(std::uint32_t filters) {
         if (note_.filters == 0) note_.filters = filters;
+    }
+    void note_route(std::uint32_t route, bool names_table) {
+        note_.is_rerouted |= names_table && note_.route != 0 && note_.route != route;
+        note_.route = route;
     }
     const offset_note& note() const { return note_; }
 

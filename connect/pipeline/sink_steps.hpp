@@ -1,0 +1,24 @@
+// sink_steps: what the options of a Postgres sink do to the changes of one topic. Pure.
+#pragma once
+
+#include "connect/pipeline/pipeline.hpp"
+
+namespace weir::connect::pipeline {
+
+struct sink_filters {
+    // Of the options that leave out changes or values; 0 if there are none. Sinks store it, so it
+    // must stay the same in all releases.
+    std::uint32_t checksum = 0;
+    bool hides_values = false;
+};
+// Steps whose predicate excludes `topic` do not count. Without a topic, all count.
+sink_filters filters_of(const component& sink, std::string_view topic = {});
+
+// Whether the table of a record follows from its topic after the steps, and all records of an input
+// get the same one.
+bool names_table_by_topic(const component& sink, bool is_event);
+
+// Its steps that change a record's topic.
+std::vector<data::transform_step> routers_of(const component& sink);
+
+}  // namespace weir::connect::pipeline
