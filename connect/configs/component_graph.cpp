@@ -306,16 +306,27 @@ std::string component_graph::slot_sharer(const pipeline::component& source) cons
     return {};
 }
 
+pipeline::component_list component_graph::all() const {
+    pipeline::component_list out;
+    for (const auto& each : by_name_)
+        out.push_back(each.second.get());
+    return out;
+}
+
+bool component_graph::feeds_a_table(const std::string& transform) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = by_name_.find(transform);
+    return found != by_name_.end() && pipeline::feeds_a_table(all(), *found->second);
+}
+
 std::string component_graph::stale_reader(const std::string& source,
                                           const source_topics& topics) const {
     const std::lock_guard lock(mutex_);
     const auto found = by_name_.find(source);
     if (found == by_name_.end()) return {};
-    pipeline::component_list all;
-    for (const auto& each : by_name_)
-        all.push_back(each.second.get());
     const auto readers = pipeline::stale_readers(
-        all, {.names = topics.abandoned, .writer = found->second.get(), .written = topics.written});
+        all(),
+        {.names = topics.abandoned, .writer = found->second.get(), .written = topics.written});
     return readers.empty() ? "" : readers.front();
 }
 

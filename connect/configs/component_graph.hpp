@@ -41,6 +41,8 @@ class component_graph {
     };
     // The first of pipeline::stale_readers(); empty if there is none. Takes linear time.
     std::string stale_reader(const std::string& source, const source_topics& topics) const;
+    // See pipeline::feeds_a_table(). Takes linear time.
+    bool feeds_a_table(const std::string& transform) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with
     // another component. Takes linear time.
     std::vector<std::string> shared_resources() const;
@@ -48,6 +50,7 @@ class component_graph {
   private:
     using component_map = std::map<std::string, std::shared_ptr<const pipeline::component>>;
 
+    std::vector<const pipeline::component*> all() const;
     void remove(const std::string& name);
     void find_below(const std::string& prefix, component_map& into) const;
     void find_meeting(char role, const std::string& pattern, component_map& into) const;

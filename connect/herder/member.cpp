@@ -54,6 +54,9 @@ member::member(driver_options given, const identity& self)
         if (!local || !local->failure.empty()) return std::vector<std::string>();
         return components.linked(*local)->shared_outputs;
     };
+    worker.feeds_a_table = [this](const std::string& transform) {
+        return components.graph()->feeds_a_table(transform);
+    };
     worker.stale_reader_of = [this](const auto& source, const auto& abandoned,
                                     const auto& written) {
         return components.graph()->stale_reader(source,

@@ -15,6 +15,12 @@ bool is_router(const data::transform_step& step) {
            !kafka::value_of(step.options, "route.by.field").empty();
 }
 
+bool only_renames(const data::transform_step& step) {
+    return std::ranges::all_of(step.options, [](const auto& each) {
+        return each.first == "renames" || each.second.empty();
+    });
+}
+
 bool tests_topic(const data::transform_step& step, std::string_view topic) {
     return !topic.empty() && step.predicate.ends_with("TopicNameMatches");
 }
@@ -47,7 +53,8 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     for (const auto& step : sink.smt) {
         if (excludes_topic(step, topic)) continue;
         const auto type = step.type.substr(step.type.rfind('.') + 1);
-        const bool hides = type.starts_with("MaskField") || type.starts_with("ReplaceField");
+        const bool hides = type.starts_with("MaskField") ||
+                           (type.starts_with("ReplaceField") && !only_renames(step));
         out.hides_values |= hides;
         if (leaves_out_deletes(step)) text += "|deletes";
         if (hides || type.starts_with("Filter")) text += "|" + type + options_text(step, topic);
@@ -59,6 +66,7 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
 
 bool names_table_by_topic(const component& sink, bool is_event) {
     const auto is_fixed = [](const data::transform_step& step) {
+        if (!step.predicate.empty() && !step.predicate.ends_with("TopicNameMatches")) return false;
         return step.type.ends_with("RegexRouter") || step.type.contains("Logical");
     };
     if (!std::ranges::all_of(routers_of(sink), is_fixed)) return false;

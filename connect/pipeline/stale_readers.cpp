@@ -143,6 +143,13 @@ bool may_write(const component& writer, const std::string& topic) {
     return may_write(writer, topic, true);
 }
 
+bool feeds_a_table(const component_list& all, const component& transform) {
+    std::set<std::string> seen;
+    return std::ranges::any_of(transform.from, [&](const std::string& input) {
+        return find_keeper(all, transform, input, seen) != nullptr;
+    });
+}
+
 component_list transforms_after(const component_list& all, const component& writer) {
     component_list out = {&writer};
     for (std::size_t index = 0; index < out.size(); ++index) {

@@ -17,6 +17,9 @@ bool may_write(const component& writer, const std::string& topic);
 // The transforms that the records of `writer` may reach, each after one that it reads.
 component_list transforms_after(const component_list& all, const component& writer);
 
+// Whether its results reach a view or a Postgres sink.
+bool feeds_a_table(const component_list& all, const component& transform);
+
 struct abandoned_topics {
     std::span<const std::string> names;  // or patterns
     // If it is set, `written` counts in place of its definition.

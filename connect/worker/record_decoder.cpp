@@ -37,6 +37,14 @@ bool changes_a_row(const weir_value& event) {
            data::find_field(event, "source") != nullptr;
 }
 
+bool is_of_view(std::span<const data::record_header> types_headers) {
+    return std::ranges::any_of(types_headers, [](const data::record_header& each) {
+        using enum data::record_role;
+        const auto role = data::role_in(each.value.value_or(""));
+        return role == insert || role == upsert || role == removal;
+    });
+}
+
 // The event of a TRUNCATE statement has a transaction.
 bool begins_snapshot(const weir_value& event) {
     if (operation_of(event) != "t") return false;
@@ -239,7 +247,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     if (!kept)
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
-    has_transformed_change_ = changes_a_row(*original);
+    has_transformed_change_ = changes_a_row(*original) || is_of_view(types_headers_);
     if (!*kept) return std::nullopt;
     if (drops_reload) {
         const auto headers = memory_.take_array<weir_header>(1);

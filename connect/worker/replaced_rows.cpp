@@ -199,7 +199,14 @@ write_result replaced_rows::commit(const kafka::message& truncate,
 void replaced_rows::report() const {
     const auto found =
         std::ranges::find_if(notes_, [](const auto& each) { return each.second.has_remains; });
-    if (found == notes_.end()) return setup_.control->set_partial_trouble(former_.problem());
+    // In a topic that is not compacted, the remaining rows expire.
+    const auto are_rows_kept = [this] {
+        const auto& feeds_a_table = setup_.options->feeds_a_table;
+        return setup_.component->compact ||
+               (feeds_a_table && feeds_a_table(setup_.component->name));
+    };
+    if (found == notes_.end() || !are_rows_kept())
+        return setup_.control->set_partial_trouble(former_.problem());
     setup_.control->set_partial_trouble(fmt::format(
         "a new snapshot has replaced the rows of \"{}\", but the topic has several partitions or "
         "expired records, or the output also has other rows, so deleted rows may stay in the "

@@ -346,19 +346,26 @@ def a_sink_reports_the_changes_that_former_options_left_out(site):
 
 
 @full_scenario
-def a_sink_reports_the_values_that_a_former_mask_hid(site):
+def a_sink_reports_what_former_steps_left_out_of_a_view(site):
     start_shop(site)
     site.more = site.sink("copy", {"from": ["totals"], "transforms": "m",
                                    "transforms.m.type": "MaskField$Value",
                                    "transforms.m.fields": "n"})
     site.reload(site.text())
     site.expect("select n from totals", 0, 0)
-    site.more = site.sink("copy", {"from": ["totals"]})
+    site.more = site.sink("copy", {"from": ["totals"], "transforms": "f",
+                                   "transforms.f.type": "Filter", "transforms.f.predicate": "t",
+                                   "predicates": "t", "predicates.t.type": "RecordIsTombstone"})
     site.reload(site.text())
-    site.until(lambda: "changes or values of totals" in problems(site), "the problem")
+    site.until(lambda: "changes or values of totals" in problems(site), "the mask is reported")
     reset(site, "copy", "--yes")
     site.expect("select n from totals", 1, 1)
     site.until(lambda: not problems(site), "the reset ends the problem")
+    site.source("update orders set state = 'paid'")
+    site.expect("select max(n) from totals", 2)
+    site.more = site.sink("copy", {"from": ["totals"]})
+    site.reload(site.text())
+    site.until(lambda: "changes or values of totals" in problems(site), "the filter is reported")
 
 
 @full_scenario

@@ -12,7 +12,7 @@ struct offset_note {
     // The sink has read all that the partition had at this time, or began at it; 0: unknown.
     std::int64_t read_at_ms = 0;
     bool may_lack_deletes = false;
-    // Identifies the options with which it has first left out data; 0: it has left out none.
+    // Identifies the options with which it has left out data; 0: it has left out none.
     std::uint32_t filters = 0;
     // Identifies the topic that its steps have given to the changes; 0: it has read none.
     std::uint32_t route = 0;
@@ -43,7 +43,9 @@ class reading_clock {
     }
     void note_missed_deletes() { note_.may_lack_deletes = true; }
     void note_filtered(std::uint32_t filters) {
-        if (note_.filters == 0) note_.filters = filters;
+        constexpr std::uint32_t several = 2;  // checksums are odd
+        if (filters == 0 || filters == note_.filters) return;
+        note_.filters = note_.filters == 0 ? filters : several;
     }
     void note_route(std::uint32_t route, bool names_table) {
         note_.is_rerouted |= names_table && note_.route != 0 && note_.route != route;

@@ -238,7 +238,8 @@ class source_forecast {
                 WEIR_EFFECT_LOSS,
                 "a truncate event in each topic makes views and Postgres sinks discard all rows "
                 "that they have from it, also a history of changes and the rows of other writers",
-                "to keep a sink's rows, first set truncate.enabled = false there");
+                "to keep a sink's rows, first set truncate.enabled = false there, or behind "
+                "SQL delete.enabled = false");
         }
         change_.report(
             WEIR_EFFECT_LEFTOVER,

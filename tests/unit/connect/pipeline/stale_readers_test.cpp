@@ -36,6 +36,8 @@ TEST(stale_readers, are_found_behind_stateless_sql_and_not_in_its_loops) {
     EXPECT_THAT(stale_readers({&first, &second, &back}, former), IsEmpty());
     EXPECT_THAT(stale_readers({&first, &second, &reader}, former),
                 ElementsAre("sink.copy reads the topic raw through transform.a"));
+    EXPECT_TRUE(feeds_a_table({&first, &second, &reader}, first));
+    EXPECT_FALSE(feeds_a_table({&first, &second, &back}, first));
     EXPECT_THAT(stale_readers({&former, &first, &second, &reader}, former), IsEmpty());
 }
 

@@ -159,6 +159,20 @@ TEST(offset_note, is_read_from_among_other_words) {
     EXPECT_EQ(offset_note::parse("weir:3"), offset_note());
 }
 
+TEST(reading_clock, remembers_an_edit_of_filters_or_routers_after_its_undo) {
+    reading_clock clock;
+    clock.note_filtered(5);
+    clock.note_route(7, true);
+    clock.note_route(9, false);
+    EXPECT_TRUE(clock.note().filters == 5 && !clock.note().is_rerouted);
+    for (const std::uint32_t each : {11, 5}) {
+        clock.note_filtered(each);
+        clock.note_route(each, true);
+    }
+    EXPECT_TRUE(clock.note().filters != 5 && clock.note().is_rerouted);
+    EXPECT_EQ(offset_note::parse(clock.note().text()), clock.note());
+}
+
 TEST(reading_clock, follows_a_sink_that_never_reaches_the_end) {
     reading_clock clock;
     clock.advance({.offset = 1, .end = 10, .now_ms = 100});
