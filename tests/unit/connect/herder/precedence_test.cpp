@@ -101,7 +101,7 @@ TEST_F(precedence, an_edit_that_keeps_outdated_rules_does_not_win) {
 definition at_server(const std::string& server, const std::string& checksum = "same") {
     auto out = edited(checksum);
     out.server = server;
-    out.revision += static_cast<unsigned char>(server[0]) * 256;
+    out.revision += std::int64_t{256} * static_cast<unsigned char>(server[0]);
     return out;
 }
 
