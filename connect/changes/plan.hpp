@@ -18,7 +18,7 @@ struct effect {
     effect_kind kind = effect_kind::leftover;
     std::string text;
     std::string remedy = {};
-    bool misfits_columns = false;  // of a refusal: other input columns may end it
+    bool misfits_columns = false;  // the refusal is due to the columns of the input
 
     std::string with_remedy() const { return remedy.empty() ? text : text + "; " + remedy; }
 };

@@ -285,7 +285,7 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
     return out;
 }
 
-// Of a PUT, or without `loaded` of a DELETE.
+// Plans a PUT, or a DELETE if `loaded` is null.
 std::vector<component_plan> requests::plan_request(const local_ptr& before,
                                                    const configs::loaded_connector* loaded,
                                                    deadline until) {

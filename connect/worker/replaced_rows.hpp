@@ -1,6 +1,6 @@
-// replaced_rows: deletes the rows that a stateless transform has made of a table,
-// when a truncate event begins a new snapshot. Reports a problem where that is not possible.
-// Belongs to the thread of its run.
+// replaced_rows: deletes the rows that a stateless transform has made of a table, when a truncate
+// event begins a new snapshot. Reports a problem where that is not possible. Belongs to the thread
+// of its run.
 //
 // The metadata of the committed offsets holds what it knows; see FORMAT.md.
 #pragma once

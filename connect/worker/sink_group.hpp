@@ -27,7 +27,7 @@ class sink_group {
     // The same at the end of a run, without looking for a reset.
     void publish_last(std::span<const weir_partition> stored);
     bool follows_edits() const { return follows_edits_; }
-    // If it does, for each change of a table's row. `decoded` is null if the steps have dropped it.
+    // With follows_edits(), call it for each change of a row. `decoded` is null if a step drops it.
     void note_change(const kafka::message& message, const weir_record* decoded);
     const std::string& problem() const { return problem_; }
 

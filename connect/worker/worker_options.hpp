@@ -57,7 +57,7 @@ struct worker_options {
     // runs; they do not wait, and may be empty.
     std::function<source_activity(const std::string& source)> activity_of;
     std::function<std::vector<std::string>(const std::string& transform)> shared_outputs_of;
-    // Whether a view or a Postgres sink gets the results of a stateless transform; likewise.
+    // Whether a view or a Postgres sink gets the results of a stateless transform. May be empty.
     std::function<bool(const std::string& transform)> feeds_a_table;
     // What a source asks when it has ceased to write topics: "KIND.NAME reads the topic T", if a
     // view or a copy depends on one of them. Does not wait; may be empty.

@@ -48,7 +48,7 @@ struct file_entry {
     std::int64_t modified_ms = 0;
     bool lacks_a_mask = false;        // that the newest definition has
     std::optional<edition> previous;  // what the member last published, if that is known
-    // Of `previous`. For a member that lacked the name: the one that all other members share.
+    // The server that the member last published; without one, the server that all others share.
     std::string previous_server = {};
     bool is_reload = false;  // the same process published `previous`
 };
