@@ -14,7 +14,7 @@ std::vector<std::string> output_patterns(const component& writer);
 // `topic` may be a pattern. The lists of tables of a Postgres source count.
 bool may_write(const component& writer, const std::string& topic);
 
-// The transforms that the records of `writer` may reach, each after one that it reads.
+// Lists the transforms downstream of `writer`, in breadth-first order.
 component_list transforms_after(const component_list& all, const component& writer);
 
 // Whether its results reach a view or a Postgres sink.

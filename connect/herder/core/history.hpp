@@ -58,7 +58,7 @@ edition edition_of(const definition* component);
 // The history after the member has published its entry.
 history with_entry(history known, const file_entry& entry);
 history with_newest(history known, const file_entry& entry);
-// Returns to a former server, in place of the one that has replaced it.
+// Makes the outdated `server` current again, and outdates the server that replaced it.
 history with_former_server(history known, const std::string& server);
 
 }  // namespace weir::connect::herder::core
