@@ -6,7 +6,7 @@ weir_library(weir_views
   operators/top_rows.cpp operators/windows.cpp plan/window_spec.cpp results/outputs.cpp
   results/result_table.cpp results/result_topics.cpp state/counted_row.cpp state/key_index.cpp
   state/key_range.cpp state/running_sum.cpp state/value_codec.cpp
-  COLD dataflow_building.cpp view_builder.cpp view_state.cpp view_transform.cpp
+  COLD dataflow_building.cpp plan_choice.cpp view_builder.cpp view_state.cpp view_transform.cpp
   input/read_progress.cpp input/row_layouts.cpp input/shape_tracker.cpp input/stored_lists.cpp
   operators/row_errors.cpp plan/conditions.cpp plan/from_planning.cpp plan/group_planner.cpp
   plan/join_relation.cpp plan/needs.cpp plan/plan.cpp plan/planner.cpp plan/relations.cpp

@@ -8,36 +8,11 @@
 #include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/moved_times.hpp"
 #include "transforms/views/operators/row_errors.hpp"
-#include "transforms/views/operators/spellings.hpp"
 #include "transforms/views/plan/planner.hpp"
+#include "transforms/views/plan_choice.hpp"
 
 namespace weir::transforms::views {
 namespace {
-
-// Only a view of tables can be built again from what it has stored.
-bool is_blocked_by_early_errors(view_state& state) {
-    if (state.context.running->options.definition.is_tolerant) return false;
-    row_errors errors(state.context);
-    return std::ranges::none_of(state.inputs, &view_input::is_stream) && errors.first() &&
-           !errors.may_defer();
-}
-
-// Release 96351ac has not counted the spellings of a group, and has stored no options.
-bool lacks_spellings(const view_state& state) {
-    if (!state.ledger.options.empty() || std::ranges::any_of(state.inputs, &view_input::is_stream))
-        return false;
-    const auto& running = *state.context.running;
-    const auto is_spelled = [&](slot each) { return has_spellings(running.places[each].type.is); };
-    const auto sums_spelled = [&](const aggregate_plan& each) {
-        return each.call.is_distinct && each.method == aggregate_method::sum &&
-               std::ranges::any_of(each.arguments, is_spelled);
-    };
-    return std::ranges::any_of(running.nodes, [&](const plan_node& each) {
-        return each.kind == plan_kind::aggregate &&
-               (std::ranges::any_of(each.group, is_spelled) ||
-                std::ranges::any_of(each.aggregates, sums_spelled));
-    });
-}
 
 std::string key_change_text(const view_input& input) {
     return fmt::format(
@@ -185,33 +160,6 @@ result<void> view_builder::truncate(const partition_state& from) {
     return {};
 }
 
-std::string view_builder::layout_of(const plan& of) const {
-    auto out = layout_text(of);
-    for (const auto& each : of.results)
-        out += each.key_prefix;
-    for (std::size_t index = 0; index < of.inputs.size(); ++index) {
-        for (const auto& each : of.inputs[index].columns) {
-            const auto& history = state_.inputs[index].tracker.history;
-            for (const auto& name : history.names_of(each.name))
-                out += name + ",";
-            if (const auto* value = history.default_of(each.name))
-                out += fmt::format("{}={};", each.name, *value);
-        }
-    }
-    return out;
-}
-
-name_list view_builder::defaults_of(const plan& of) const {
-    name_list out;
-    for (std::size_t index = 0; index < of.inputs.size(); ++index) {
-        for (const auto& each : of.inputs[index].columns) {
-            if (const auto* value = state_.inputs[index].tracker.history.default_of(each.name))
-                out.insert(out.end(), {each.name, *value});
-        }
-    }
-    return out;
-}
-
 std::string view_builder::options_text() const {
     const auto& of = definition_.options.definition;
     return fmt::format("{:d} {:d} {:d} {:d} {} {}", of.emits_once, of.writes_avro_keys,
@@ -261,49 +209,11 @@ void view_builder::set_roles() {
     progress.count_behind();
 }
 
-std::vector<input_shape> view_builder::shapes() const {
-    std::vector<input_shape> out;
-    out.reserve(state_.inputs.size());
-    for (const auto& each : state_.inputs)
-        out.push_back(each.tracker.shape);
-    return out;
-}
-
-// Some SQL needs a stream, such as a session over a table that only gets inserts.
-void view_builder::prefer_table(std::size_t input, const input_record& first) {
-    auto& of = state_.inputs[input];
-    if (of.is_log || of.tracker.is_keyless || of.tracker.shape.kind != input_kind::stream) return;
-    std::string_view reason = "its key may not identify a row";
-    if (has_row_keys(of)) {
-        auto tried = shapes();
-        const auto as_stream = make_plan(definition_.statements, definition_.options, tried);
-        // A table needs all its records.
-        const auto starts_late = [&](const partition_state& each) {
-            if (each.input != input) return false;
-            return each.start_offset > 0 ||
-                   (each.gap_offset >= 0 && !(*as_stream)->inputs[input].needs_history);
-        };
-        const bool is_partial =
-            as_stream && std::ranges::any_of(state_.progress.partitions, starts_late);
-        tried[input] = of.tracker.as_table(first);
-        of.needs_stream = is_partial || (as_stream && !make_plan(definition_.statements,
-                                                                 definition_.options, tried));
-        if (!of.needs_stream) {
-            of.tracker.shape = std::move(tried[input]);
-            return;
-        }
-        reason = is_partial ? "its first records are not read" : "the SQL needs a stream";
-    }
-    state_.warn(fmt::format(
-        "\"{}\" holds a captured table, but {}, so each update counts as another row and deletes "
-        "are ignored",
-        state_.topics[input], reason));
-}
-
 // Events cannot always be read again with the same result, so their state is kept if it fits. The
 // rows of a changed table are taken back here; replan() adds them with their new types.
 bool view_builder::keep_state(const plan& next, std::size_t changed_input) {
-    if (!flow_ || !has_stored_events() || flow_defaults_ != defaults_of(*plan_)) return false;
+    if (!flow_ || !has_stored_events() || flow_defaults_ != defaults_of(state_, *plan_))
+        return false;
     auto& input = state_.inputs[changed_input];
     const bool is_table = input.has_rows && !input.is_stream;
     if (is_table && input.reader.lacks_any(next.inputs[changed_input].columns)) return false;
@@ -316,7 +226,7 @@ bool view_builder::keep_state(const plan& next, std::size_t changed_input) {
     flow_->flush();
     flow_.reset();
     state_.ledger.key_labels = std::move(*labels);
-    state_.built_layout = layout_of(next);
+    state_.built_layout = layout_of(state_, next);
     return true;
 }
 
@@ -386,7 +296,7 @@ result<void> view_builder::prepare_inputs() {
 void view_builder::make_flow() {
     auto& context = state_.context;
     flow_ = std::make_unique<dataflow>(context, state_.results, definition_.query);
-    flow_defaults_ = defaults_of(*plan_);
+    flow_defaults_ = defaults_of(state_, *plan_);
     context.key_types = context.types;
     for (auto& each : context.key_types) {
         if (each.labels == nullptr) continue;
@@ -445,35 +355,10 @@ result<loss_list> view_builder::judge() {
     return judge_rebuild(state_, flow, cause_);
 }
 
-bool view_builder::has_irreplaceable_events(const plan& of) const {
-    for (std::size_t index = 0; index < state_.inputs.size(); ++index) {
-        const auto& input = state_.inputs[index];
-        const auto& use = of.inputs[index];
-        if (!input.is_stream || !input.has_rows || !use.feeds_state) continue;
-        if (use.stores_lookups || input.has_former_events || state_.has_expired(index)) return true;
-    }
-    return false;
-}
-
-// The state of release 96351ac keeps its plan if a rebuild would lose or alter results.
-result<std::unique_ptr<plan>> view_builder::choose_plan() const {
-    auto out = make_plan(definition_.statements, definition_.options, shapes());
-    if (state_.built_layout.empty() || state_.built_statements != definition_.statements_text)
-        return out;
-    if (out && (state_.built_layout == layout_of(**out) || !has_irreplaceable_events(**out)))
-        return out;
-    auto options = definition_.options;
-    options.expands_early = true;
-    auto early = make_plan(definition_.statements, options, shapes());
-    const bool is_running = plan_ && plan_->options.expands_early;
-    if (early && (is_running || state_.built_layout == layout_of(**early))) return early;
-    return out;
-}
-
 result<void> view_builder::replan(std::optional<std::size_t> changed_input) {
-    auto made = choose_plan();
+    auto made = choose_plan(definition_, state_, plan_.get());
     const bool is_same_sql = made && state_.built_statements == definition_.statements_text;
-    const bool fits = is_same_sql && state_.built_layout == layout_of(**made);
+    const bool fits = is_same_sql && state_.built_layout == layout_of(state_, **made);
     const bool is_kept =
         !fits && is_same_sql && changed_input && keep_state(**made, *changed_input);
     if (!fits && !is_kept) discard_for(changed_input);
@@ -584,7 +469,7 @@ result<void> view_builder::rebuild() {
         if (!each->is_deferred) each->rows->add_all_to(*flow_, &listener_);
     }
     state_.built_statements = definition_.statements_text;
-    state_.built_layout = layout_of(*plan_);
+    state_.built_layout = layout_of(state_, *plan_);
     note_built();
     state_.is_described = false;
     return {};

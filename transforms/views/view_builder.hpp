@@ -23,8 +23,6 @@ class view_builder {
     void refill(result_table& table);
     // After a shape has changed. SQL that does not fit is no error yet: newer types may follow.
     result<void> replan(std::optional<std::size_t> changed_input);
-    // For the first record, which is an unwrapped row that was taken for an event.
-    void prefer_table(std::size_t input, const input_record& first);
     // For a record whose key may have other columns or types. False: its key is a former one.
     result<bool> follow_key(view_input& input, const input_record& record);
     result<void> truncate(const partition_state& from);
@@ -53,14 +51,9 @@ class view_builder {
 
   private:
     result<void> forget_recreated(std::size_t input);
-    std::string layout_of(const plan& of) const;
-    name_list defaults_of(const plan& of) const;
     std::string options_text() const;
     rebuild_cause cause_at_start() const;
-    std::vector<input_shape> shapes() const;
     bool has_stored_events() const;
-    bool has_irreplaceable_events(const plan& of) const;
-    result<std::unique_ptr<plan>> choose_plan() const;
     bool keep_state(const plan& next, std::size_t changed_input);
     void discard_for(std::optional<std::size_t> changed_input);
     void note_interrupted(std::size_t input);

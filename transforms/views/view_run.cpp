@@ -9,6 +9,7 @@
 #include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/moved_times.hpp"
 #include "transforms/views/operators/row_errors.hpp"
+#include "transforms/views/plan_choice.hpp"
 
 namespace weir::transforms::views {
 namespace {
@@ -86,7 +87,7 @@ std::expected<bool, data::stream_error> view_run::learn(std::size_t index,
     if (!input.is_unwrapped && is_unwrapped_row(value, input.unwrapping)) {
         input.is_unwrapped = true;
         state.is_described = false;
-        if (is_first) builder.prefer_table(index, record);
+        if (is_first) prefer_table(definition_, state, index, record);
     }
     if (const auto planned = *has_changed ? builder.replan(index) : result<void>(); !planned)
         return fatal(planned.error());
