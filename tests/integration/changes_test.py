@@ -60,8 +60,8 @@ def script_of(seed, names):
 class Runner:
     """Runs scripts one after another, on a Postgres of its own."""
 
-    def __init__(self, server, node_count, options):
-        self.server, self.node_count, self.options = server, node_count, options
+    def __init__(self, server, seed, node_count, options):
+        self.server, self.seed, self.node_count, self.options = server, seed, node_count, options
 
     def report(self, line):
         if self.options.verbose:
@@ -88,9 +88,10 @@ class Runner:
                 found = fault
             except (AssertionError, Rejected) as error:
                 found = Fault(f"{done[-1] if done else 'the start'} fails", error)
-            if self.options.logs:
-                for at, node in enumerate(site.nodes.all, 1):
-                    write_text(os.path.join(self.options.logs, f"node{at}.log"), node.log())
+            for at, node in enumerate(site.nodes.all if self.options.logs else (), 1):
+                name = f"seed{self.seed}-node{at}.log"
+                ending = "" if node.process is None else f"exit status: {node.process.poll()}\n"
+                write_text(os.path.join(self.options.logs, name), node.log() + ending)
             return found, traits + done[1:len(steps) + 1]
 
     def shrink(self, script, fault):
@@ -114,7 +115,7 @@ def run_seed(seed, options):
               else options.script.split())
     node_count, began = options.nodes or (1 if seed % 2 else 3), time.monotonic()
     with Postgres() as server:
-        runner = Runner(server, node_count, options)
+        runner = Runner(server, seed, node_count, options)
         fault, script = runner.run(script)
         print(f"seed {seed} ({time.monotonic() - began:.0f} s): {fault or 'ok'}", flush=True)
         if fault:
@@ -143,7 +144,7 @@ def parse_options():
     parser.add_argument("--no-shrink", action="store_true")
     parser.add_argument("--no-plans", action="store_true", help="for a release without weir plan")
     parser.add_argument("--verbose", action="store_true", help="print steps, plans and remedies")
-    parser.add_argument("--logs", help="a directory for the logs of the last run that failed")
+    parser.add_argument("--logs", help="a directory for the logs of each seed that fails")
     return parser.parse_args()
 
 
